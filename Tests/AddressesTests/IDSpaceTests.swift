@@ -6,63 +6,63 @@ import Testing
 @Suite struct IDSpaceTests {
   @Test("non-serial allocation always takes the lowest free ID") func lowestFirst() throws {
     var space = IDSpace(50...52)
-    #expect(try space.takeAny(isSerial: false) == 50)
-    #expect(try space.takeAny(isSerial: false) == 51)
+    #expect(try space.allocate(isSerial: false) == 50)
+    #expect(try space.allocate(isSerial: false) == 51)
     space.release(50)
-    #expect(try space.takeAny(isSerial: false) == 50)
-    #expect(try space.takeAny(isSerial: false) == 52)
-    #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(isSerial: false) }
+    #expect(try space.allocate(isSerial: false) == 50)
+    #expect(try space.allocate(isSerial: false) == 52)
+    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(isSerial: false) }
   }
 
   @Test("serial allocation continues after the last ID and wraps around") func serial() throws {
     var space = IDSpace(50...55)
-    for expected in UInt32(50)...54 { #expect(try space.takeAny(isSerial: true) == expected) }
+    for expected in UInt32(50)...54 { #expect(try space.allocate(isSerial: true) == expected) }
     space.release(50)
     space.release(53)
-    #expect(try space.takeAny(isSerial: true) == 55)
-    #expect(try space.takeAny(isSerial: true) == 50)
-    #expect(try space.takeAny(isSerial: true) == 53)
-    #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(isSerial: true) }
+    #expect(try space.allocate(isSerial: true) == 55)
+    #expect(try space.allocate(isSerial: true) == 50)
+    #expect(try space.allocate(isSerial: true) == 53)
+    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(isSerial: true) }
   }
 
   @Test("requesting a specific ID does not move the cursor") func namedKeepsCursor() throws {
     var space = IDSpace(0...9)
-    #expect(try space.takeAny(isSerial: true) == 0)
-    try space.take(7)
-    #expect(try space.takeAny(isSerial: true) == 1)
+    #expect(try space.allocate(isSerial: true) == 0)
+    try space.reserve(7)
+    #expect(try space.allocate(isSerial: true) == 1)
   }
 
   @Test("allocating the lowest free ID also moves the cursor") func lowestMovesCursor() throws {
     var space = IDSpace(0...9)
-    #expect(try space.takeAny(isSerial: false) == 0)
-    #expect(try space.takeAny(isSerial: false) == 1)
+    #expect(try space.allocate(isSerial: false) == 0)
+    #expect(try space.allocate(isSerial: false) == 1)
     space.release(0)
-    #expect(try space.takeAny(isSerial: true) == 2)
+    #expect(try space.allocate(isSerial: true) == 2)
   }
 
   @Test("an ID that is in use or out of range is rejected with Docker's error message") func refusals() throws {
     var space = IDSpace(10...20)
-    try space.take(10)
-    #expect(throws: IDSpace.Refusal.taken(10)) { try space.take(10) }
-    #expect(throws: IDSpace.Refusal.outside(21)) { try space.take(21) }
-    #expect("\(IDSpace.Refusal.taken(10))" == "requested bit is already allocated")
-    #expect("\(IDSpace.Refusal.outside(21))" == "requested id does not belong to the set")
-    #expect("\(IDSpace.Refusal.exhausted)" == "no bit available")
+    try space.reserve(10)
+    #expect(throws: IDSpace.ReservationError.taken(10)) { try space.reserve(10) }
+    #expect(throws: IDSpace.ReservationError.outside(21)) { try space.reserve(21) }
+    #expect("\(IDSpace.ReservationError.taken(10))" == "requested bit is already allocated")
+    #expect("\(IDSpace.ReservationError.outside(21))" == "requested id does not belong to the set")
+    #expect("\(IDSpace.ReservationError.exhausted)" == "no bit available")
     space.release(10)
     space.release(10)
     #expect(space.count == 0)
-    try space.take(10)
+    try space.reserve(10)
     #expect(space.count == 1)
   }
 
   @Test("allocation within a subrange starts at its beginning unless the cursor is inside it") func parts() throws {
     var space = IDSpace(0...255)
-    #expect(try space.takeAny(in: 128...143, isSerial: true) == 128)
-    #expect(try space.takeAny(in: 128...143, isSerial: true) == 129)
-    #expect(try space.takeAny(in: 0...7, isSerial: true) == 0)
-    #expect(try space.takeAny(in: 128...143, isSerial: true) == 130)
-    for _ in 131...143 { _ = try space.takeAny(in: 128...143, isSerial: true) }
-    #expect(throws: IDSpace.Refusal.exhausted) { try space.takeAny(in: 128...143, isSerial: true) }
+    #expect(try space.allocate(in: 128...143, isSerial: true) == 128)
+    #expect(try space.allocate(in: 128...143, isSerial: true) == 129)
+    #expect(try space.allocate(in: 0...7, isSerial: true) == 0)
+    #expect(try space.allocate(in: 128...143, isSerial: true) == 130)
+    for _ in 131...143 { _ = try space.allocate(in: 128...143, isSerial: true) }
+    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(in: 128...143, isSerial: true) }
   }
 
   @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
@@ -77,12 +77,12 @@ import Testing
       switch dice.below(8) {
       case 0, 1, 2:
         let isSerial = dice.chance(3, in: 4)
-        #expect((try? space.takeAny(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
+        #expect((try? space.allocate(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
       case 3:
         let part = range.clamped(to: number...number + 20)
         if part.isEmpty || !range.contains(number) { continue }
-        #expect((try? space.takeAny(in: part, isSerial: true)) == twin.takeAny(in: part, isSerial: true))
-      case 4, 5: #expect(((try? space.take(number)) != nil) == twin.take(number))
+        #expect((try? space.allocate(in: part, isSerial: true)) == twin.takeAny(in: part, isSerial: true))
+      case 4, 5: #expect(((try? space.reserve(number)) != nil) == twin.take(number))
       default:
         space.release(number)
         twin.used.remove(number)
@@ -114,35 +114,35 @@ private struct NaiveIDSpace {
   @Test("dynamic ports count up from 30000, skip ports in use and are not reused immediately")
   func dynamicPorts() throws {
     var ports = PortSpace()
-    #expect(try ports.takeAny() == 30_000)
-    try ports.take(30_001)
-    try ports.take(8080)
-    #expect(try ports.takeAny() == 30_002)
+    #expect(try ports.allocate() == 30_000)
+    try ports.reserve(30_001)
+    try ports.reserve(8080)
+    #expect(try ports.allocate() == 30_002)
     ports.release(30_000)
     ports.release(30_002)
-    #expect(try ports.takeAny() == 30_003)
-    #expect(throws: IDSpace.Refusal.taken(8080)) { try ports.take(8080) }
-    #expect(throws: IDSpace.Refusal.outside(0)) { try ports.take(0) }
-    #expect(throws: IDSpace.Refusal.outside(65_536)) { try ports.take(65_536) }
+    #expect(try ports.allocate() == 30_003)
+    #expect(throws: IDSpace.ReservationError.taken(8080)) { try ports.reserve(8080) }
+    #expect(throws: IDSpace.ReservationError.outside(0)) { try ports.reserve(0) }
+    #expect(throws: IDSpace.ReservationError.outside(65_536)) { try ports.reserve(65_536) }
   }
 
   @Test("dynamic port allocation wraps from 32767 to 30000, and is exhausted after 2768 ports") func wrap() throws {
     var ports = PortSpace()
-    for expected in UInt32(30_000)...32_767 { #expect(try ports.takeAny() == expected) }
-    #expect(throws: IDSpace.Refusal.exhausted) { try ports.takeAny() }
+    for expected in UInt32(30_000)...32_767 { #expect(try ports.allocate() == expected) }
+    #expect(throws: IDSpace.ReservationError.exhausted) { try ports.allocate() }
     ports.release(30_007)
-    #expect(try ports.takeAny() == 30_007)
+    #expect(try ports.allocate() == 30_007)
   }
 
   @Test("VXLAN IDs count up from 4096, and IDs that the user lists are used first") func vxlan() throws {
     var ids = VXLANSpace()
-    #expect(try ids.take(1, preferring: nil) == [4096])
-    #expect(try ids.take(2, preferring: nil) == [4097, 4098])
+    #expect(try ids.allocate(1, preferring: nil) == [4096])
+    #expect(try ids.allocate(2, preferring: nil) == [4097, 4098])
     ids.release([4096])
-    #expect(try ids.take(1, preferring: nil) == [4099])
-    #expect(try ids.take(2, preferring: "100") == [100, 4100])
-    #expect(throws: VXLANError.invalid("x")) { try ids.take(1, preferring: "x") }
-    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) { try ids.take(2, preferring: "101,100") }
-    #expect(try ids.take(1, preferring: "101") == [101])
+    #expect(try ids.allocate(1, preferring: nil) == [4099])
+    #expect(try ids.allocate(2, preferring: "100") == [100, 4100])
+    #expect(throws: VXLANError.invalid("x")) { try ids.allocate(1, preferring: "x") }
+    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) { try ids.allocate(2, preferring: "101,100") }
+    #expect(try ids.allocate(1, preferring: "101") == [101])
   }
 }

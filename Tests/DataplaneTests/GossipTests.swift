@@ -13,7 +13,7 @@ struct GossipTests {
   private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> Gossip.Reach) -> Int64?
   {
     var gossip = Gossip(dice: Dice(seed: seed, label: "gossip"))
-    gossip.changed(hosts, at: .zero, reach: reach)
+    gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
       !gossip.knows(HostID(observer), HostID(owner), at: .zero + .milliseconds(time))
     }
@@ -53,8 +53,8 @@ struct GossipTests {
   func repair() {
     var gossip = Gossip(dice: Dice(seed: 1, label: "gossip"))
     func cut(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
-    gossip.changed(hosts, at: .zero, reach: cut)
-    gossip.changed(hosts, at: .zero + .seconds(20)) { _, _ in .whole }
+    gossip.updateConnectivity(hosts, at: .zero, reach: cut)
+    gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .whole }
     #expect(!gossip.knows(HostID(0), HostID(3), at: .zero + .seconds(20)))
     #expect(gossip.knows(HostID(0), HostID(3), at: .zero + .seconds(21)))
     #expect(gossip.knows(HostID(3), HostID(0), at: .zero + .seconds(20)))

@@ -22,7 +22,7 @@ struct NetworkViewTests {
       let record = EndpointRecord(
         network: network, container: container(number), address: IPv4Address(10, 0, 1, 2 + number),
         names: ["web.\(number).x"], service: service)
-      table.take(.joined(record), of: HostID(Int(number) - 1), at: .zero + .seconds(Int64(number)))
+      table.apply(.joined(record), of: HostID(Int(number) - 1), at: .zero + .seconds(Int64(number)))
     }
     return table
   }
@@ -52,7 +52,7 @@ struct NetworkViewTests {
   func disabled() {
     var table = table()
     for number in UInt8(1)...3 {
-      table.take(.disabled(container(number)), of: HostID(Int(number) - 1), at: .zero + .seconds(10))
+      table.apply(.disabled(container(number)), of: HostID(Int(number) - 1), at: .zero + .seconds(10))
     }
     let view = view(table)
     #expect(view.addresses(of: "tasks.web") == nil && view.addresses(of: "web") == [IPv4Address(10, 0, 1, 2)])
@@ -60,7 +60,7 @@ struct NetworkViewTests {
     let rotation = view.tasks(behind: IPv4Address(10, 0, 1, 2))
     #expect(rotation.map { balancer.next(of: $0, on: network, at: HostID(0)) } == .some(nil))
     for number in UInt8(1)...3 {
-      table.take(.left(container(number), nil), of: HostID(Int(number) - 1), at: .zero + .seconds(20))
+      table.apply(.left(container(number), nil), of: HostID(Int(number) - 1), at: .zero + .seconds(20))
     }
     #expect(self.view(table).addresses(of: "web") == nil && table.meshPorts.isEmpty)
   }

@@ -7,7 +7,7 @@ struct DaemonFlagsTests {
   @Test("label and resource flags are parsed in both forms, and other flags are ignored")
   func forms() throws {
     let line = "dockerd --label disk=ssd --mtu 1400 --label=zone=a --node-generic-resource gpu=2"
-    let flags = try DaemonFlags(DaemonFlags.words(line))
+    let flags = try DaemonFlags(DaemonFlags.splitArguments(line))
     #expect(flags.labels == ["disk=ssd", "zone=a"])
     #expect(flags.resources == [.discrete(kind: "gpu", count: 2)])
   }
@@ -22,7 +22,7 @@ struct DaemonFlagsTests {
 
   @Test("quoted daemon arguments are not split")
   func quotes() {
-    #expect(DaemonFlags.words(#"--label 'a=b c'  --label "x=y""#) == ["--label", "a=b c", "--label", "x=y"])
+    #expect(DaemonFlags.splitArguments(#"--label 'a=b c'  --label "x=y""#) == ["--label", "a=b c", "--label", "x=y"])
   }
 
   @Test(
@@ -40,6 +40,6 @@ struct DaemonFlagsTests {
       ),
     ])
   func refusals(words: [String], text: String) {
-    #expect(throws: DaemonFlags.Fault(text: text)) { try DaemonFlags(words) }
+    #expect(throws: DaemonFlags.ConfigurationError(text: text)) { try DaemonFlags(words) }
   }
 }

@@ -135,7 +135,7 @@ import Workloads
       var spec = NetworkSpec("n")
       spec.driver = "bridge"
       change(&spec)
-      return refusal { try engine.check(spec) }?.message
+      return refusal { try engine.validateNetwork(spec) }?.message
     }
     #expect(words { $0.configFrom = "nope" } == "configuration network \"nope\" does not exist")
     #expect(
@@ -285,7 +285,7 @@ import Workloads
     settings.address = IPv4Address(10, 0, 1, 4)
     var spec = ContainerSpec(name: "web.1.x", config: config)
     spec.networks = [ContainerSpec.NetworkRequest("ov1", settings: settings)]
-    spec.task = TaskMark(nodeID: "n", serviceID: "s", serviceName: "web", taskID: "t", taskName: "web.1.t")
+    spec.task = TaskIdentity(nodeID: "n", serviceID: "s", serviceName: "web", taskID: "t", taskName: "web.1.t")
     let container = try rig.create(spec)
     try rig.start(container)
     let inside = try #require(rig.engine.container(container))

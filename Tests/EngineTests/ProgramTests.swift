@@ -18,8 +18,8 @@ import Workloads
     else { return nil }
     let client = SocketAddress(IPv4Address(10, 0, 0, 9), 40_000)
     _ = rig.engine.drainNetworkCalls()
-    rig.engine.hear(.accepted(.accepted(1), port: port.number, from: client), for: program, at: rig.now, into: &rig.out)
-    rig.engine.hear(.received(.accepted(1), Array(request.utf8)), for: program, at: rig.now, into: &rig.out)
+    rig.engine.handleNetworkEvent(.accepted(.accepted(1), port: port.number, from: client), for: program, at: rig.now, into: &rig.out)
+    rig.engine.handleNetworkEvent(.received(.accepted(1), Array(request.utf8)), for: program, at: rig.now, into: &rig.out)
     var answer: [UInt8] = []
     for case .order(program, _, .send(_, let bytes)) in rig.engine.drainNetworkCalls() { answer += bytes }
     return String(decoding: answer, as: UTF8.self)
@@ -77,7 +77,7 @@ import Workloads
     #expect(ask(&rig, id, port: 9_000, "hello\n") == "")
     #expect(rig.lines(id) == ["hello"])
     let program = try #require(rig.engine.server(of: id, on: ContainerPort(9_000), at: rig.now, into: &rig.out))
-    rig.engine.hear(.finished(.accepted(1)), for: program, at: rig.now, into: &rig.out)
+    rig.engine.handleNetworkEvent(.finished(.accepted(1)), for: program, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.state(id)?.exitCode == 0)
   }
@@ -213,8 +213,8 @@ import Workloads
     let layer = try rig.engine.layer(of: .id(id), at: rig.now)
     var image = base.child(layer, config: base.config, step: [], author: "", by: "", at: rig.now)
     image.seal(with: [1])
-    rig.engine.keep(image)
-    rig.engine.name(image.id, name, at: rig.now)
+    rig.engine.storeImage(image)
+    rig.engine.assignTag(image.id, name, at: rig.now)
     #expect(throws: EngineError.self) { try rig.pull("app:1") }
     #expect(try rig.engine.image("app:1").id == image.id)
   }

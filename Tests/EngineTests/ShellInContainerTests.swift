@@ -85,7 +85,7 @@ import Workloads
       config.domainname = "dd.com"
       host.extraHosts = ["db:10.1.2.3"]
     }
-    rig.engine.hand([HandedFile("/run/secrets/db_password", Array("s3cret".utf8))], to: id)
+    rig.engine.injectFiles([InjectedFile("/run/secrets/db_password", Array("s3cret".utf8))], to: id)
     try rig.start(id)
     #expect(
       try exec(&rig, in: "web", "echo $GREETING; cat /etc/hostname; cat /run/secrets/db_password").output
@@ -223,7 +223,7 @@ import Workloads
       return
     }
     #expect(question.name == "web")
-    rig.engine.hear(.resolved(question, .failure), for: program, at: rig.now, into: &rig.out)
+    rig.engine.handleNetworkEvent(.resolved(question, .failure), for: program, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.lines(id) == ["ping: bad address 'web'", "done"])
     let hung = try rig.start("alpine", ["ping", "web"])
@@ -244,7 +244,7 @@ import Workloads
 
         """)
     let rows = try rig.engine.processes(of: "web")
-    #expect(rows.map(\.inside) == [1])
+    #expect(rows.map(\.containerPID) == [1])
     #expect(rows.first?.pid == (try rig.engine.container("web").state.pid))
   }
 }

@@ -141,7 +141,7 @@ struct FakeNetwork {
     }
   }
 
-  private func answer(_ question: NameQuestion) -> NameAnswer {
+  private func answer(_ question: NameLookup) -> NameAnswer {
     switch question.kind {
     case .aaaa:
       names["\(question.name) AAAA"] ?? names[question.name].map { $0.isAddresses ? .nothing : $0 } ?? .unknown

@@ -60,8 +60,8 @@ struct PersonaFileTests {
     let ready: [Step] = [.pause(.milliseconds(300)), .print("ready"), .complain("of nothing")]
     let api = Program(
       prologue: ready, rounds: [.print("tick {n}"), .pause(.seconds(1))], onStop: .exits(3, after: .milliseconds(20)))
-    #expect(try persona.launch(["/start.sh", "api", "--fast"]) == .program(Shared(api)))
-    #expect(try persona.launch(["probe"]) == .program(Shared(Program(ending: .exit(0), onStop: .none))))
+    #expect(try persona.resolveCommand(["/start.sh", "api", "--fast"]) == .program(Shared(api)))
+    #expect(try persona.resolveCommand(["probe"]) == .program(Shared(Program(ending: .exit(0), onStop: .none))))
     #expect(persona.services == [PersonaService(8080, page("hello from {hostname}")), PersonaService(9, .opaque)])
     #expect(entry.atHand.isEmpty)
   }
@@ -80,10 +80,10 @@ struct PersonaFileTests {
   @Test("a shell command line runs in the shell unless the persona defines a behaviour for exactly that line")
   func shell() throws {
     let plain = try entry("image: a\ntools: busybox\ncommand: echo hello\n").persona
-    #expect(try plain.launch(["/bin/sh", "-c", "echo hello"]) == .command(["/bin/sh", "-c", "echo hello"]))
+    #expect(try plain.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .command(["/bin/sh", "-c", "echo hello"]))
     let told = try entry("image: a\ntools: busybox\ncommand: echo hello\ndoes: {exit: 4}\n").persona
-    #expect(try told.launch(["/bin/sh", "-c", "echo hello"]) == .program(Shared(Program(ending: .exit(4)))))
-    #expect(try told.launch(["/bin/sh", "-c", "echo"]) == .command(["/bin/sh", "-c", "echo"]))
+    #expect(try told.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .program(Shared(Program(ending: .exit(4)))))
+    #expect(try told.resolveCommand(["/bin/sh", "-c", "echo"]) == .command(["/bin/sh", "-c", "echo"]))
   }
 
   @Test("preloaded images are on every machine from the start, under each of their tags")
@@ -91,8 +91,8 @@ struct PersonaFileTests {
     #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").atHand.map(\.familiar) == ["a/b:1", "a/b:2"])
     #expect(try entry("image: a\nat-hand: true\n").atHand.map(\.familiar) == ["a:latest"])
     let shelf = try PersonaShelf([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
-    #expect(shelf.engine.imagesAtHand.map(\.familiar) == ["a:latest"])
-    #expect(throws: PersonaLibrary.Refusal.self) { try shelf.engine.library.value.persona(for: ImageReference("b")) }
+    #expect(shelf.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
+    #expect(throws: PersonaLibrary.LookupError.self) { try shelf.engine.library.value.persona(for: ImageReference("b")) }
   }
 
   @Test(

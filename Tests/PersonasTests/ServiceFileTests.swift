@@ -149,7 +149,7 @@ struct ServiceFileTests {
     for base in ["", "from: alpine\n"] {
       let served = try persona(base + "serves: {80: {page: hi}}")
       #expect(served.config.command == ["/app"])
-      #expect(try served.launch(["/app"]) == .program(Shared(Program())))
+      #expect(try served.resolveCommand(["/app"]) == .program(Shared(Program())))
     }
     let mine = try persona("from: nginx\nserves: {80: {page: hi}}")
     #expect(mine.config.command == ["nginx", "-g", "daemon off;"])

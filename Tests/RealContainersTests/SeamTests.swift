@@ -17,7 +17,7 @@ import Workloads
   init() throws {
     engine.config.real = .all
     let image = Image(real: ImageID(hashOf: "app"), digest: "d", config: ImageConfig(), size: 1, created: .zero)
-    engine.take(.image(image, name: "app"), at: .zero, into: &out)
+    engine.handleRealReport(.image(image, name: "app"), at: .zero, into: &out)
     let id = try engine.create(ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
     try engine.start("one", at: .zero, into: &out)
     run = try #require(engine.realRun(of: id))
@@ -25,27 +25,27 @@ import Workloads
 
   @Test("a start that the real engine rejects records its error message and Docker's exit code")
   mutating func refused() {
-    engine.take(.failed(run, "executable file not found"), at: .zero, into: &out)
+    engine.handleRealReport(.failed(run, "executable file not found"), at: .zero, into: &out)
     #expect(state?.status == .created && state?.exitCode == 127 && state?.error == "executable file not found")
     #expect(!engine.hasRunningContainers)
   }
 
   @Test("an exit reported by the real engine becomes the container's exit")
   mutating func ended() {
-    engine.take(.started(run), at: .zero, into: &out)
-    engine.take(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)
+    engine.handleRealReport(.started(run), at: .zero, into: &out)
+    engine.handleRealReport(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)
     engine.advance(to: .zero, into: &out)
     #expect(state?.status == .exited && state?.isOOMKilled == true)
   }
 
   @Test("a stop completes after its grace period even if the real engine is silent, and a late report is ignored")
   mutating func silent() throws {
-    engine.take(.started(run), at: .zero, into: &out)
+    engine.handleRealReport(.started(run), at: .zero, into: &out)
     try engine.stop("one", at: .zero, into: &out)
     engine.advance(to: .zero + .seconds(9), into: &out)
     #expect(state?.status == .running)
     engine.advance(to: .zero + .seconds(10), into: &out)
-    engine.take(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
+    engine.handleRealReport(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
     #expect(state?.status == .exited && state?.exitCode == 137)
   }
 }

@@ -14,7 +14,7 @@ import Testing
     var reader = WebMessageReader(isAnswer: false)
     var messages: [WebMessage] = []
     for start in stride(from: 0, to: bytes.count, by: size) {
-      messages += try reader.take(Array(bytes[start..<min(start + size, bytes.count)]))
+      messages += try reader.parse(Array(bytes[start..<min(start + size, bytes.count)]))
     }
     #expect(messages.map(\.start) == ["GET / HTTP/1.1", "POST /x HTTP/1.1", "PUT /y HTTP/1.1", "HEAD /z HTTP/1.0"])
     #expect(messages.map { String(decoding: $0.body, as: UTF8.self) } == ["", "abc", "wikipedia 1234", ""])
@@ -28,11 +28,11 @@ import Testing
     var reader = WebMessageReader(isAnswer: true, answersHead: true)
     let head = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n"
     let text = head + "HTTP/1.1 204 No Content\r\n\r\n" + head + "hello" + "HTTP/1.0 404 Not Found\r\n\r\nun"
-    let messages = try reader.take(Array(text.utf8))
+    let messages = try reader.parse(Array(text.utf8))
     #expect(messages.map(\.status) == [200, 204, 200])
     #expect(messages.map(\.body.count) == [0, 0, 5])
     #expect(reader.unfinished?.body == Array("un".utf8))
-    #expect(try reader.take(Array("til".utf8)) == [])
+    #expect(try reader.parse(Array("til".utf8)) == [])
     let last = reader.end()
     #expect(last?.body == Array("until".utf8))
     #expect(last?.status == 404)
@@ -42,7 +42,7 @@ import Testing
 
   @Test func `an answer that was cut off is none`() throws {
     var reader = WebMessageReader(isAnswer: true)
-    #expect(try reader.take(Array("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhe".utf8)) == [])
+    #expect(try reader.parse(Array("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhe".utf8)) == [])
     let cut = reader.end()
     #expect(cut == nil)
   }
@@ -52,7 +52,7 @@ import Testing
       let message = WebMessage(
         start: "HTTP/1.1 200 OK", headers: [.init("A", "b"), .init(coding.0, coding.1)], body: Array("page".utf8))
       var reader = WebMessageReader(isAnswer: true)
-      #expect(try reader.take(message.bytes) == [message])
+      #expect(try reader.parse(message.bytes) == [message])
     }
   }
 
@@ -70,25 +70,25 @@ import Testing
   ])
   func `a request that is wrong says with what to refuse it`(text: String, status: Int) {
     var reader = WebMessageReader(isAnswer: false)
-    let trouble = #expect(throws: WebTrouble.self) { try reader.take(Array(text.utf8)) }
+    let trouble = #expect(throws: WebMessageError.self) { try reader.parse(Array(text.utf8)) }
     #expect(trouble?.status == status)
-    #expect(throws: WebTrouble.self) { try reader.take([]) }
+    #expect(throws: WebMessageError.self) { try reader.parse([]) }
   }
 
   @Test func `trouble after a good request takes nothing from it`() throws {
     var reader = WebMessageReader(isAnswer: false)
-    #expect(try reader.take(Array("GET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n".utf8)).count == 1)
-    #expect(throws: WebTrouble.notHTTP) { try reader.take([]) }
+    #expect(try reader.parse(Array("GET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n".utf8)).count == 1)
+    #expect(throws: WebMessageError.notHTTP) { try reader.parse([]) }
   }
 
   @Test func `after a change of protocol the rest is not read as HTTP`() throws {
     var requests = WebMessageReader(isAnswer: false)
-    #expect(try requests.take(Array("GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n\u{1}\n\n".utf8)).count == 1)
+    #expect(try requests.parse(Array("GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n\u{1}\n\n".utf8)).count == 1)
     let frames = requests.takeRest()
     #expect(frames == [1, 10, 10])
     var answers = WebMessageReader(isAnswer: true)
-    #expect(try answers.take(Array("HTTP/1.1 101 Switching Protocols\r\n\r\nHTTP/".utf8)).count == 1)
-    #expect(try answers.take(Array("x\n\n".utf8)) == [])
+    #expect(try answers.parse(Array("HTTP/1.1 101 Switching Protocols\r\n\r\nHTTP/".utf8)).count == 1)
+    #expect(try answers.parse(Array("x\n\n".utf8)) == [])
     let rest = answers.takeRest()
     #expect(rest == Array("HTTP/x\n\n".utf8))
   }
@@ -96,9 +96,9 @@ import Testing
   @Test func `a client that waits for leave to send is noticed once`() throws {
     var reader = WebMessageReader(isAnswer: false)
     let head = "POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n"
-    #expect(try reader.take(Array(head.utf8)) == [])
-    let said = [reader.takeExpectation(), reader.takeExpectation()]
+    #expect(try reader.parse(Array(head.utf8)) == [])
+    let said = [reader.takeExpectsContinue(), reader.takeExpectsContinue()]
     #expect(said == [true, false])
-    #expect(try reader.take([65, 66]).first?.body == [65, 66])
+    #expect(try reader.parse([65, 66]).first?.body == [65, 66])
   }
 }

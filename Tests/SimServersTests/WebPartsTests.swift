@@ -7,7 +7,7 @@ import Testing
     var reader = WebMessageReader(isAnswer: true, answersHead: answersHead)
     let bytes = Array(text.utf8)
     var summary = ""
-    for part in reader.parts(Array(bytes[..<place])) + reader.parts(Array(bytes[place...])) {
+    for part in reader.parseParts(Array(bytes[..<place])) + reader.parseParts(Array(bytes[place...])) {
       switch part {
       case .head(let head): summary += "\(head.status ?? 0) "
       case .body(let bytes): summary += String(decoding: bytes, as: UTF8.self)
@@ -38,7 +38,7 @@ import Testing
   @Test func `parts come up to the end of one message`() {
     var reader = WebMessageReader(isAnswer: true)
     let answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi"
-    #expect(reader.parts(Array((answer + answer).utf8)).count == 3)
-    #expect(reader.parts([]).count == 3)
+    #expect(reader.parseParts(Array((answer + answer).utf8)).count == 3)
+    #expect(reader.parseParts([]).count == 3)
   }
 }

@@ -13,7 +13,7 @@ struct MadeImageTests {
   private func made(
     on base: String, _ words: [String], named names: [String] = [], _ files: [(String, String)] = [],
     directory: String = "/", exposing ports: [UInt16] = []
-  ) throws -> (persona: Persona, behaviour: MadeImage.Behaviour?) {
+  ) throws -> (persona: Persona, behaviour: LocalImage.Behaviour?) {
     var persona = try library.persona(for: ImageReference(base))
     var config = persona.config
     config.command = words
@@ -22,8 +22,8 @@ struct MadeImageTests {
     var tree = persona.freshFiles()
     try tree.makeDirectory(directory, parents: true, at: .zero)
     for (path, text) in files { try tree.write(path, Array(text.utf8), mode: 0o755, at: .zero) }
-    let image = MadeImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
-    let behaviour = persona.become(image, with: library)
+    let image = LocalImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
+    let behaviour = persona.adapt(image, with: library)
     return (persona, behaviour)
   }
 
@@ -42,7 +42,7 @@ struct MadeImageTests {
     #expect(made.behaviour == .command(name))
     if words.joined().includes("9000") {
       #expect(made.persona.services.map(\.port) == [ContainerPort(9_000)])
-      guard case .program = try made.persona.launch(words) else {
+      guard case .program = try made.persona.resolveCommand(words) else {
         Issue.record("\(words) is left to the shell")
         return
       }
@@ -55,8 +55,8 @@ struct MadeImageTests {
     persona.install(by: "/bin/sh -c apk add --no-cache redis")
     var config = persona.config
     config.command = ["redis-server"]
-    let image = MadeImage(config: config, names: [], files: persona.freshFiles())
-    #expect(persona.become(image, with: library) == .command("redis-server"))
+    let image = LocalImage(config: config, names: [], files: persona.freshFiles())
+    #expect(persona.adapt(image, with: library) == .command("redis-server"))
     #expect(persona.services == [PersonaService(6_379, .redis)])
   }
 
@@ -80,7 +80,7 @@ struct MadeImageTests {
     let words = ["./accountservice-linux-amd64"]
     let accounts = try self.made(on: "iron/base", words, [("/accountservice-linux-amd64", "")], exposing: [6_767])
     #expect(accounts.behaviour == .program("accountservice-linux-amd64", like: "accountservice"))
-    guard case .program(let program) = try accounts.persona.launch(words) else { throw LaunchRefusal.notOnPath("") }
+    guard case .program(let program) = try accounts.persona.resolveCommand(words) else { throw LaunchError.notOnPath("") }
     #expect(program.value.prologue.first == .print("Starting accountservice"))
   }
 
@@ -109,8 +109,8 @@ struct MadeImageTests {
     config.command = ["python", "/app.py"]
     var files = made.freshFiles()
     try files.write("/app.py", Array(Self.counter.utf8), at: .zero)
-    let image = MadeImage(config: config, names: names, files: files)
-    #expect(made.become(image, with: mine) == .name(like: "web"))
+    let image = LocalImage(config: config, names: names, files: files)
+    #expect(made.adapt(image, with: mine) == .name(like: "web"))
     #expect(made.services == persona.services)
   }
 
@@ -120,8 +120,8 @@ struct MadeImageTests {
       on: "python", ["python", "main.py"], named: ["me/shop"], [("/main.py", "print('hello')")], exposing: [5_000])
     #expect(made.behaviour == .generic)
     #expect(made.persona.services.map(\.port) == [ContainerPort(5_000)])
-    guard case .program(let program) = try made.persona.launch(["python", "main.py"]) else {
-      throw LaunchRefusal.notOnPath("")
+    guard case .program(let program) = try made.persona.resolveCommand(["python", "main.py"]) else {
+      throw LaunchError.notOnPath("")
     }
     #expect(program.value.prologue.last == .print("started"))
   }

@@ -24,7 +24,7 @@ import Workloads
     ])
   func startable(name: String) throws {
     let config = try persona(name).config
-    _ = try persona(name).launch((config.entrypoint ?? []) + (config.command ?? []))
+    _ = try persona(name).resolveCommand((config.entrypoint ?? []) + (config.command ?? []))
   }
 
   @Test("an image copied to another registry behaves as the original") func copies() throws {
@@ -34,9 +34,9 @@ import Workloads
   }
 
   @Test("only built-in images exist under lab/") func labNames() throws {
-    #expect(throws: PersonaLibrary.Refusal.denied(repository: "lab/nosuch")) { try persona("lab/nosuch") }
-    #expect(throws: PersonaLibrary.Refusal.noSuchHost("reg.invalid:5000")) { try persona("reg.invalid:5000/nginx") }
-    #expect(throws: PersonaLibrary.Refusal.self) { try persona("lab/crash:slow") }
+    #expect(throws: PersonaLibrary.LookupError.denied(repository: "lab/nosuch")) { try persona("lab/nosuch") }
+    #expect(throws: PersonaLibrary.LookupError.noSuchHost("reg.invalid:5000")) { try persona("reg.invalid:5000/nginx") }
+    #expect(throws: PersonaLibrary.LookupError.self) { try persona("lab/crash:slow") }
   }
 
   @Test("an official image accepts only plausible tags") func officialTags() throws {
@@ -49,14 +49,14 @@ import Workloads
     for name in [
       "nginx:99", "nginx:1.99", "nginx:broken", "nginx:v2", "traefik:v99", "redis:nosuch", "nginx:1.x", "httpd:3",
     ] {
-      let refusal = PersonaLibrary.Refusal.unknownTag(try ImageReference(name))
+      let refusal = PersonaLibrary.LookupError.unknownTag(try ImageReference(name))
       #expect(throws: refusal) { try persona(name) }
     }
   }
 
   @Test("a strict persona library rejects undefined image names") func strict() throws {
     let strict = PersonaLibrary(isStrict: true)
-    #expect(throws: PersonaLibrary.Refusal.denied(repository: "me/unknown")) {
+    #expect(throws: PersonaLibrary.LookupError.denied(repository: "me/unknown")) {
       try strict.persona(for: ImageReference("me/unknown"))
     }
     #expect(try strict.persona(for: ImageReference("nginx")).name == "nginx")
@@ -73,17 +73,17 @@ import Workloads
   {
     let alpine = try persona("alpine")
     #expect(
-      try alpine.launch(["sleep", "5"])
+      try alpine.resolveCommand(["sleep", "5"])
         == .program(Shared(Program(prologue: [.pause(.seconds(5))], ending: .exit(0), onStop: .none))))
-    #expect(try alpine.launch(["/bin/ls", "-l"]) == .command(["/bin/ls", "-l"]))
-    #expect(throws: LaunchRefusal.notOnPath("foo")) { try alpine.launch(["foo"]) }
-    #expect(throws: LaunchRefusal.noSuchFile("/foo")) { try alpine.launch(["/foo"]) }
-    #expect(throws: LaunchRefusal.notOnPath("sh")) { try persona("hashicorp/http-echo").launch(["sh"]) }
-    #expect(LaunchRefusal.notOnPath("foo").sentence == "exec: \"foo\": executable file not found in $PATH")
+    #expect(try alpine.resolveCommand(["/bin/ls", "-l"]) == .command(["/bin/ls", "-l"]))
+    #expect(throws: LaunchError.notOnPath("foo")) { try alpine.resolveCommand(["foo"]) }
+    #expect(throws: LaunchError.noSuchFile("/foo")) { try alpine.resolveCommand(["/foo"]) }
+    #expect(throws: LaunchError.notOnPath("sh")) { try persona("hashicorp/http-echo").resolveCommand(["sh"]) }
+    #expect(LaunchError.notOnPath("foo").sentence == "exec: \"foo\": executable file not found in $PATH")
   }
 
-  private func process(_ launch: Launch, isInit: Bool = true, in name: String = "alpine") throws -> Stepper {
-    var setting = ProcessSetting(in: Shared(try persona(name)))
+  private func process(_ launch: ResolvedCommand, isInit: Bool = true, in name: String = "alpine") throws -> Stepper {
+    var setting = ProcessStartOptions(in: Shared(try persona(name)))
     (setting.isInit, setting.isMain) = (isInit, isInit)
     return Stepper(process: Process(launch, setting, at: .zero))
   }
@@ -103,7 +103,7 @@ import Workloads
 
   @Test("only a container's first process ignores a signal that it does not handle") func deafness() throws {
     for launch in [
-      Launch.program(Shared(Program(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
+      ResolvedCommand.program(Shared(Program(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
     ] {
       var first = try process(launch)
       var other = try process(launch, isInit: false)
@@ -157,7 +157,7 @@ import Workloads
     #expect(typed == [.echo(Array("lx\u{8} \u{8}s\r\n".utf8)), .input(Array("ls\n".utf8))])
     #expect(terminal.type([97, 3]) == [.echo(Array("a^C\r\n".utf8)), .signal(.interrupt)])
     #expect(terminal.type([4]) == [.endOfInput])
-    #expect(Terminal.shown(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
+    #expect(Terminal.translateOutput(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
   }
 
   @Test(
@@ -192,14 +192,14 @@ import Workloads
   func optionsAlone(image: String, command: String) throws {
     let persona = try persona(image)
     let words = (persona.config.entrypoint ?? []) + command.split(separator: " ").map(String.init)
-    #expect(try persona.launch(words) == .program(#require(persona.binaries.first).program))
+    #expect(try persona.resolveCommand(words) == .program(#require(persona.binaries.first).program))
   }
 
   @Test("the curl image fetches a given URL, and runs the commands that it contains") func curlImage() throws {
     let curl = try persona("curlimages/curl")
-    #expect(try curl.launch(["/entrypoint.sh", "-s", "http://web/"]) == .command(["curl", "-s", "http://web/"]))
-    #expect(try curl.launch(["/entrypoint.sh", "http://web/"]) == .command(["curl", "http://web/"]))
-    #expect(try curl.launch(["/entrypoint.sh", "sh", "-c", "date"]) == .command(["sh", "-c", "date"]))
+    #expect(try curl.resolveCommand(["/entrypoint.sh", "-s", "http://web/"]) == .command(["curl", "-s", "http://web/"]))
+    #expect(try curl.resolveCommand(["/entrypoint.sh", "http://web/"]) == .command(["curl", "http://web/"]))
+    #expect(try curl.resolveCommand(["/entrypoint.sh", "sh", "-c", "date"]) == .command(["sh", "-c", "date"]))
   }
 
   @Test(
@@ -213,9 +213,9 @@ import Workloads
       ("some/tool", "--version", "some/tool: the lab knows nothing"), ("some/tool", "tool help", "tool: the lab knows"),
     ])
   func inquiries(image: String, command: String, text: String) throws {
-    let launch = try persona(image).launch(command.split(separator: " ").map(String.init))
+    let launch = try persona(image).resolveCommand(command.split(separator: " ").map(String.init))
     guard case .program(let program) = launch, let step = program.value.prologue.last else {
-      throw LaunchRefusal.notOnPath("")
+      throw LaunchError.notOnPath("")
     }
     #expect(program.value.ending == .exit(0))
     let said =
@@ -233,11 +233,11 @@ import Workloads
       ["gunicorn", "app:web"], ["sh", "-c", "gunicorn app:web"],
       ["bash", "-c", "./migrate && ./wait db:1 -- app > log"],
     ] {
-      var main = try process(try persona(image).launch(words), in: image)
+      var main = try process(try persona(image).resolveCommand(words), in: image)
       _ = main.step(.wake)
       _ = main.step(.wake, at: .seconds(1))
       #expect(main.process.isServing, "\(words)")
-      var other = try process(try persona(image).launch(words, isMain: false), isInit: false, in: image)
+      var other = try process(try persona(image).resolveCommand(words, isMain: false), isInit: false, in: image)
       #expect(other.step(.wake).last == .exit(0), "\(words)")
     }
     var asked = try process(.command(["sh", "-c", "v=$(tool version-of x); echo $v."]), in: image)
@@ -253,9 +253,9 @@ import Workloads
       ("npx -y http-server -p 83", 83, "/srv"),
     ])
   func commandServers(command: String, port: UInt16, folder: String) throws {
-    let server = try #require(CommandServer.known(command.split(separator: " ").map(String.init), in: "/srv"))
+    let server = try #require(CommandServer.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
-    guard case .site(let site) = server.service.server else { throw LaunchRefusal.notOnPath("") }
+    guard case .site(let site) = server.service.server else { throw LaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)
     #expect(!server.isDaemon)
   }

@@ -7,10 +7,10 @@ import World
 enum NodeFlags {
   /// Returns a node's own flags, followed by those of each option that matches its name.
   static func flags(of node: String, added options: [String], to own: DaemonFlags) throws -> DaemonFlags {
-    var words = own.words
+    var words = own.arguments
     for option in options {
       let (pattern, flags) = try split(option)
-      if FaultParser.matches(pattern, node) { words += DaemonFlags.words(flags) }
+      if FaultParser.matches(pattern, node) { words += DaemonFlags.splitArguments(flags) }
     }
     do { return try DaemonFlags(words) } catch {
       throw LabError.malformed("--dockerd for \(node): \(error.text). `swarmlab dockerd --help` lists the flags.")

@@ -16,7 +16,7 @@ struct RealOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       "Where containers run. `real` runs all of them on your own Docker engine. `mixed` runs only those of --real-image, and "
-        + "those with the label \(RealChoice.label)=true.", valueName: "kind"))
+        + "those with the label \(RealContainerSelector.label)=true.", valueName: "kind"))
   var containers: Containers?
   @Option(
     help: ArgumentHelp(
@@ -62,7 +62,7 @@ struct RealOptions: ParsableArguments {
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
     let settings = RealSettings(
-      host: host, choice: containers == .real ? .all : RealChoice(patterns: realImage), shared: share,
+      host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
       owner: kept?.owner ?? RealSettings.owner(of: folder.address))
     let binds = BindPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.exposesEngine(path) {

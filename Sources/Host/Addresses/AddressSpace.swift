@@ -124,17 +124,17 @@ public struct AddressSpace: Sendable {
   ) throws(IPAMError) -> PoolID {
     if subnet.isEmpty {
       if !range.isEmpty { throw .invalidSubPool }
-      return try takeSubnet(length: nil, avoiding: avoiding)
+      return try allocateSubnet(length: nil, avoiding: avoiding)
     }
     guard let wanted = IPv4Interface(subnet) else { throw .invalidPool }
     if wanted.address.raw == 0 {
       if !range.isEmpty { throw .invalidSubPool }
-      return try takeSubnet(length: wanted.prefixLength == 0 ? nil : wanted.prefixLength, avoiding: avoiding)
+      return try allocateSubnet(length: wanted.prefixLength == 0 ? nil : wanted.prefixLength, avoiding: avoiding)
     }
-    if range.isEmpty { return try take(wanted.subnet, range: nil) }
+    if range.isEmpty { return try reserveSubnet(wanted.subnet, range: nil) }
     guard let part = IPv4Interface(range)?.subnet else { throw .invalidSubPool }
     // A range larger than its subnet is treated as the whole subnet.
-    return try take(wanted.subnet, range: part.prefixLength < wanted.prefixLength ? wanted.subnet : part)
+    return try reserveSubnet(wanted.subnet, range: part.prefixLength < wanted.prefixLength ? wanted.subnet : part)
   }
 
   /// Releases a subnet or one of its ranges. The subnet is freed once it is unused. An unknown pool is ignored.
@@ -155,10 +155,10 @@ public struct AddressSpace: Sendable {
     if let wanted, !id.subnet.contains(wanted) { throw .addressOutOfRange }
     do {
       if let wanted {
-        try pools[existing: id.subnet].addresses.take(wanted.raw)
+        try pools[existing: id.subnet].addresses.reserve(wanted.raw)
         return IPv4Interface(wanted, prefixLength: id.subnet.prefixLength)
       }
-      let raw = try pools[existing: id.subnet].addresses.takeAny(in: id.range?.range, isSerial: isSerial)
+      let raw = try pools[existing: id.subnet].addresses.allocate(in: id.range?.range, isSerial: isSerial)
       return IPv4Interface(IPv4Address(raw: raw), prefixLength: id.subnet.prefixLength)
     } catch {
       switch error {
@@ -174,7 +174,7 @@ public struct AddressSpace: Sendable {
     pools.update(id.subnet) { $0.addresses.release(address.raw) }
   }
 
-  private mutating func take(_ subnet: IPv4Subnet, range: IPv4Subnet?) throws(IPAMError) -> PoolID {
+  private mutating func reserveSubnet(_ subnet: IPv4Subnet, range: IPv4Subnet?) throws(IPAMError) -> PoolID {
     if let range {
       if pools[subnet]?.ranges.contains(range) == true { throw .poolOverlaps }
       if !pools.contains(subnet) {
@@ -189,7 +189,7 @@ public struct AddressSpace: Sendable {
     return PoolID(subnet: subnet, range: range)
   }
 
-  private mutating func takeSubnet(length: Int?, avoiding: [IPv4Subnet]) throws(IPAMError) -> PoolID {
+  private mutating func allocateSubnet(length: Int?, avoiding: [IPv4Subnet]) throws(IPAMError) -> PoolID {
     var usable = predefined
     if let length {
       usable = predefined.filter { $0.block.prefixLength <= length }
@@ -224,7 +224,7 @@ public struct AddressSpace: Sendable {
   private static func freshPool(_ subnet: IPv4Subnet) -> Pool {
     var addresses = IDSpace(subnet.range)
     if subnet.prefixLength < 31 {
-      for edge in [subnet.base, subnet.last] { try? addresses.take(edge.raw) }
+      for edge in [subnet.base, subnet.last] { try? addresses.reserve(edge.raw) }
     }
     return Pool(addresses: addresses)
   }

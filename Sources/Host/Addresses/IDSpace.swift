@@ -10,7 +10,7 @@ import SimBase
 /// Source: moby/swarmkit `internal/idm/idm.go`, moby/moby `daemon/libnetwork/bitmap/sequence.go`.
 public struct IDSpace: Sendable {
   /// The reason why a number could not be allocated.
-  public enum Refusal: Error, Sendable, Equatable {
+  public enum ReservationError: Error, Sendable, Equatable {
     /// All numbers are in use.
     case exhausted
     /// The requested number is in use.
@@ -45,14 +45,14 @@ public struct IDSpace: Sendable {
   }
 
   /// Reserves a specific number without moving the cursor.
-  public mutating func take(_ number: UInt32) throws(Refusal) {
+  public mutating func reserve(_ number: UInt32) throws(ReservationError) {
     if !range.contains(number) { throw .outside(number) }
     if contains(number) { throw .taken(number) }
     mark(number)
   }
 
   /// Allocates the lowest free number in `part` (default: the whole range), or if `isSerial`, the next from the cursor.
-  public mutating func takeAny(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(Refusal) -> UInt32 {
+  public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32 {
     let part = (part ?? range).clamped(to: range)
     var free: UInt32?
     if isSerial, let cursor, part.contains(cursor) { free = firstFree(in: cursor...part.upperBound) }
@@ -97,7 +97,7 @@ extension IDSpace: Equatable {
   }
 }
 
-extension IDSpace.Refusal: CustomStringConvertible {
+extension IDSpace.ReservationError: CustomStringConvertible {
   /// SwarmKit's exact error message, as a manager logs it.
   public var description: String {
     switch self {

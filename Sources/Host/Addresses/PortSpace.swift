@@ -21,16 +21,16 @@ public struct PortSpace: Sendable {
   public func contains(_ port: UInt32) -> Bool { inUse.contains(port) }
 
   /// Reserves a specific port.
-  public mutating func take(_ port: UInt32) throws(IDSpace.Refusal) {
-    try inUse.take(port)
+  public mutating func reserve(_ port: UInt32) throws(IDSpace.ReservationError) {
+    try inUse.reserve(port)
     // Both allocators agree within the dynamic range, so this cannot fail after the first call succeeded.
-    if PortSpace.dynamic.contains(port) { try chosen.take(port) }
+    if PortSpace.dynamic.contains(port) { try chosen.reserve(port) }
   }
 
   /// Allocates the next free dynamic port.
-  public mutating func takeAny() throws(IDSpace.Refusal) -> UInt32 {
-    let port = try chosen.takeAny(isSerial: true)
-    try inUse.take(port)
+  public mutating func allocate() throws(IDSpace.ReservationError) -> UInt32 {
+    let port = try chosen.allocate(isSerial: true)
+    try inUse.reserve(port)
     return port
   }
 

@@ -19,7 +19,7 @@ public struct VXLANSpace: Sendable {
   /// Allocates an ID for each of `count` subnets, using the IDs listed in the option `text` first and then free ones.
   ///
   /// If any allocation fails, none takes effect.
-  public mutating func take(_ count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
+  public mutating func allocate(_ count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
     var wanted: [UInt32] = []
     for part in text?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
       guard let id = UInt32(part) else { throw .invalid(String(part)) }
@@ -29,10 +29,10 @@ public struct VXLANSpace: Sendable {
     do {
       for index in 0..<count {
         if index < wanted.count {
-          try ids.take(wanted[index])
+          try ids.reserve(wanted[index])
           taken.append(wanted[index])
         } else {
-          taken.append(try ids.takeAny(in: VXLANSpace.dynamic, isSerial: true))
+          taken.append(try ids.allocate(in: VXLANSpace.dynamic, isSerial: true))
         }
       }
     } catch {
@@ -53,5 +53,5 @@ public enum VXLANError: Error, Sendable, Equatable {
   /// The driver option contains something other than numbers.
   case invalid(String)
   /// The ID for the subnet at this zero-based index is in use, or no ID is left.
-  case refused(IDSpace.Refusal, subnet: Int)
+  case refused(IDSpace.ReservationError, subnet: Int)
 }

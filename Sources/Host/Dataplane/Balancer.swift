@@ -3,11 +3,11 @@ import SimBase
 import SimKernel
 
 /// The tasks of a service across which a node load-balances connections.
-public struct Rotation: Sendable {
+public struct ServiceBackends: Sendable {
   /// The service's ID.
   public let service: String
   /// The service's tasks, in round-robin order.
-  public let places: [NetworkView.Place]
+  public let places: [NetworkView.KnownEndpoint]
 }
 
 /// The round-robin (IPVS) load balancer. Each node keeps its own position for each service and network.
@@ -17,22 +17,22 @@ public struct Rotation: Sendable {
 ///
 /// Source: Linux `net/netfilter/ipvs/ip_vs_rr.c`; moby/moby `daemon/libnetwork/service_linux.go`.
 public struct Balancer: Sendable {
-  private struct Turn: Hashable, Comparable, Sendable {
+  private struct CursorKey: Hashable, Comparable, Sendable {
     var node: HostID
     var network: EngineNetworkID
     var service: String
-    static func < (a: Turn, b: Turn) -> Bool {
+    static func < (a: CursorKey, b: CursorKey) -> Bool {
       (a.node, a.network, a.service) < (b.node, b.network, b.service)
     }
   }
 
-  private var last = Table<Turn, ContainerID>()
+  private var last = Table<CursorKey, ContainerID>()
 
   public init() {}
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
-  public mutating func next(of rotation: Rotation, on network: EngineNetworkID, at node: HostID) -> NetworkView.Place? {
-    let key = Turn(node: node, network: network, service: rotation.service)
+  public mutating func next(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView.KnownEndpoint? {
+    let key = CursorKey(node: node, network: network, service: rotation.service)
     let places = rotation.places
     let start = last[key].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0
     for step in places.indices {
@@ -45,7 +45,7 @@ public struct Balancer: Sendable {
   }
 
   /// Resets the round-robin positions of a node that has restarted.
-  public mutating func forget(_ node: HostID) {
+  public mutating func reset(_ node: HostID) {
     for key in last.keys where key.node == node { last[key] = nil }
   }
 }

@@ -26,7 +26,7 @@ public struct EndpointTable: Sendable {
   private(set) var lastChange = Instant.zero
 
   /// How long a departed endpoint's record is retained, since a node with disrupted gossip may still see it.
-  private static let memory = Duration.minutes(5)
+  private static let retention = Duration.minutes(5)
 
   /// The sorted routing mesh ports of all services that have a task.
   public var meshPorts: [MeshPort] {
@@ -62,7 +62,7 @@ public struct EndpointTable: Sendable {
   public init() {}
 
   /// Applies an endpoint event from a node's engine.
-  public mutating func take(_ news: EndpointNews, of owner: HostID, at now: Instant) {
+  public mutating func apply(_ news: EndpointNews, of owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
     switch news {
@@ -79,7 +79,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// Marks all endpoints of a node that has restarted as having left.
-  public mutating func forget(_ owner: HostID, at now: Instant) {
+  public mutating func removeEndpoints(_ owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
     for network in entries.keys {
@@ -96,7 +96,7 @@ public struct EndpointTable: Sendable {
   ) {
     change(network, container, of: owner) { if $0.left == nil { $0.left = now } }
     entries.update(network) { list in
-      list.removeAll { $0.left.map { now - $0 > EndpointTable.memory } ?? false }
+      list.removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
     }
     if entries[network]?.isEmpty ?? false { entries[network] = nil }
   }

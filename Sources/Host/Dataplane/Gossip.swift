@@ -15,7 +15,7 @@ import SimKernel
 /// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
 public struct Gossip: Sendable {
   /// The state of disrupted gossip from one node to an observer.
-  enum Hearing: Sendable, Equatable {
+  enum PeerState: Sendable, Equatable {
     /// Nothing has been received since `since`. The observer drops the peer at `forgets`.
     case silent(since: Instant, forgets: Instant)
     /// The observer had dropped the peer, and receives its full state again at this instant.
@@ -31,7 +31,7 @@ public struct Gossip: Sendable {
   }
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
-  private var hearings = Table<Pair, Hearing>()
+  private var peerStates = Table<Pair, PeerState>()
   /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, and since when.
   private(set) var withoutBulk = Table<HostID, Instant>()
   /// The packet loss of nodes that have some, in percent.
@@ -65,9 +65,9 @@ public struct Gossip: Sendable {
   /// - Parameters:
   ///   - hosts: all nodes.
   ///   - reach: the direct two-way connectivity of two nodes. Other nodes can relay updates between them.
-  public mutating func changed(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> Reach) {
-    let whole = Gossip.groups(hosts) { reach($0, $1) == .whole }
-    let any = Gossip.groups(hosts) { reach($0, $1) != .none }
+  public mutating func updateConnectivity(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> Reach) {
+    let whole = Gossip.connectedComponents(hosts) { reach($0, $1) == .whole }
+    let any = Gossip.connectedComponents(hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
     var verdicts = Table<Pair, Instant>()
     for observer in hosts {
@@ -77,18 +77,18 @@ public struct Gossip: Sendable {
         let pair = Pair(observer: observer, owner: owner)
         let hears = any[owner.index] == any[observer.index]
         if !hears { place += 1 }
-        let next: Hearing? =
+        let next: PeerState? =
           if !hears {
-            silence(
+            unreachableState(
               pair, known: hosts.count, peers: peers.count, place: place, at: now,
               verdict: &verdicts[Pair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture])
           } else if whole[owner.index] != whole[observer.index] {
-            inBulk(pair, at: now)
+            bulkOnlyState(pair, at: now)
           } else {
-            recovery(pair, at: now)
+            recoveryState(pair, at: now)
           }
-        if next != hearings[pair] {
-          hearings[pair] = next
+        if next != peerStates[pair] {
+          peerStates[pair] = next
           revision += 1
         }
       }
@@ -111,16 +111,16 @@ public struct Gossip: Sendable {
   }
 
   /// Records that a node left gracefully, so that connected peers drop it without waiting for failure detection.
-  public mutating func left(_ host: HostID, _ others: [HostID], at now: Instant) {
-    for other in others where other != host && !hearings.contains(Pair(observer: other, owner: host)) {
-      hearings[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
+  public mutating func nodeLeft(_ host: HostID, _ others: [HostID], at now: Instant) {
+    for other in others where other != host && !peerStates.contains(Pair(observer: other, owner: host)) {
+      peerStates[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
     }
     revision += 1
   }
 
   /// Resets the gossip state of a node that has restarted, so that it receives updates from all peers again.
-  public mutating func started(_ host: HostID) {
-    for pair in hearings.keys where pair.observer == host { hearings[pair] = nil }
+  public mutating func nodeStarted(_ host: HostID) {
+    for pair in peerStates.keys where pair.observer == host { peerStates[pair] = nil }
     revision += 1
   }
 
@@ -131,13 +131,13 @@ public struct Gossip: Sendable {
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
   public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
-    hearings[Pair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
+    peerStates[Pair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
   }
 
   /// Returns whether every node's view of the table has stopped changing, assuming no further events.
-  public func hasTold(_ table: EndpointTable, by now: Instant) -> Bool {
+  public func hasConverged(_ table: EndpointTable, by now: Instant) -> Bool {
     losses.isEmpty && now - table.lastChange > Gossip.longestDelay
-      && hearings.allSatisfy { _, hearing in
+      && peerStates.allSatisfy { _, hearing in
         switch hearing {
         case .silent(_, let instant), .returning(let instant): instant <= now
         case .inBulk: false
@@ -149,7 +149,7 @@ public struct Gossip: Sendable {
   /// its own delay.
   func horizon(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
-    if !hearings.isEmpty, let hearing = hearings[Pair(observer: observer, owner: owner)] {
+    if !peerStates.isEmpty, let hearing = peerStates[Pair(observer: observer, owner: owner)] {
       switch hearing {
       case .silent(let since, let forgets): return now < forgets ? since : nil
       case .returning(let instant): if now < instant { return nil }
@@ -171,10 +171,10 @@ public struct Gossip: Sendable {
 
   // MARK: Failure detection
 
-  private mutating func silence(
+  private mutating func unreachableState(
     _ pair: Pair, known: Int, peers: Int, place: Int, at now: Instant, verdict: inout Instant
-  ) -> Hearing {
-    if let hearing = hearings[pair] {
+  ) -> PeerState {
+    if let hearing = peerStates[pair] {
       if case .silent = hearing { return hearing }
       if case .returning = hearing { return .silent(since: now, forgets: now) }
     }
@@ -217,24 +217,24 @@ public struct Gossip: Sendable {
 
   // MARK: Recovery
 
-  private func inBulk(_ pair: Pair, at now: Instant) -> Hearing {
-    if let hearing = hearings[pair], case .inBulk = hearing { return hearing }
+  private func bulkOnlyState(_ pair: Pair, at now: Instant) -> PeerState {
+    if let hearing = peerStates[pair], case .inBulk = hearing { return hearing }
     return .inBulk(since: now)
   }
 
-  private mutating func recovery(_ pair: Pair, at now: Instant) -> Hearing? {
-    switch hearings[pair] {
+  private mutating func recoveryState(_ pair: Pair, at now: Instant) -> PeerState? {
+    switch peerStates[pair] {
     case nil, .inBulk: return nil
     case .silent(_, let forgets) where now < forgets: return nil
     case .returning(let instant) where instant <= now: return nil
-    case .returning: return hearings[pair]
+    case .returning: return peerStates[pair]
     // Every second, each node tries to reconnect to one of the members that it has dropped.
     case .silent: return .returning(now + .milliseconds(100) + dice.duration(in: .zero ..< .milliseconds(900)))
     }
   }
 
   /// Returns the number of each node's connected component, indexed by host.
-  private static func groups(_ hosts: [HostID], _ reach: (HostID, HostID) -> Bool) -> [Int] {
+  private static func connectedComponents(_ hosts: [HostID], _ reach: (HostID, HostID) -> Bool) -> [Int] {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {
       var found = [first]

@@ -9,7 +9,7 @@ import SimSockets
 /// `daemon/libnetwork/service_linux.go`; measured on a real 28.5.2 swarm.
 public struct NetworkView: Sendable {
   /// A container's endpoint as this node knows it from gossip.
-  public struct Place: Sendable, Equatable {
+  public struct KnownEndpoint: Sendable, Equatable {
     /// The node that the container is on.
     public let owner: HostID
     public let record: EndpointRecord
@@ -18,7 +18,7 @@ public struct NetworkView: Sendable {
   }
 
   /// The known endpoints, in the node's load-balancing order.
-  public private(set) var places: [Place] = []
+  public private(set) var places: [KnownEndpoint] = []
 
   public init() {}
 
@@ -41,11 +41,11 @@ public struct NetworkView: Sendable {
           ?? false
       }
       if !hasHeard(of: entry.joined, 0) || hasHeard(of: entry.left, 1) { continue }
-      places.append(Place(owner: entry.owner, record: entry.record, isDisabled: hasHeard(of: entry.disabled, 2)))
+      places.append(KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasHeard(of: entry.disabled, 2)))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
     // Gossip order is unpredictable, so this approximates it by the distance between node indexes.
-    func distance(_ place: Place) -> Int { abs(place.owner.index - observer.index) }
+    func distance(_ place: KnownEndpoint) -> Int { abs(place.owner.index - observer.index) }
     places.sort { a, b in
       (distance(a), a.owner, a.record.address) > (distance(b), b.owner, b.record.address)
     }
@@ -53,7 +53,7 @@ public struct NetworkView: Sendable {
 
   /// Creates the view of a local network, which is always up to date.
   public init(_ records: [EndpointRecord], on host: HostID) {
-    places = records.map { Place(owner: host, record: $0, isDisabled: false) }
+    places = records.map { KnownEndpoint(owner: host, record: $0, isDisabled: false) }
   }
 
   // MARK: DNS
@@ -63,14 +63,14 @@ public struct NetworkView: Sendable {
     let name = name.lowercased()
     let isForTasks = name.hasPrefix("tasks.")
     let service = isForTasks ? String(name.dropFirst(6)) : name
-    let tasks = places.filter { $0.record.service?.isCalled(service) ?? false }
+    let tasks = places.filter { $0.record.service?.hasName(service) ?? false }
     if !isForTasks, let address = tasks.lazy.compactMap({ $0.record.service?.virtualAddress }).first {
       // The service name resolves as long as any task exists, even one that is stopping.
       return [address]
     }
     var found = tasks.filter { !$0.isDisabled }.map(\.record.address)
     if found.isEmpty && !isForTasks {
-      found = places.filter { !$0.isDisabled && $0.record.isCalled(name) }.map(\.record.address)
+      found = places.filter { !$0.isDisabled && $0.record.hasName(name) }.map(\.record.address)
     }
     return found.isEmpty ? nil : found
   }
@@ -83,22 +83,22 @@ public struct NetworkView: Sendable {
   // MARK: Load balancing
 
   /// Returns the known endpoint that has this address, if any.
-  public func place(at address: IPv4Address) -> Place? { places.first { $0.record.address == address } }
+  public func endpoint(at address: IPv4Address) -> KnownEndpoint? { places.first { $0.record.address == address } }
 
   /// Returns the tasks behind a virtual IP; nil if the virtual IP is unknown.
-  public func tasks(behind address: IPv4Address) -> Rotation? {
+  public func tasks(behind address: IPv4Address) -> ServiceBackends? {
     let tasks = places.filter { $0.record.service?.virtualAddress == address }
-    return tasks.first?.record.service.map { Rotation(service: $0.id, places: tasks) }
+    return tasks.first?.record.service.map { ServiceBackends(service: $0.id, places: tasks) }
   }
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
-  public func tasks(behind port: UInt16, over transport: Transport) -> (rotation: Rotation, port: UInt16)? {
-    func mesh(_ place: Place) -> MeshPort? {
+  public func tasks(behind port: UInt16, over transport: Transport) -> (rotation: ServiceBackends, port: UInt16)? {
+    func mesh(_ place: KnownEndpoint) -> MeshPort? {
       place.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
     guard let first = places.first(where: { mesh($0) != nil }), let service = first.record.service else { return nil }
     let tasks = places.filter { $0.record.service?.id == service.id && mesh($0) != nil }
-    return (Rotation(service: service.id, places: tasks), mesh(first)?.target ?? port)
+    return (ServiceBackends(service: service.id, places: tasks), mesh(first)?.target ?? port)
   }
 
   /// The distinct routing mesh ports that services publish, sorted.
@@ -114,9 +114,9 @@ public struct NetworkView: Sendable {
 }
 
 extension ServiceRecord {
-  fileprivate func isCalled(_ name: String) -> Bool { names.contains { $0.lowercased() == name } }
+  fileprivate func hasName(_ name: String) -> Bool { names.contains { $0.lowercased() == name } }
 }
 
 extension EndpointRecord {
-  fileprivate func isCalled(_ name: String) -> Bool { names.contains { $0.lowercased() == name } }
+  fileprivate func hasName(_ name: String) -> Bool { names.contains { $0.lowercased() == name } }
 }

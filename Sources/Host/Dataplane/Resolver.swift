@@ -25,7 +25,7 @@ public enum Resolver {
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
   public static func answer(
-    _ question: NameQuestion, on networks: [NamedNetwork], dice: inout Dice
+    _ question: NameLookup, on networks: [NamedNetwork], dice: inout Dice
   ) -> NameAnswer? {
     switch question.kind {
     case .host, .a:

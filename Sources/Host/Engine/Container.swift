@@ -4,7 +4,7 @@ import Workloads
 
 /// Identifies the swarm task that a container runs. The task labels are derived from this, so that thousands of tasks
 /// can share one container config.
-public struct TaskMark: Hashable, Sendable {
+public struct TaskIdentity: Hashable, Sendable {
   public var nodeID: String
   public var serviceID: String
   public var serviceName: String
@@ -137,7 +137,7 @@ public struct Container: Sendable {
   /// Docker's `HostConfig`: resource limits, port bindings and mounts.
   public internal(set) var host: Shared<HostConfig>
   /// The swarm task that the container runs; nil for a standalone container.
-  public let task: Shared<TaskMark>?
+  public let task: Shared<TaskIdentity>?
   public let image: ImageID
   /// The resolved mounts, with volumes under their actual names.
   public let mounts: [Mount]

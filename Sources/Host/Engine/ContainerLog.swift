@@ -113,7 +113,7 @@ private struct PackedLines: Sendable {
 
   private static var isError: UInt32 { 1 << 31 }
   private static var isWhole: UInt32 { 1 << 30 }
-  private static var place: UInt32 { isWhole - 1 }
+  private static var offsetMask: UInt32 { isWhole - 1 }
 
   /// Returns the approximate number of bytes that a packed line uses.
   static func size(of line: LogLine) -> Int { line.text.utf8.count + 8 }
@@ -137,8 +137,8 @@ private struct PackedLines: Sendable {
   }
 
   subscript(place: Int) -> LogLine {
-    let start = place == 0 ? 0 : Int(ends[place - 1] & PackedLines.place)
-    let end = Int(ends[place] & PackedLines.place)
+    let start = place == 0 ? 0 : Int(ends[place - 1] & PackedLines.offsetMask)
+    let end = Int(ends[place] & PackedLines.offsetMask)
     var low = 0
     var high = instants.count
     while high - low > 1 {

@@ -11,7 +11,7 @@ enum ContainerName {
   }
 
   /// Generates a random `adjective_scientist` name. Retries after a name conflict append a digit.
-  static func drawn(from dice: inout Dice, attempt: Int) -> String {
+  static func random(from dice: inout Dice, attempt: Int) -> String {
     let mood = dice.pick(moods) ?? "calm"
     let person = dice.pick(people) ?? "noether"
     return "\(mood)_\(person)" + (attempt > 0 ? String(dice.below(10)) : "")

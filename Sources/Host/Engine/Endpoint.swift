@@ -7,7 +7,7 @@ public struct EndpointSettings: Equatable, Sendable {
   /// The requested IPv4 address. The swarm always specifies one.
   public var address: IPv4Address?
   /// Whether the swarm assigned the address for this run only, rather than the user requesting it.
-  public var isAddressLent = false
+  public var isAddressSwarmAssigned = false
   /// The requested MAC address.
   public var macAddress: String?
   /// `--link` options.
@@ -18,11 +18,11 @@ public struct EndpointSettings: Equatable, Sendable {
   public var gatewayPriority = 0
 
   /// Whether the request had an `IPAMConfig`, even an empty one.
-  public var speaksOfAddresses = false
+  public var specifiesAddresses = false
   /// Whether the request had a list of aliases, even an empty one.
-  public var speaksOfAliases = false
+  public var specifiesAliases = false
   /// Whether the request had driver options, even an empty map.
-  public var speaksOfOptions = false
+  public var specifiesOptions = false
   /// The requested IPv6 address, unparsed.
   public var address6 = ""
   /// The requested link-local addresses, unparsed.
@@ -33,21 +33,21 @@ public struct EndpointSettings: Equatable, Sendable {
 
 extension EndpointSettings {
   /// Whether `docker inspect` shows an `IPAMConfig` for the endpoint.
-  public var hasAddresses: Bool { address != nil || speaksOfAddresses }
+  public var hasAddresses: Bool { address != nil || specifiesAddresses }
 }
 
 extension EndpointSettings: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&aliases)
     a.field(&address)
-    a.field(&isAddressLent)
+    a.field(&isAddressSwarmAssigned)
     a.field(&macAddress)
     a.field(&links)
     a.field(&driverOptions)
     a.field(&gatewayPriority)
-    a.field(&speaksOfAddresses)
-    a.field(&speaksOfAliases)
-    a.field(&speaksOfOptions)
+    a.field(&specifiesAddresses)
+    a.field(&specifiesAliases)
+    a.field(&specifiesOptions)
     a.field(&address6)
     a.field(&linkLocalAddresses)
   }
@@ -58,7 +58,7 @@ public struct Endpoint: Equatable, Sendable {
   /// The network's ID; empty while only the network's name is known.
   public internal(set) var network: EngineNetworkID
   /// The name of a requested network that did not exist yet. It is looked up again when the container starts.
-  public internal(set) var wanted: String?
+  public internal(set) var pendingNetworkName: String?
   /// The requested settings, if any.
   public internal(set) var settings: Shared<EndpointSettings>?
   /// The IPv4 address while the container runs; always nil on the `host` and `none` networks.
@@ -68,9 +68,9 @@ public struct Endpoint: Equatable, Sendable {
   /// Whether the endpoint is up, which it is while the container is starting or running.
   public internal(set) var isUp = false
   /// Whether the endpoint has DNS names, which it gets at the first start or from `docker network connect`.
-  public internal(set) var isNamed = false
+  public internal(set) var hasDNSNames = false
   /// The offset of the endpoint's address in the network's IPv6 subnet, unless one was requested. Not archived.
-  var place6: UInt16 = 0
+  var ipv6Offset: UInt16 = 0
 
   /// Creates an endpoint that is not up yet.
   public init(_ network: EngineNetworkID, settings: Shared<EndpointSettings>? = nil) {
@@ -80,8 +80,8 @@ public struct Endpoint: Equatable, Sendable {
 
   /// Returns the IPv6 address while the endpoint is up. The address is only displayed and carries no traffic.
   public func address6(on record: NetworkRecord?) -> NetworkAddress? {
-    guard isUp, let block = record?.block6 else { return nil }
-    return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(place6))
+    guard isUp, let block = record?.ipv6Config else { return nil }
+    return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(ipv6Offset))
   }
 
   /// Returns the endpoint's ID, or nil if the endpoint is down.
@@ -116,14 +116,14 @@ extension Endpoint: Archivable {
   public init() { self.init(EngineNetworkID()) }
   public mutating func archive(_ a: inout Archive) {
     a.field(&network)
-    a.field(&wanted)
+    a.field(&pendingNetworkName)
     var asked = settings?.value
     a.field(&asked)
     if a.isReading { settings = asked.map { Shared($0) } }
     a.field(&address)
     a.field(&generation)
     a.field(&isUp)
-    a.field(&isNamed)
+    a.field(&hasDNSNames)
   }
 }
 

@@ -73,31 +73,31 @@ public enum EndpointNews: Sendable, Equatable {
 /// Announcing container endpoints to other nodes.
 extension Engine {
   /// Whether there are endpoint events that have not been drained yet.
-  public var hasEndpointNews: Bool { !memory.endpointNews.isEmpty }
+  public var hasEndpointEvents: Bool { !memory.endpointEvents.isEmpty }
 
   /// Removes and returns the pending endpoint events, oldest first.
-  public mutating func drainEndpointNews() -> [EndpointNews] {
-    defer { memory.endpointNews = [] }
-    return memory.endpointNews
+  public mutating func drainEndpointEvents() -> [EndpointNews] {
+    defer { memory.endpointEvents = [] }
+    return memory.endpointEvents
   }
 
   /// Adds a ready task's container to its service's load balancer and announces its DNS names.
   ///
   /// - Parameter services: the service's record on each swarm network.
-  public mutating func enable(_ id: ContainerID, as services: Table<EngineNetworkID, ServiceRecord>) {
+  public mutating func activateServiceBinding(_ id: ContainerID, as services: Table<EngineNetworkID, ServiceRecord>) {
     guard let number = disk.numbers[id] else { return }
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }
-      declare(service.ports, of: number)
+      listenOnTargetPorts(service.ports, of: number)
       announce(endpoint, of: number, service)
     }
   }
 
   /// Removes a stopping task's container from load balancing and DNS.
-  public mutating func disable(_ id: ContainerID) { tell(.disabled(id)) }
+  public mutating func deactivateServiceBinding(_ id: ContainerID) { queueEndpointEvent(.disabled(id)) }
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
-  mutating func announceIfPlain(_ endpoint: Endpoint, of number: ContainerNumber) {
+  mutating func announceIfStandalone(_ endpoint: Endpoint, of number: ContainerNumber) {
     if disk.containers[existing: number].task == nil { announce(endpoint, of: number, nil) }
   }
 
@@ -107,14 +107,14 @@ extension Engine {
     else { return }
     let container = disk.containers[existing: number]
     let names = container.names(on: endpoint)
-    tell(
+    queueEndpointEvent(
       .joined(
         EndpointRecord(
           network: record.id, container: container.id, address: address, names: names, service: service)))
   }
 
   /// Queues an endpoint event for other nodes. An engine outside a lab has no peers and discards it.
-  mutating func tell(_ news: EndpointNews) { if config.reachesLab { memory.endpointNews.append(news) } }
+  mutating func queueEndpointEvent(_ news: EndpointNews) { if config.isConnectedToLab { memory.endpointEvents.append(news) } }
 }
 
 extension Container {

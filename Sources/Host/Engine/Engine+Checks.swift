@@ -8,24 +8,24 @@ import Workloads
 /// send are understood.
 extension Engine {
   /// Runs a known health check command. Returns nil if the command is not one, or targets another host.
-  func checkServer(_ words: [String], of number: ContainerNumber) -> Finished? {
+  func runServerCheck(_ words: [String], of number: ContainerNumber) -> BuiltinCommandResult? {
     let isUp = isAnswering(number)
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
-    func answer(_ text: String, otherwise refusal: String, code: Int32 = 1) -> Finished {
-      isUp ? Finished(output: text + "\n") : Finished(code: code, error: refusal + "\n")
+    func answer(_ text: String, otherwise refusal: String, code: Int32 = 1) -> BuiltinCommandResult {
+      isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
     }
     switch name {
     case "pg_isready":
-      if !Engine.asksItself(words) { return nil }
-      if words.contains("-q") { return Finished(code: isUp ? 0 : 2) }
+      if !Engine.targetsLocalhost(words) { return nil }
+      if words.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
       let prefix = "/var/run/postgresql:5432 - "
-      return Finished(code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
+      return BuiltinCommandResult(code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      if !Engine.asksItself(words) { return nil }
+      if !Engine.targetsLocalhost(words) { return nil }
       return answer(
         "mysqld is alive",
         otherwise: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
-    case "healthcheck.sh": return Finished(code: isUp ? 0 : 1)
+    case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":
       return answer(
         words.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
@@ -48,10 +48,10 @@ extension Engine {
   }
 
   /// Returns the exit code of a health check command that is not simulated: 0 if the server is up, otherwise 1.
-  func checkCode(of number: ContainerNumber) -> Int32 { isAnswering(number) ? 0 : 1 }
+  func fallbackHealthExitCode(of number: ContainerNumber) -> Int32 { isAnswering(number) ? 0 : 1 }
 
   /// Returns whether a health check command targets the local host.
-  private static func asksItself(_ words: [String]) -> Bool {
+  private static func targetsLocalhost(_ words: [String]) -> Bool {
     var host: String?
     for (index, word) in words.enumerated() {
       if word == "-h" || word == "--host" { host = index + 1 < words.count ? words[index + 1] : nil }

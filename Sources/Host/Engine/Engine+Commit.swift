@@ -18,10 +18,10 @@ extension Engine {
   }
 
   /// Returns the image with the contents of all layers loaded, for use as the base of another image.
-  public func base(_ image: Image) -> Image {
+  public func withLayerContents(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
-    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).filled(image.layers)
+    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(image.layers)
     return base
   }
 
@@ -38,7 +38,7 @@ extension Engine {
   /// Infers the persona of an imported image from its names, or else from its files.
   public func persona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
-      if let known = config.library.value.likeness(of: name) { return (known.name, name.tag ?? known.tags.first) }
+      if let known = config.library.value.matchingPersona(of: name) { return (known.name, name.tag ?? known.tags.first) }
     }
     if files.exists("/etc/alpine-release") { return ("alpine", nil) }
     if files.exists("/bin/busybox") { return ("busybox", nil) }
@@ -56,10 +56,10 @@ extension Engine {
   }
 
   /// Adds an image to the image store.
-  public mutating func keep(_ image: Image) { disk.images[image.id] = image }
+  public mutating func storeImage(_ image: Image) { disk.images[image.id] = image }
 
   /// Tags an image, moving the tag from any other image that had it.
-  public mutating func name(_ id: ImageID, _ reference: ImageReference, at now: Instant) {
+  public mutating func assignTag(_ id: ImageID, _ reference: ImageReference, at now: Instant) {
     disk.imageNames[reference.withDefaultTag.familiar] = id
     disk.tagged[id] = now
     // A local image's persona depends on its names, so refresh the cached one that running containers use.
@@ -69,7 +69,7 @@ extension Engine {
   /// Emits an image event.
   ///
   /// Source: moby/moby `daemon/images/image_events.go` (`LogImageEvent`).
-  public mutating func tell(
+  public mutating func emitEvent(
     _ action: String, ofImage id: ImageID, name: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let actor = "sha256:\(id)"
@@ -79,6 +79,6 @@ extension Engine {
 
   /// Returns the locally created child images of an image, newest first.
   public func children(of id: ImageID?) -> [Image] {
-    images.filter { $0.parent == id && $0.isOwn }.sorted { ($1.created, $1.id) < ($0.created, $0.id) }
+    images.filter { $0.parent == id && $0.isLocallyCreated }.sorted { ($1.created, $1.id) < ($0.created, $0.id) }
   }
 }

@@ -87,9 +87,9 @@ extension Engine {
     for id in disk.networks.keys {
       disk.networks.update(id) { record in
         record.used = IDSpace(0...UInt32.max)
-        if let gateway = record.gateway { _ = record.take(gateway) }
+        if let gateway = record.gateway { _ = record.reserve(gateway) }
         for text in record.subnets.flatMap({ $0.auxiliary.values }) {
-          if let address = IPv4Address(text) { _ = record.take(address) }
+          if let address = IPv4Address(text) { _ = record.reserve(address) }
         }
       }
     }

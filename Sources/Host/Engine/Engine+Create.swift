@@ -10,7 +10,7 @@ public struct ContainerSpec: Sendable {
   /// The networks to join, by name or ID, in addition to or instead of the network mode.
   public var networks: [NetworkRequest] = []
   /// The swarm task that the container runs, if any.
-  public var task: TaskMark?
+  public var task: TaskIdentity?
 
   /// A network to join.
   public struct NetworkRequest: Sendable {
@@ -53,20 +53,20 @@ extension Engine {
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try image(spec.config.value.image)
     // A simulated image's defaults do not apply to the real image of the same name.
-    let skipsImageDefaults = asksToBeReal(spec.config.value) && !image.isReal
-    let filled = skipsImageDefaults ? spec.config : fill(spec.config, from: image)
+    let skipsImageDefaults = hasRealLabel(spec.config.value) && !image.isReal
+    let filled = skipsImageDefaults ? spec.config : mergedConfig(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !skipsImageDefaults { throw .noCommand }
     try checkMachineLimit(for: spec)
-    let id: ContainerID = drawID()
+    let id: ContainerID = randomID()
     try checkDiskSpace(for: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
     let mounts = try resolveMounts(filled.value, spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
-      id: id, name: name, created: now, config: filled, host: shared(spec.host), task: spec.task.map { Shared($0) },
+      id: id, name: name, created: now, config: filled, host: interned(spec.host), task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
-    try noteLinks(of: name, spec.host.value)
+    try registerLinks(of: name, spec.host.value)
     _ = disk.insert(container)
     post(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
     return id
@@ -119,7 +119,7 @@ extension Engine {
       }
       if check.retries < 0 { throw .invalidConfig(.negativeRetries) }
     }
-    if let error = host.fault(cpus: self.config.cpus) { throw .invalidConfig(error) }
+    if let error = host.validationError(cpus: self.config.cpus) { throw .invalidConfig(error) }
     for text in host.volumesFrom ?? [] {
       let name = String(text.prefix { $0 != ":" })
       if (try? find(.typed(name))) == nil { throw .invalidConfig(.volumesFrom(name)) }
@@ -153,14 +153,14 @@ extension Engine {
     if host.networkMode == "host" && !(host.links ?? []).isEmpty { throw .invalidConfig(.linksWithHostNetwork) }
   }
 
-  private mutating func fill(_ given: Shared<ContainerConfig>, from image: Image) -> Shared<ContainerConfig> {
+  private mutating func mergedConfig(_ given: Shared<ContainerConfig>, from image: Image) -> Shared<ContainerConfig> {
     if let last = memory.lastFill, last.given == given, last.image == image.id { return last.filled }
-    let filled = Shared(given.value.filled(from: image.config))
+    let filled = Shared(given.value.merged(from: image.config))
     memory.lastFill = (given, image.id, filled)
     return filled
   }
 
-  private mutating func shared(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
+  private mutating func interned(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
     if let last = memory.lastHost, last == host { return last }
     memory.lastHost = host
     return host
@@ -176,7 +176,7 @@ extension Engine {
       return bare
     }
     for attempt in 0..<6 {
-      let drawn = drawName(attempt: attempt)
+      let drawn = randomName(attempt: attempt)
       if !disk.names.contains(drawn) { return drawn }
     }
     return id.short
@@ -198,11 +198,11 @@ extension Engine {
       let settings = request.settings.map { Shared($0) }
       guard let record = try? network(request.network) else {
         var endpoint = Endpoint(EngineNetworkID(), settings: settings)
-        endpoint.wanted = request.network
+        endpoint.pendingNetworkName = request.network
         endpoints.append(endpoint)
         continue
       }
-      try check(request.settings, on: record, atCreate: true)
+      try validateEndpoint(request.settings, on: record, atCreate: true)
       if spec.task == nil, requests.count > 1 && ["host", "null"].contains(record.driver) {
         throw .network(record.driver == "null" ? .severalWithNone : .connectToHost)
       }

@@ -7,7 +7,7 @@ extension Engine {
   /// Throws if the endpoint settings are invalid for the network.
   ///
   /// Source: measured, a real 28.5.2 engine.
-  public func check(
+  public func validateEndpoint(
     _ settings: EndpointSettings?, on record: NetworkRecord, atCreate: Bool
   ) throws(EngineError) {
     guard let settings else { return }
@@ -26,7 +26,7 @@ extension Engine {
         problems.append("no configured subnet or ip-range contain the IP address \(address)")
       }
     }
-    if let address = NetworkAddress(settings.address6), record.block6?.subnet.contains(address) == false {
+    if let address = NetworkAddress(settings.address6), record.ipv6Config?.subnet.contains(address) == false {
       problems.append("no configured subnet or ip-range contain the IP address \(settings.address6)")
     }
     if !problems.isEmpty { throw .network(.badEndpoint(problems, network: atCreate ? record.name : nil)) }
@@ -48,16 +48,16 @@ extension Engine {
       if endpoints.count > 1, endpoints.contains(where: { disk.networks[$0.network]?.driver == "host" }) {
         throw .network(.connectToHost)
       }
-      for index in endpoints.indices { try bringUp(index, of: number) }
+      for index in endpoints.indices { try bringUpEndpoint(index, of: number) }
       try joinGatewayBridge(number, at: now, into: &out)
       try bindPorts(number)
     } catch {
-      takeDown(number)
+      tearDownEndpoints(number)
       throw error
     }
     let container = disk.containers[existing: number]
     for endpoint in container.endpoints {
-      announceIfPlain(endpoint, of: number)
+      announceIfStandalone(endpoint, of: number)
       if let record = disk.networks[endpoint.network] {
         post(networkEvent("connect", record, container: container.id, at: now), into: &out)
       }
@@ -67,7 +67,7 @@ extension Engine {
   /// Releases an exited container's addresses and ports, and emits `disconnect` events.
   mutating func leaveNetworks(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     let container = disk.containers[existing: number]
-    takeDown(number)
+    tearDownEndpoints(number)
     for endpoint in container.endpoints where endpoint.isUp {
       if let record = disk.networks[endpoint.network] {
         post(networkEvent("disconnect", record, container: container.id, at: now), into: &out)
@@ -86,21 +86,21 @@ extension Engine {
     if !other.state.isRunning { throw .network(.joinStopped(name: name, status: other.state.status.text)) }
   }
 
-  private mutating func bringUp(_ index: Int, of number: ContainerNumber) throws(EngineError) {
+  private mutating func bringUpEndpoint(_ index: Int, of number: ContainerNumber) throws(EngineError) {
     let endpoint = disk.containers[existing: number].endpoints[index]
-    let name = endpoint.wanted ?? endpoint.network.description
-    guard let record = endpoint.wanted == nil ? disk.networks[endpoint.network] : try? network(name) else {
+    let name = endpoint.pendingNetworkName ?? endpoint.network.description
+    guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? network(name) else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
-    let place6 = try freePlace6(on: record, asked: endpoint.settings?.value.address6 ?? "")
+    let place6 = try freeIPv6Offset(on: record, asked: endpoint.settings?.value.address6 ?? "")
     let address = try takeAddress(on: record, asked: endpoint.settings?.value.address)
     disk.containers.update(number) { container in
       container.endpoints[index].network = record.id
-      container.endpoints[index].wanted = nil
+      container.endpoints[index].pendingNetworkName = nil
       container.endpoints[index].address = address
-      container.endpoints[index].place6 = place6
+      container.endpoints[index].ipv6Offset = place6
       container.endpoints[index].generation += 1
-      container.endpoints[index].isNamed = true
+      container.endpoints[index].hasDNSNames = true
       container.endpoints[index].isUp = true
     }
   }
@@ -110,10 +110,10 @@ extension Engine {
     // The swarm allocates these addresses; the engine only applies them.
     if record.hasSwarmAddresses { return asked }
     if let asked {
-      if !disk.networks[existing: record.id].take(asked) { throw .network(.addressInUse) }
+      if !disk.networks[existing: record.id].reserve(asked) { throw .network(.addressInUse) }
       return asked
     }
-    guard let free = disk.networks[existing: record.id].takeAddress() else {
+    guard let free = disk.networks[existing: record.id].allocateAddress() else {
       throw .network(.addressesUsedUp(name: record.name, id: record.id.description))
     }
     return free
@@ -121,8 +121,8 @@ extension Engine {
 
   /// Returns the lowest free offset in a network's IPv6 subnet; 0 if there is no subnet or a free address was
   /// requested.
-  private func freePlace6(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
-    guard let (subnet, gateway) = record.block6 else { return 0 }
+  private func freeIPv6Offset(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
+    guard let (subnet, gateway) = record.ipv6Config else { return 0 }
     let taken = [gateway.ipv6Text] + members(of: record.id).compactMap(\.address6)
     func isFree(_ address: NetworkAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
     if let address = NetworkAddress(asked) {
@@ -164,7 +164,7 @@ extension Engine {
     disk.containers.update(number) { $0.gatewayEndpoint = nil }
   }
 
-  private mutating func takeDown(_ number: ContainerNumber) {
+  private mutating func tearDownEndpoints(_ number: ContainerNumber) {
     let container = disk.containers[existing: number]
     for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? []) where endpoint.isUp {
       if let address = endpoint.address, !(disk.networks[endpoint.network]?.hasSwarmAddresses ?? true) {
@@ -173,7 +173,7 @@ extension Engine {
     }
     for bound in container.boundPorts { release(bound, of: number) }
     if container.endpoints.contains(where: { $0.isUp && disk.networks[$0.network]?.hasSwarmAddresses ?? false }) {
-      tell(.left(container.id, nil))
+      queueEndpointEvent(.left(container.id, nil))
     }
     disk.containers.update(number) { $0.leaveNetworks() }
   }
@@ -192,8 +192,8 @@ extension Engine {
       // For a stopped container, an unknown network is reported only when the container starts.
       if memory.running.contains(number) { throw isInSwarm ? .network(.couldNotAttach(networkText)) : error }
       var endpoint = Endpoint(EngineNetworkID(), settings: settings.map { Shared($0) })
-      endpoint.wanted = networkText
-      let index = container.endpoints.firstIndex { $0.wanted == networkText } ?? container.endpoints.count
+      endpoint.pendingNetworkName = networkText
+      let index = container.endpoints.firstIndex { $0.pendingNetworkName == networkText } ?? container.endpoints.count
       disk.containers.update(number) { container in
         if index < container.endpoints.count { container.endpoints.remove(at: index) }
         container.endpoints.insert(endpoint, at: index)
@@ -201,11 +201,11 @@ extension Engine {
       return
     }
     let mode = container.host.value.effectiveNetworkMode
-    if record.isPredefined { try check(settings, on: record, atCreate: false) }
+    if record.isPredefined { try validateEndpoint(settings, on: record, atCreate: false) }
     if record.driver == "host" { throw .network(.connectToHost) }
     if mode == "host" || mode.hasPrefix("container:") { throw .network(.sharedNamespace) }
     if record.driver == "null" || mode == "none" { throw .network(.severalWithNone) }
-    try check(settings, on: record, atCreate: false)
+    try validateEndpoint(settings, on: record, atCreate: false)
     if let index = container.endpoints.firstIndex(where: { $0.network == record.id }) {
       if memory.running.contains(number) {
         throw .network(.endpointExists(container: container.name, network: record.name))
@@ -218,16 +218,16 @@ extension Engine {
     }
     var endpoint = Endpoint(record.id, settings: settings.map { Shared($0) })
     try checkInterfaceName(of: endpoint, in: number)
-    endpoint.isNamed = true
+    endpoint.hasDNSNames = true
     disk.containers[existing: number].endpoints.append(endpoint)
-    noteMachine(number) { .rewired($0, isConnected: true) }
+    queueMachineEvent(number) { .rewired($0, isConnected: true) }
     if !memory.running.contains(number) { return }
     memory.running[existing: number].hasStaleFiles = true
-    do { try bringUp(container.endpoints.count, of: number) } catch {
+    do { try bringUpEndpoint(container.endpoints.count, of: number) } catch {
       disk.containers[existing: number].endpoints.removeLast()
       throw error
     }
-    if let joined = disk.containers[existing: number].endpoints.last { announceIfPlain(joined, of: number) }
+    if let joined = disk.containers[existing: number].endpoints.last { announceIfStandalone(joined, of: number) }
     post(networkEvent("connect", record, container: container.id, at: now), into: &out)
   }
 
@@ -242,7 +242,7 @@ extension Engine {
     do { record = try network(networkText) } catch {
       // If the container is stopped or the call is forced, just remove the endpoint with this network name.
       if memory.running.contains(number) && !isForced { throw error }
-      guard let index = container.endpoints.firstIndex(where: { $0.wanted == networkText }) else {
+      guard let index = container.endpoints.firstIndex(where: { $0.pendingNetworkName == networkText }) else {
         throw .network(.notConnected(container.id, network: networkText, isRunning: false))
       }
       disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
@@ -259,15 +259,15 @@ extension Engine {
     let endpoint = container.endpoints[index]
     if let address = endpoint.address, !record.hasSwarmAddresses { disk.networks[existing: record.id].release(address) }
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
-    if endpoint.isUp && record.hasSwarmAddresses { tell(.left(container.id, record.id)) }
+    if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
-    noteMachine(number) { .rewired($0, isConnected: false) }
+    queueMachineEvent(number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
     if endpoint.isUp { post(networkEvent("disconnect", record, container: container.id, at: now), into: &out) }
   }
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
-  public mutating func giveAddress(
+  public mutating func assignAddress(
     _ address: IPv4Address, to key: ContainerKey, on id: EngineNetworkID
   ) throws(EngineError) {
     let number = try find(key)
@@ -276,14 +276,14 @@ extension Engine {
       for index in container.endpoints.indices {
         let endpoint = container.endpoints[index]
         let isMeant =
-          endpoint.wanted.map { $0 == record.name || id.description.hasPrefix($0) } ?? (endpoint.network == id)
+          endpoint.pendingNetworkName.map { $0 == record.name || id.description.hasPrefix($0) } ?? (endpoint.network == id)
         if !isMeant { continue }
         var settings = endpoint.settings?.value ?? EndpointSettings()
-        if settings.address == nil { settings.isAddressLent = true }
+        if settings.address == nil { settings.isAddressSwarmAssigned = true }
         settings.address = address
         container.endpoints[index].settings = Shared(settings)
         container.endpoints[index].network = id
-        container.endpoints[index].wanted = nil
+        container.endpoints[index].pendingNetworkName = nil
       }
     }
   }

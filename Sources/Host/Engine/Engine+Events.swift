@@ -25,7 +25,7 @@ extension Engine {
   /// Emits a container event for an operation that changes no state, such as `top` or `export`.
   ///
   /// Source: measured, a real 28.5.2 engine.
-  public mutating func tell(
+  public mutating func emitEvent(
     _ action: String, of id: ContainerID, attributes: [(String, String)] = [], at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) {

@@ -44,9 +44,9 @@ public struct Exec: Sendable {
   var earlyInput = EarlyInput()
   var terminal = Terminal()
   /// When the finished exec's record is deleted.
-  var forgottenAt: Instant?
+  var expiresAt: Instant?
 
-  var nextDeadline: Instant? { forgottenAt ?? beginsAt ?? process?.nextDeadline }
+  var nextDeadline: Instant? { expiresAt ?? beginsAt ?? process?.nextDeadline }
 }
 
 extension Engine {
@@ -61,11 +61,11 @@ extension Engine {
     let container = disk.containers[existing: number]
     try checkActive(container, name: key.description)
     if !spec.user.isEmpty { _ = try identity(spec.user, of: number, at: now) }
-    let exec = Exec(id: drawID(), container: container.id, spec: spec, host: number)
+    let exec = Exec(id: randomID(), container: container.id, spec: spec, host: number)
     memory.nextExec += 1
     memory.execs[memory.nextExec] = exec
     memory.execNumbers[exec.id] = memory.nextExec
-    noteExec("exec_create: " + Engine.commandLine(spec.command), exec, at: now, into: &out)
+    emitExecEvent("exec_create: " + Engine.commandLine(spec.command), exec, at: now, into: &out)
     return exec.id
   }
 
@@ -80,13 +80,13 @@ extension Engine {
     if exec.exitCode != nil { throw .execHasRun(exec.id) }
     if exec.isRunning { throw .execIsRunning(exec.id) }
     if !exec.spec.user.isEmpty { _ = try identity(exec.spec.user, of: exec.host, at: now) }
-    let beginsAt = isReal(exec.host) ? now : now + drawCost(config.costs.exec)
+    let beginsAt = isReal(exec.host) ? now : now + randomDelay(config.costs.exec)
     memory.execs.update(number) { exec in
       exec.isRunning = true
       exec.isDetached = detach
       exec.beginsAt = beginsAt
     }
-    noteExec("exec_start: " + Engine.commandLine(exec.spec.command), exec, at: now, into: &out)
+    emitExecEvent("exec_start: " + Engine.commandLine(exec.spec.command), exec, at: now, into: &out)
     memory.deadlines.set(.exec(number), to: beginsAt)
   }
 
@@ -110,7 +110,7 @@ extension Engine {
 
   mutating func continueExec(_ number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let exec = memory.execs[number] else { return }
-    if exec.forgottenAt != nil {
+    if exec.expiresAt != nil {
       memory.execs[number] = nil
       memory.execNumbers[exec.id] = nil
       return
@@ -125,7 +125,7 @@ extension Engine {
         let setting = setting(for: exec, number: number, at: now)
         let launch = try launch(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
         memory.execs[existing: number].process = Process(launch, setting, at: now)
-        orderExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
+        requestRealExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
         var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
@@ -139,7 +139,7 @@ extension Engine {
     }
     step(.exec(number), .wake, at: now, into: &out)
     if wasWaiting && !exec.spec.attachStdin { step(.exec(number), .endOfInput, at: now, into: &out) }
-    if wasWaiting { takeEarlyInput(ofExec: number, at: now, into: &out) }
+    if wasWaiting { deliverEarlyInput(ofExec: number, at: now, into: &out) }
     rescheduleExec(number)
   }
 
@@ -182,7 +182,7 @@ extension Engine {
     rescheduleExec(number)
   }
 
-  private mutating func takeEarlyInput(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func deliverEarlyInput(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let exec = memory.execs[number] else { return }
     memory.execs[existing: number].earlyInput = EarlyInput()
     let id = exec.id.description
@@ -206,7 +206,7 @@ extension Engine {
       exec.process = nil
       exec.beginsAt = nil
       // Docker removes a finished exec after one round of its five-minute cleanup.
-      exec.forgottenAt = now + .minutes(5)
+      exec.expiresAt = now + .minutes(5)
     }
     rescheduleExec(number)
     let exec = memory.execs[existing: number]
@@ -238,7 +238,7 @@ extension Engine {
     }
   }
 
-  private mutating func noteExec(
+  private mutating func emitExecEvent(
     _ action: String, _ exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let container = container(exec.container) else { return }

@@ -5,7 +5,7 @@ extension Engine {
   /// Handles the exit of a container's main process: leaves networks, applies the restart policy and emits events.
   ///
   /// Source: moby/moby `daemon/monitor.go` (`handleContainerExit`); the order of the events: a real 28.5.2 engine.
-  mutating func finish(
+  mutating func handleExit(
     _ number: ContainerNumber, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     flushOutput(number, at: now, into: &out)
@@ -14,7 +14,7 @@ extension Engine {
     endTools(of: .main(number))
     endTools(of: .probe(number))
     leaveNetworks(number, at: now, into: &out)
-    noteMounts("unmount", number, at: now, into: &out)
+    emitMountEvents("unmount", number, at: now, into: &out)
     let endedAt = run.endedAt ?? now
     let startedAt = disk.containers[existing: number].state.startedAt ?? endedAt
     let restarts = shouldRestart(number, code: code, run: run, ranFor: endedAt - startedAt)
@@ -26,25 +26,25 @@ extension Engine {
       if restarts { container.state.restartCount += 1 }
     }
     let container = disk.containers[existing: number]
-    if run.isStopAsked { post(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
+    if run.isStopRequested { post(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
     let span = String(max(0, (now - startedAt).seconds))
     post(
       EngineEvent(
         "die", container: container, attributes: [("execDuration", span), ("exitCode", String(code))], at: now),
       into: &out)
     out.post(.died(container.id, exitCode: code))
-    if run.isStopAsked { out.post(.stopped(container.id)) }
+    if run.isStopRequested { out.post(.stopped(container.id)) }
     if restarts {
       var timer = memory.restarts[number] ?? RestartTimer()
       timer.due = now + timer.nextWait(afterRunOf: endedAt - startedAt)
       memory.restarts[number] = timer
     }
     reschedule(number)
-    settle(number, after: run, at: now, into: &out)
+    performPostExitAction(number, after: run, at: now, into: &out)
   }
 
   /// Performs the removal or restart that was waiting for the container to exit.
-  private mutating func settle(
+  private mutating func performPostExitAction(
     _ number: ContainerNumber, after run: RunningContainer, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let container = disk.containers[existing: number]
@@ -54,7 +54,7 @@ extension Engine {
       memory.restarts[number] = nil
       disk.containers[existing: number].state.isStoppedByUser = false
       do {
-        try begin(number, at: now, into: &out)
+        try beginStart(number, at: now, into: &out)
         memory.running[existing: number].isRestart = true
       } catch { out.post(.startFailed(container.id, error)) }
     } else if container.host.value.autoRemove && container.state.status != .restarting {
@@ -75,8 +75,8 @@ extension Engine {
   }
 
   /// Restarts a container after its restart policy's delay.
-  mutating func startAgain(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    do { try begin(number, at: now, into: &out) } catch {
+  mutating func restartByPolicy(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+    do { try beginStart(number, at: now, into: &out) } catch {
       memory.restarts[number] = nil
       disk.containers[existing: number].state.status = .exited
       out.post(.startFailed(disk.containers[existing: number].id, error))
@@ -92,15 +92,15 @@ extension Engine {
     memory.restarts[number] = nil
     memory.watches[number] = nil
     memory.seenMounts[number] = nil
-    memory.handedFiles[number] = nil
+    memory.injectedFiles[number] = nil
     memory.buildSteps[number] = nil
-    noteMachine(number) { .gone($0) }
+    queueMachineEvent(number) { .gone($0) }
     guard let container = disk.remove(number) else { return }
-    forgetFileUse()
+    invalidateFileUse()
     if withVolumes {
       for mount in container.mounts where mount.kind == .volume && disk.volumes[mount.source]?.isAnonymous ?? false {
         // A volume mounted by name is kept. Source: moby/moby `daemon/mounts.go` (`removeMountPoints`).
-        if container.host.value.names(volume: mount.source) { continue }
+        if container.host.value.explicitlyMounts(volume: mount.source) { continue }
         try? removeVolume(mount.source, at: now, into: &out)
       }
     }

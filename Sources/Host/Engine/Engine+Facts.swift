@@ -172,7 +172,7 @@ extension Engine {
     let number = try find(key)
     var host = disk.containers[existing: number].host.value
     change(&host)
-    if let error = host.fault(cpus: config.cpus) { throw .invalidConfig(error) }
+    if let error = host.validationError(cpus: config.cpus) { throw .invalidConfig(error) }
     disk.containers[existing: number].host = Shared(host)
     if host.restartPolicy.name == .no { memory.restarts[number] = nil }
     post(EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)

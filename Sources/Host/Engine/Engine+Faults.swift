@@ -20,7 +20,7 @@ public enum ContainerFault: String, Sendable, CaseIterable {
   case unhealthy
 
   /// Whether the fault persists until it is healed or the container exits.
-  public var lasts: Bool { self == .hang || self == .unhealthy }
+  public var isPersistent: Bool { self == .hang || self == .unhealthy }
 }
 
 public enum TaskReadiness: Sendable {
@@ -47,7 +47,7 @@ extension Engine {
     if memory.running.isEmpty { return }
     for number in memory.running.keys {
       let works = memory.running.read(number) {
-        $0.phase == .running && $0.pausedAt == nil && $0.hungAt == nil && !$0.isStopAsked
+        $0.phase == .running && $0.pausedAt == nil && $0.hungAt == nil && !$0.isStopRequested
       }
       guard works == true, let task = disk.containers[existing: number].task else { continue }
       switch disk.containers[existing: number].health?.status {
@@ -67,7 +67,7 @@ extension Engine {
     guard isAlive(id), let number = disk.numbers[id] else { return }
     switch fault {
     case .kill, .outOfMemory:
-      if fault == .outOfMemory { noteOutOfMemory(number, at: now, into: &out) }
+      if fault == .outOfMemory { recordOutOfMemory(number, at: now, into: &out) }
       deliver(.kill, to: number, at: now, into: &out)
     case .hang: memory.running[existing: number].hungAt = now
     case .unhealthy: memory.running[existing: number].failsProbes = true

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 /// A secret or config file mounted into a container. It is held in memory only.
-public struct HandedFile: Sendable, Hashable {
+public struct InjectedFile: Sendable, Hashable {
   /// The file's path inside the container.
   public var path: String
   public var bytes: [UInt8]
@@ -58,15 +58,15 @@ extension Engine {
   }
 
   /// Mounts secret and config files into a container. Call this before the container starts.
-  public mutating func hand(_ files: [HandedFile], to id: ContainerID) {
-    if let number = disk.numbers[id], !files.isEmpty { memory.handedFiles[number] = files }
+  public mutating func injectFiles(_ files: [InjectedFile], to id: ContainerID) {
+    if let number = disk.numbers[id], !files.isEmpty { memory.injectedFiles[number] = files }
   }
 
   /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerKey, at now: Instant) throws(EngineError) -> FileTree {
     let number = try find(key)
-    let files = takeFiles(number, at: now)
-    putFiles(files, number, at: now)
+    let files = checkOutFiles(number, at: now)
+    checkInFiles(files, number, at: now)
     return files
   }
 
@@ -75,8 +75,8 @@ extension Engine {
     of key: ContainerKey, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
     let number = try find(key)
-    var files = takeFiles(number, at: now)
-    defer { putFiles(files, number, at: now) }
+    var files = checkOutFiles(number, at: now)
+    defer { checkInFiles(files, number, at: now) }
     return try body(&files)
   }
 
@@ -114,11 +114,11 @@ extension Engine {
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normalized(path)
-    if let file = memory.handedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) { return file.bytes }
+    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) { return file.bytes }
     let container = disk.containers[existing: number]
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
-      if path == mount.target, let file = source.bytes(FileTree.lone) { return file }
+      if path == mount.target, let file = source.bytes(FileTree.singleFilePath) { return file }
       // An empty volume shows the image's files at its mount point.
       if source != FileTree() || mount.kind != .volume { return source.bytes("/" + path.dropFirst(mount.target.count)) }
     }
@@ -132,13 +132,13 @@ extension Engine {
     var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
-      if source.exists(FileTree.lone) { return nil }
+      if source.exists(FileTree.singleFilePath) { return nil }
       if source != FileTree() || mount.kind != .volume {
         names = try? source.list("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
       }
     }
     let prefix = path == "/" ? path : path + "/"
-    let added = (container.mounts.map(\.target) + (memory.handedFiles[number] ?? []).map { FileTree.normalized($0.path) })
+    let added = (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalized($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : Table(((names ?? []) + added).map { ($0, true) }).keys
   }
@@ -164,8 +164,8 @@ extension Engine {
   // MARK: Checking files out and in around a process step
 
   /// Checks out a container's file tree with its mounts and generated files refreshed. Return it with `checkInFiles`.
-  mutating func takeFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
-    let nodeView = takeNodeView(of: number)
+  mutating func checkOutFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
+    let nodeView = checkOutNodeView(of: number)
     var files = nodeView ?? disk.containers[existing: number].files.take() ?? freshFiles(of: number)
     let mounts = activeMounts(of: number)
     var seen = memory.seenMounts[number] ?? []
@@ -184,7 +184,7 @@ extension Engine {
     }
     if !mounts.isEmpty { memory.seenMounts[number] = seen }
     if nodeView == nil, memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
-    for file in memory.handedFiles[number] ?? [] {
+    for file in memory.injectedFiles[number] ?? [] {
       let parent = FileTree.directory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
       try? files.write(file.path, file.bytes, mode: file.mode, at: now)
@@ -203,7 +203,7 @@ extension Engine {
   }
 
   /// Stores a checked-out file tree again, and copies changes under mounts back to their volumes or host paths.
-  mutating func putFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
+  mutating func checkInFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
     var files = taken
     let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
     if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
@@ -215,18 +215,18 @@ extension Engine {
       if tree == memory.seenMounts[number]?[index] { continue }
       memory.seenMounts.update(number) { $0[index] = tree }
       switch mount.kind {
-      case .volume where mount.part == "/": setFiles(tree, ofVolume: mount.source, at: now)
+      case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
       case .volume:
         var whole = wholeTree(of: mount)
-        whole.graft(tree, at: mount.part, at: now)
+        whole.graft(tree, at: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
       case .bind: disk.machineFiles.graft(tree, at: mount.source, at: now)
       case .tmpfs, .npipe, .image: break
       }
     }
-    for file in memory.handedFiles[number] ?? [] { try? files.remove(file.path) }
+    for file in memory.injectedFiles[number] ?? [] { try? files.remove(file.path) }
     let id = disk.containers[existing: number].id
-    if memory.nodeViews.contains(id) { return putNodeView(files, of: id) }
+    if memory.nodeViews.contains(id) { return checkInNodeView(files, of: id) }
     disk.containers[existing: number].files = files
   }
 
@@ -243,7 +243,7 @@ extension Engine {
   }
 
   /// Invalidates the cached disk usage after a deletion, but only if the disk is more than half full.
-  mutating func forgetFileUse() {
+  mutating func invalidateFileUse() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }
 
@@ -253,8 +253,8 @@ extension Engine {
     case .bind: return disk.machineTree(at: mount.source, hostname: hostname)
     case .volume, .image:
       let whole = wholeTree(of: mount)
-      return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.part)
-    case .tmpfs, .npipe: return mount.freshMemory
+      return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.normalizedSubpath)
+    case .tmpfs, .npipe: return mount.emptyTmpfs
     }
   }
 
@@ -266,7 +266,7 @@ extension Engine {
 
   /// Populates an empty volume with the image's files at its mount point.
   private mutating func fillNewVolume(_ mount: Mount, from files: FileTree, at now: Instant) {
-    guard mount.kind == .volume, !mount.isNotFilled, mount.details.subpath.isEmpty,
+    guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
       wholeTree(of: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)

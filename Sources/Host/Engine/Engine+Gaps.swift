@@ -4,7 +4,7 @@ import SimServers
 import Workloads
 
 /// A feature in use that the lab accepts but does not simulate.
-public struct Gap: Sendable, Hashable {
+public struct SimulationGap: Sendable, Hashable {
   /// The service, container, network, volume or node that uses the feature.
   public let subject: String
   public let text: String
@@ -16,21 +16,21 @@ public struct Gap: Sendable, Hashable {
 
 /// Reports the settings that an engine has accepted but does not simulate. docs/SIMULATION.md has the same list.
 extension Engine {
-  public var gaps: [Gap] {
-    var all = daemonGaps.map { Gap(hostname, $0) }
+  public var gaps: [SimulationGap] {
+    var all = daemonGaps.map { SimulationGap(hostname, $0) }
     var seen: Table<String, Bool> = [:]
     for (number, container) in disk.containers where !isReal(number) {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
       let texts = machineFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
-      all += texts.map { Gap(name, $0) }
+      all += texts.map { SimulationGap(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
-      all += record.gaps.map { Gap("network " + record.name, $0) }
+      all += record.gaps.map { SimulationGap("network " + record.name, $0) }
     }
     for volume in volumes where volume.options?["type"] != nil && storage(ofVolume: volume.name) == .own {
-      all.append(Gap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
+      all.append(SimulationGap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
     }
     return all
   }
@@ -63,8 +63,8 @@ extension Engine {
 
   private func programGaps(of number: ContainerNumber) -> [String] {
     let services = services(of: number)
-    if knownPersona(of: number).answersPlainly, !services.isEmpty { return [Gap.standIn] }
-    let place = place(of: number)
+    if knownPersona(of: number).usesGenericServer, !services.isEmpty { return [SimulationGap.standIn] }
+    let place = programContext(of: number)
     return services.indices.flatMap { index in
       let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? Server }
       return (running ?? Server(services[index].server)).unmodelledFeatures(in: place)

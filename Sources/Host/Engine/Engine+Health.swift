@@ -57,9 +57,9 @@ extension Engine {
     memory.running[existing: number].nextProbe = nil
     let container = disk.containers[existing: number]
     guard let check = container.config.value.healthCheck, let command = check.command else { return }
-    let runsAt = now + drawCost(config.costs.exec)
+    let runsAt = now + randomDelay(config.costs.exec)
     let timeout = check.timeout == .zero ? .seconds(30) : check.timeout
-    let id: ExecID = drawID()
+    let id: ExecID = randomID()
     memory.running[existing: number].probe = HealthProbe(
       began: now, execID: id, command: command, runsAt: runsAt, timeoutAt: runsAt + timeout)
     let words = Engine.commandLine(command)
@@ -78,14 +78,14 @@ extension Engine {
       if !config.behavesAsInFormat1, !isReal(number) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
-        let verdict = Shared(Program(ending: .exit(checkCode(of: number))))
-        if case .program(let program) = launch, setting.persona.value.serves(by: program) { launch = .program(verdict) }
-        setting.persona = Shared(setting.persona.value.insteadOfServing(verdict))
+        let verdict = Shared(Program(ending: .exit(fallbackHealthExitCode(of: number))))
+        if case .program(let program) = launch, setting.persona.value.isServer(by: program) { launch = .program(verdict) }
+        setting.persona = Shared(setting.persona.value.replacingServers(verdict))
       }
       (setting.isInit, setting.isMain) = (false, false)
       setting.processID = 7
       memory.running[existing: number].probe?.process = Process(launch, setting, at: now)
-      orderExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
+      requestRealExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
       step(.probe(number), .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)"
@@ -114,12 +114,12 @@ extension Engine {
         "exec_die", container: container,
         attributes: [("execID", probe.execID.description), ("exitCode", String(code == -1 ? 137 : code))], at: now),
       into: &out)
-    count(result, number, at: now, into: &out)
+    recordProbeResult(result, number, at: now, into: &out)
     scheduleProbe(number, after: now)
   }
 
   /// Source: moby/moby `daemon/health.go` (`handleProbeResult`).
-  private mutating func count(
+  private mutating func recordProbeResult(
     _ result: Health.Result, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let container = disk.containers[existing: number]

@@ -52,7 +52,7 @@ extension Engine {
     // A digest identifies the content, so a local image with that digest is the answer.
     if reference.digest != nil, let here = image(of: reference) { return here }
     // A locally built image is in no registry until it is pushed, and a generated image must not replace it.
-    if image(of: reference)?.isOwn ?? false, !config.library.value.has(reference) {
+    if image(of: reference)?.isLocallyCreated ?? false, !config.library.value.has(reference) {
       throw .pullDenied(repository: reference.familiarName)
     }
     do {
@@ -73,8 +73,8 @@ extension Engine {
     _ text: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let image = try image(text)
-    name(image.id, reference, at: now)
-    tell("tag", ofImage: image.id, name: reference.withDefaultTag.familiar, at: now, into: &out)
+    assignTag(image.id, reference, at: now)
+    emitEvent("tag", ofImage: image.id, name: reference.withDefaultTag.familiar, at: now, into: &out)
   }
 
   /// One line of the output of `docker rmi`.
@@ -98,14 +98,14 @@ extension Engine {
     let isByID = image.id.description.hasPrefix(bare)
     let names = names(of: image.id)
     if isByID {
-      if isSingle(names) || force {
+      if isSingleReference(names) || force {
         try checkUnused(image.id, force: force)
       } else if names.tags.count + names.digests.count > 0 {
         throw .imageInUse(image.id, canBeForced: true, .severalRepositories)
       }
     } else {
       let user = disk.containers.values.first { $0.image == image.id }
-      if !force, isSingle(names), let user { throw .imageNameInUse(name: text, by: user.id, image.id) }
+      if !force, isSingleReference(names), let user { throw .imageNameInUse(name: text, by: user.id, image.id) }
       removals += untag(image.id, try parse(text), at: now, into: &out)
       if !self.names(of: image.id).tags.isEmpty || !self.names(of: image.id).digests.isEmpty { return removals }
       do { try checkUnused(image.id, force: force) } catch { return removals }
@@ -139,7 +139,7 @@ extension Engine {
   }
 
   /// Returns whether all references belong to one repository and include at most one tag.
-  private func isSingle(_ names: (tags: [String], digests: [String])) -> Bool {
+  private func isSingleReference(_ names: (tags: [String], digests: [String])) -> Bool {
     let repositories = Set(
       (names.tags + names.digests).compactMap { try? ImageReference($0) }.map(\.familiarName))
     return names.tags.count <= 1 && repositories.count == 1
@@ -157,7 +157,7 @@ extension Engine {
   ) -> [ImageRemoval] {
     let key = Engine.key(of: reference)
     disk.imageNames[key] = nil
-    tell("untag", ofImage: id, at: now, into: &out)
+    emitEvent("untag", ofImage: id, at: now, into: &out)
     var removals = [ImageRemoval.untagged(key)]
     // A repository whose last tag is gone loses its digests too.
     let left = names(of: id)
@@ -180,7 +180,7 @@ extension Engine {
     for name in names.tags + names.digests {
       disk.imageNames[name] = nil
       removals.append(.untagged(name))
-      tell("untag", ofImage: image.id, at: now, into: &out)
+      emitEvent("untag", ofImage: image.id, at: now, into: &out)
     }
     disk.images[image.id] = nil
     disk.tagged[image.id] = nil

@@ -46,7 +46,7 @@ extension Engine {
   }
 
   /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
-  mutating func takeEarlyInput(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func deliverEarlyInput(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let early = memory.earlyInput.removeValue(number) else { return }
     let id = disk.containers[existing: number].id
     if !early.bytes.isEmpty { try? sendInput(to: .id(id), early.bytes, at: now, into: &out) }

@@ -7,7 +7,7 @@ import Workloads
 /// A process as `ps` and `docker top` show it.
 public struct ProcessRow: Sendable, Hashable {
   /// The PID inside the container.
-  public var inside: Int
+  public var containerPID: Int
   /// The PID on the host.
   public var pid: Int
   public var command: String
@@ -21,9 +21,9 @@ public struct ProcessRow: Sendable, Hashable {
   }
 }
 
-struct Finished {
+struct BuiltinCommandResult {
   /// Whether the command has exited. If not, it keeps running without output until it is killed.
-  var isOver = true
+  var hasExited = true
   var code: Int32 = 0
   var output = ""
   var error = ""
@@ -33,7 +33,7 @@ extension Engine {
   /// Returns a container's persona without updating the cache, for non-mutating callers.
   func knownPersona(of number: ContainerNumber) -> Persona {
     let image = disk.containers[existing: number].image
-    return memory.personas[image]?.value ?? foundPersona(ofImage: image)
+    return memory.personas[image]?.value ?? computePersona(ofImage: image)
   }
 
   /// Returns a container's processes, starting with PID 1.
@@ -50,30 +50,30 @@ extension Engine {
     let shift = hasInit ? 6 : 0
     var rows: [ProcessRow] = []
     if hasInit {
-      rows.append(ProcessRow(inside: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
+      rows.append(ProcessRow(containerPID: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
     }
     if own.isEmpty {
       rows.append(
-        ProcessRow(inside: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
+        ProcessRow(containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
       let inside = process.processID + shift
       rows.append(
-        ProcessRow(inside: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started))
+        ProcessRow(containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started))
     }
     for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
         rows.append(
           ProcessRow(
-            inside: process.processID, pid: exec.pid, command: process.command, started: exec.startedAt ?? started,
+            containerPID: process.processID, pid: exec.pid, command: process.command, started: exec.startedAt ?? started,
             user: Int(exec.process?.user ?? 0)))
       }
     }
     return rows
   }
 
-  mutating func runInside(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant) -> Finished? {
+  mutating func runBuiltinCommand(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant) -> BuiltinCommandResult? {
     let words = command.arguments
     let container = disk.containers[existing: number]
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -81,77 +81,77 @@ extension Engine {
     case "hostname":
       if words.dropFirst().contains(where: { !$0.hasPrefix("-") }) {
         let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
-        return Finished(code: 1, error: "hostname: sethostname: \(reason)\n")
+        return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
       }
       let addresses = container.endpoints.compactMap { $0.address?.description }
-      return Finished(
+      return BuiltinCommandResult(
         output: words.contains("-i") || words.contains("-I")
           ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
     case "ps": return processTable(container)
     case "top":
       // Print only the first screen: later refreshes would differ only in the time.
       var page = processTable(container)
-      page.isOver = words.contains { $0.hasPrefix("-") && $0.includes("n") }
+      page.hasExited = words.contains { $0.hasPrefix("-") && $0.includes("n") }
       return page
     case "pgrep":
       let wanted = words.last ?? ""
       let rows = visibleProcesses(in: container).filter { $0.command.includes(wanted) }
-      return Finished(code: rows.isEmpty ? 1 : 0, output: rows.map { "\($0.inside)\n" }.joined())
-    case "clear": return Finished(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
+      return BuiltinCommandResult(code: rows.isEmpty ? 1 : 0, output: rows.map { "\($0.containerPID)\n" }.joined())
+    case "clear": return BuiltinCommandResult(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
     case "uptime":
       let minutes = now.nanoseconds / 60_000_000_000
-      return Finished(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df": return Finished(output: MountTable(kernel(of: number, at: now)).usage(command))
-    case "free": return Finished(output: memoryTable())
+      return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
+    case "df": return BuiltinCommandResult(output: MountTable(kernel(of: number, at: now)).usage(command))
+    case "free": return BuiltinCommandResult(output: memoryTable())
     case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
-      return Finished(code: 1, error: "mount: \(reason)\n")
-    case "mount": return Finished(output: MountTable(kernel(of: number, at: now)).text)
+      return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
+    case "mount": return BuiltinCommandResult(output: MountTable(kernel(of: number, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
       guard knownPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
         return nil
       }
-      return Finished(code: 1, error: "ping: permission denied (are you root?)\n")
+      return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
     case "apk", "apt", "apt-get":
       if words.contains(where: ["del", "purge", "remove"].contains) {
-        return Finished(error: "swarmlab: removing packages is not modelled; they stay\n")
+        return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
       }
-      var files = takeFiles(number, at: now)
-      defer { putFiles(files, number, at: now) }
-      do throws(FileError) { return Finished(output: try PackageManager.run(words, on: &files, at: now)) } catch {
-        return Finished(code: 1, error: "\(name): \(PackageManager.listPath): \(error.sentence)\n")
+      var files = checkOutFiles(number, at: now)
+      defer { checkInFiles(files, number, at: now) }
+      do throws(FileError) { return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now)) } catch {
+        return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.sentence)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = refusalToChange(words, of: number) ?? missingDevice(words, of: number) {
-        return Finished(code: 1, error: refusal)
+      if let refusal = networkCommandError(words, of: number) ?? missingDeviceError(words, of: number) {
+        return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return Finished(output: networkListing(words, of: number) ?? "")
-    default: return checkServer(words, of: number)
+      return BuiltinCommandResult(output: networkListing(words, of: number) ?? "")
+    default: return runServerCheck(words, of: number)
     }
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
   private func visibleProcesses(in container: Container) -> [ProcessRow] {
-    let first = sharer(by: container.host.value.pidMode) ?? container
+    let first = namespaceOwner(by: container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []
-    for other in containers where other.id != first.id && sharer(by: other.host.value.pidMode)?.id == first.id {
+    for other in containers where other.id != first.id && namespaceOwner(by: other.host.value.pidMode)?.id == first.id {
       for var row in (try? processes(of: .id(other.id))) ?? [] {
-        row.inside = max(6, rows.map(\.inside).max() ?? 0) + 1
+        row.containerPID = max(6, rows.map(\.containerPID).max() ?? 0) + 1
         rows.append(row)
       }
     }
     return rows
   }
 
-  private func processTable(_ container: Container) -> Finished {
+  private func processTable(_ container: Container) -> BuiltinCommandResult {
     var text = "PID   USER     TIME  COMMAND\n"
     for row in visibleProcesses(in: container) {
       let user = String(UserIdentity.name(of: row.user, in: container.files ?? FileTree()).prefix(8))
-      text += "\(String(row.inside).flushRight(5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
+      text += "\(String(row.containerPID).rightAligned(5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
     }
-    return Finished(output: text)
+    return BuiltinCommandResult(output: text)
   }
 
   private func memoryTable() -> String {

@@ -39,7 +39,7 @@ extension Engine {
       let hasAddresses = !"link".hasPrefix(object)
       let isBusybox = hasBusybox(container)
       let text = addresses(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
-      return words.contains("-o") || words.contains("-oneline") ? oneLineEach(text, ofAddresses: hasAddresses) : text
+      return words.contains("-o") || words.contains("-oneline") ? oneLineFormat(text, ofAddresses: hasAddresses) : text
     case "ifconfig": return configuration(shown, hasLoopback: hasLoopback)
     case "route": return routingTable(interfaces)
     case "arp": return ""
@@ -50,7 +50,7 @@ extension Engine {
   }
 
   /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
-  func refusalToChange(_ words: [String], of number: ContainerNumber) -> String? {
+  func networkCommandError(_ words: [String], of number: ContainerNumber) -> String? {
     let (name, plain) = (words[0].split(separator: "/").last ?? "", words.dropFirst().filter { !$0.hasPrefix("-") })
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
     let changes =
@@ -77,7 +77,7 @@ extension Engine {
   }
 
   /// Returns the error output of `ip link show` or `ip address show` for an unknown device; otherwise nil.
-  func missingDevice(_ words: [String], of number: ContainerNumber) -> String? {
+  func missingDeviceError(_ words: [String], of number: ContainerNumber) -> String? {
     let plain = words.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
     guard words.first?.split(separator: "/").last == "ip", plain.count == 3,
       "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
@@ -100,7 +100,7 @@ extension Engine {
   }
 
   /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
-  private func oneLineEach(_ listing: String, ofAddresses: Bool) -> String {
+  private func oneLineFormat(_ listing: String, ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
     var (text, device) = ("", "")
     for line in listing.replacing("\n       ", with: "\\       ").split(separator: "\n") {

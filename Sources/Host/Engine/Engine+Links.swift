@@ -40,7 +40,7 @@ extension Engine {
   }
 
   /// Registers a new container's links. User-defined networks need none, because their DNS resolves all names.
-  mutating func noteLinks(of name: String, _ host: HostConfig) throws(EngineError) {
+  mutating func registerLinks(of name: String, _ host: HostConfig) throws(EngineError) {
     guard let wanted = host.links, host.hasPredefinedNetwork else { return }
     for text in wanted {
       let parts = text.split(separator: ":", maxSplits: 1).map(String.init)

@@ -19,7 +19,7 @@ public struct LogSelection: Sendable, Hashable {
   public init() {}
 
   /// Returns whether a line passes the stream and time filters. `tail` is not applied.
-  public func admits(_ line: LogLine) -> Bool {
+  public func includes(_ line: LogLine) -> Bool {
     (line.stream == .output ? output : error) && since.map { line.instant >= $0 } ?? true
       && until.map { line.instant <= $0 } ?? true
   }
@@ -35,7 +35,7 @@ extension Engine {
   ) {
     let range = try logRange(of: key, selection)
     let log = try container(key).log
-    return (log.elements(in: range).filter { selection.admits($0) }, log.endNumber)
+    return (log.elements(in: range).filter { selection.includes($0) }, log.endNumber)
   }
 
   /// Returns the range of line numbers that contains all selected lines, without scanning the log.
@@ -88,7 +88,7 @@ extension Engine {
 
   /// Registers a log follower, so that `.logged` is posted for the container's new lines.
   public mutating func followLog(of id: ContainerID) {
-    if let number = disk.numbers[id] { memory.watches[number, default: Watch()].logs += 1 }
+    if let number = disk.numbers[id] { memory.watches[number, default: SubscriberCounts()].logs += 1 }
   }
   /// Unregisters a log follower.
   public mutating func unfollowLog(of id: ContainerID) {
@@ -103,7 +103,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     if container.state.status == .paused { throw .execInPaused(container.id.description) }
     if container.state.status == .restarting { throw .isRestarting(container.id) }
-    memory.watches[number, default: Watch()].outputs += 1
+    memory.watches[number, default: SubscriberCounts()].outputs += 1
     post(EngineEvent("attach", container: container, attributes: [], at: now), into: &out)
     return container.id
   }
@@ -131,7 +131,7 @@ extension Engine {
     }
     if rest.isEmpty { rest = bytes } else { rest += bytes }
     var lines: [LogLine] = []
-    let end = Engine.cut(rest, stream, at: now, into: &lines)
+    let end = Engine.splitLines(rest, stream, at: now, into: &lines)
     rest = end == 0 ? rest : Array(rest[end...])
     memory.running.update(number) { run in
       if stream == .output { run.unfinishedOutput = rest } else { run.unfinishedError = rest }
@@ -143,7 +143,7 @@ extension Engine {
   /// rest.
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
-  private static func cut(
+  private static func splitLines(
     _ bytes: [UInt8], _ stream: OutputStream, at now: Instant, into lines: inout [LogLine]
   ) -> Int {
     var start = 0

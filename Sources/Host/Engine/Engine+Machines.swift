@@ -28,12 +28,12 @@ public enum MachineNews: Sendable, Equatable {
 /// its main process like any other, while `World` simulates the machine itself.
 extension Engine {
   /// Whether there are machine events that have not been drained yet.
-  public var hasMachineNews: Bool { !memory.machineNews.isEmpty }
+  public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
 
   /// Removes and returns the pending machine events, oldest first.
-  public mutating func drainMachineNews() -> [MachineNews] {
-    defer { memory.machineNews = [] }
-    return memory.machineNews
+  public mutating func drainMachineEvents() -> [MachineNews] {
+    defer { memory.machineEvents = [] }
+    return memory.machineEvents
   }
 
   /// Returns the `dockerd` flags of a node container; nil if the container is not a node.
@@ -72,9 +72,9 @@ extension Engine {
   }
 
   /// Queues a machine event if the container is a node.
-  mutating func noteMachine(_ number: ContainerNumber, _ news: (ContainerID) -> MachineNews) {
+  mutating func queueMachineEvent(_ number: ContainerNumber, _ news: (ContainerID) -> MachineNews) {
     if config.hostsMachines, machineFlags(of: number) != nil {
-      memory.machineNews.append(news(disk.containers[existing: number].id))
+      memory.machineEvents.append(news(disk.containers[existing: number].id))
     }
   }
 
@@ -89,7 +89,7 @@ extension Engine {
   }
 
   /// Replaces everything at `path` in the host's file system with the contents of an archive.
-  public mutating func showFiles(_ archive: TarArchive, at path: String, _ now: Instant) {
+  public mutating func replaceHostFiles(_ archive: TarArchive, at path: String, _ now: Instant) {
     try? disk.machineFiles.remove(path, recursive: true)
     for item in archive.items {
       // Skip invalid paths, such as one below a regular file.
@@ -113,18 +113,18 @@ extension Engine {
   }
 
   /// Returns `launch`, or a program that fails as `dockerd` does if an unprivileged container tries to run it.
-  func permitted(_ launch: Launch, in number: ContainerNumber) -> Launch {
+  func checkingDaemonPrivileges(_ launch: ResolvedCommand, in number: ContainerNumber) -> ResolvedCommand {
     let container = disk.containers[existing: number]
     guard case .program = launch, !container.host.value.isPrivileged,
       knownPersona(of: number).engineFlags(of: container.config.value.commandLine) != nil
     else { return launch }
-    return .program(PersonaLibrary.engineWithoutRights)
+    return .program(PersonaLibrary.unprivilegedEngine)
   }
 }
 
 extension Engine {
   /// An existing machine for which this engine should create a node container.
-  public struct Adoption: Sendable {
+  public struct ExistingMachine: Sendable {
     /// The machine's name, which is also its host name.
     public var name: String
     public var address: IPv4Address?
@@ -141,7 +141,7 @@ extension Engine {
   /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
   /// only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func adopt(
-    _ machines: [Adoption], on name: String, _ subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
+    _ machines: [ExistingMachine], on name: String, _ subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ContainerID] {
     var network = NetworkSpec(name)
@@ -154,7 +154,7 @@ extension Engine {
       host.isPrivileged = true
       if hasNetwork { host.networkMode = name }
       spec.host = Shared(host)
-      spec.config = Shared(spec.config.value.called(machine.name))
+      spec.config = Shared(spec.config.value.withHostname(machine.name))
       if hasNetwork, let address = machine.address, subnet.contains(address) {
         var settings = EndpointSettings()
         settings.address = address
@@ -170,7 +170,7 @@ extension Engine {
     advance(to: earlier, into: &out)
     for (id, machine) in zip(adopted, machines) where !machine.isUp { machineDied(id, at: earlier) }
     advance(to: now, into: &out)
-    _ = drainMachineNews()
+    _ = drainMachineEvents()
     return adopted
   }
 
@@ -179,7 +179,7 @@ extension Engine {
 }
 
 extension ContainerConfig {
-  fileprivate func called(_ hostname: String) -> ContainerConfig {
+  fileprivate func withHostname(_ hostname: String) -> ContainerConfig {
     var config = self
     config.hostname = hostname
     return config

@@ -104,7 +104,7 @@ extension Engine {
   ) throws(EngineError) -> EngineNetworkID {
     var spec = spec
     if spec.driver.isEmpty || spec.driver == "default" { spec.driver = "bridge" }
-    try check(spec)
+    try validateNetwork(spec)
     if !spec.isConfigOnly { try checkDriver(spec) }
     if let template = networks.first(where: { $0.isConfigOnly && $0.name == spec.configFrom }) {
       (spec.hasIPv4, spec.hasIPv6) = (template.hasIPv4, template.hasIPv6)
@@ -113,7 +113,7 @@ extension Engine {
     }
     // A config-only network has no driver.
     if spec.isConfigOnly { spec.driver = "null" }
-    var record = NetworkRecord(.local(drawID()), name: spec.name, driver: spec.driver, created: now)
+    var record = NetworkRecord(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
     (record.hasIPv4, record.hasIPv6) = (spec.hasIPv4, spec.hasIPv6)
     record.ipamOptions = spec.ipamOptions
     (record.isInternal, record.isAttachable) = (spec.isInternal, spec.isAttachable)
@@ -169,7 +169,7 @@ extension Engine {
         guard let template = networks.first(where: { $0.isConfigOnly && $0.name == given.configFrom }) else {
           throw .network(.noConfiguration(given.configFrom))
         }
-        record.take(template)
+        record.copySettings(template)
       }
       try allocate(record.subnets, for: &record)
     }
@@ -187,7 +187,7 @@ extension Engine {
     // Exited containers still show the network's name.
     for (number, container) in members {
       for index in container.endpoints.indices where container.endpoints[index].network == id {
-        disk.containers[existing: number].endpoints[index].wanted = record.name
+        disk.containers[existing: number].endpoints[index].pendingNetworkName = record.name
       }
     }
     removeSwarmNetwork(id)
@@ -198,12 +198,12 @@ extension Engine {
   public mutating func removeSwarmNetwork(_ id: EngineNetworkID) { disk.networks[id] = nil }
 
   /// Removes the node's ingress or load balancer endpoint from a swarm network.
-  public mutating func removeSandbox(from id: EngineNetworkID) { disk.networks.update(id) { $0.loseSandbox() } }
+  public mutating func removeSandbox(from id: EngineNetworkID) { disk.networks.update(id) { $0.disconnectSandbox() } }
 
   /// Creates `docker_gwbridge` if it does not exist. A node gets it when it joins a swarm.
   public mutating func ensureGatewayBridge(at now: Instant, into out: inout Outbox<EngineNotice>) {
     if networks.contains(where: { $0.name == Engine.gatewayBridge }) { return }
-    var record = NetworkRecord(.local(drawID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
+    var record = NetworkRecord(.local(randomID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
     record.options = [
       "com.docker.network.bridge.enable_icc": "false", "com.docker.network.bridge.enable_ip_masquerade": "true",
       "com.docker.network.bridge.name": Engine.gatewayBridge,
@@ -211,7 +211,7 @@ extension Engine {
     // If the address pools are exhausted, containers on overlays get no outbound connectivity.
     guard (try? allocate([], for: &record)) != nil else { return }
     // The ingress sandbox gets the first address.
-    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.take(address) }
+    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.reserve(address) }
     disk.networks[record.id] = record
     post(networkEvent("create", record, at: now), into: &out)
   }
@@ -222,7 +222,7 @@ extension Engine {
   }
 
   mutating func addPredefinedNetworks() {
-    var bridge = NetworkRecord(.local(drawID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
+    var bridge = NetworkRecord(.local(randomID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
     bridge.options = [
       "com.docker.network.bridge.default_bridge": "true", "com.docker.network.bridge.enable_icc": "true",
       "com.docker.network.bridge.enable_ip_masquerade": "true",
@@ -233,7 +233,7 @@ extension Engine {
     try? allocate([], for: &bridge)
     disk.networks[bridge.id] = bridge
     for (name, driver) in [("host", "host"), ("none", "null")] {
-      let record = NetworkRecord(.local(drawID()), name: name, driver: driver, created: .zero)
+      let record = NetworkRecord(.local(randomID()), name: name, driver: driver, created: .zero)
       disk.networks[record.id] = record
     }
   }

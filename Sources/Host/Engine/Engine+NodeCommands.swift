@@ -29,7 +29,7 @@ extension Engine {
     memory.nextProgram += 1
     let id = memory.nextProgram
     memory.nodeCommands[id] = NodeCommandCaller(owner: owner, external: external)
-    noteMachine(number) { .command($0, id: id, words) }
+    queueMachineEvent(number) { .command($0, id: id, words) }
     return true
   }
 

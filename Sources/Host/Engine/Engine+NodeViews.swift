@@ -28,7 +28,7 @@ extension Engine {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
     memory.nodeViews[id] = NodeView(files)
-    if isFirst { handOverFiles(of: number) }
+    if isFirst { migrateFilesToNode(of: number) }
   }
 
   /// Returns whether a container's view was created from exactly these files.
@@ -51,7 +51,7 @@ extension Engine {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
     }
-    putFiles(takeFiles(number, at: now), number, at: now)
+    checkInFiles(checkOutFiles(number, at: now), number, at: now)
   }
 
   /// Returns the mounts that a container's processes see. In a node container, mounts over the data root are ignored.
@@ -62,7 +62,7 @@ extension Engine {
   }
 
   /// Checks out a node's view, with write recording on, for one process step. Returns nil for other containers.
-  mutating func takeNodeView(of number: ContainerNumber) -> FileTree? {
+  mutating func checkOutNodeView(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
     guard var view = memory.nodeViews[container.id] else { return nil }
     if view.imageFiles == nil || memory.running[number]?.hasStaleFiles == true {
@@ -81,7 +81,7 @@ extension Engine {
   }
 
   /// Stores the view after a process step and queues the step's writes for the node.
-  mutating func putNodeView(_ taken: FileTree, of id: ContainerID) {
+  mutating func checkInNodeView(_ taken: FileTree, of id: ContainerID) {
     var files = taken
     let writes = files.takeWrites()
     if writes.isEmpty { return }
@@ -95,7 +95,7 @@ extension Engine {
   }
 
   /// Sends a node the files that were copied into its container before the node existed, or before lab format 5.
-  private mutating func handOverFiles(of number: ContainerNumber) {
+  private mutating func migrateFilesToNode(of number: ContainerNumber) {
     memory.seenMounts[number] = nil
     let container = disk.containers[existing: number]
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }

@@ -5,7 +5,7 @@ import Workloads
 /// Binding containers' published ports on the host.
 extension Engine {
   /// Reserves the routing mesh's ports so that no container can publish them.
-  public mutating func occupy(_ ports: [MeshPort]) {
+  public mutating func reserveMeshPorts(_ ports: [MeshPort]) {
     memory.meshPorts = Table(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
   }
 
@@ -41,10 +41,10 @@ extension Engine {
       let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
       return .network(.portNotBound(endpoint: container.name, endpoint, bound, container: inside, reason: reason))
     }
-    if !isOwn(address) { throw refusal("cannot assign requested address") }
+    if !isHostAddress(address) { throw refusal("cannot assign requested address") }
     if let range = binding.range {
       for candidate in range where isFree(HostPort(transport: transport, number: candidate), on: address) {
-        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
+        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw refusal("address already in use")
@@ -58,13 +58,13 @@ extension Engine {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
       if isFree(HostPort(transport: transport, number: candidate), on: address) {
-        return hold(BoundPort(binding.port, address: address, hostPort: candidate), number)
+        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
       }
     }
     throw refusal("all ports are allocated")
   }
 
-  private func isOwn(_ address: IPv4Address) -> Bool {
+  private func isHostAddress(_ address: IPv4Address) -> Bool {
     guard let own = config.address else { return true }
     return address == .any || address.isLoopback || address == own || networks.contains { $0.gateway == address }
   }
@@ -74,7 +74,7 @@ extension Engine {
       && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
   }
 
-  private mutating func hold(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
+  private mutating func reservePort(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
     memory.hostPorts[key, default: []].append(PortHolder(container: number, address: bound.address))
     return bound

@@ -17,7 +17,7 @@ extension Engine {
   mutating func step(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    if passOn(input, to: owner) { return }
+    if forwardToRealProcess(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
       var orders = Outbox<ProcessOrder>()
@@ -36,12 +36,12 @@ extension Engine {
         inputs += obey(order, of: owner, at: now, into: &out)
       }
     }
-    relieve(owner, at: now, into: &out)
+    enforceMemoryLimit(owner, at: now, into: &out)
   }
 
   /// OOM-kills the largest process if a container's processes together exceed its memory limit. Each process checks its
   /// own usage against the limit separately.
-  private mutating func relieve(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>) {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
     guard process(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = process(of: owner) else { return }
     var owners = [ProcessOwner.main(number), .probe(number)]
@@ -74,7 +74,7 @@ extension Engine {
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into orders: inout Outbox<ProcessOrder>
   ) {
     guard let (number, usesFiles) = process(of: owner), let container = disk.containers[number] else { return }
-    var files = usesFiles ? takeFiles(number, at: now) : Engine.noFiles
+    var files = usesFiles ? checkOutFiles(number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = kernel(of: number, at: now).files }
     switch owner {
     case .main:
@@ -87,7 +87,7 @@ extension Engine {
       memory.execs[existing: exec].process?.step(
         input, at: now, hostname: container.hostname, files: &files, dice: &processDice, into: &orders)
     }
-    if usesFiles { putFiles(files, number, at: now) }
+    if usesFiles { checkInFiles(files, number, at: now) }
   }
 
   private static let noFiles = FileTree()
@@ -104,7 +104,7 @@ extension Engine {
   }
 
   /// Marks a container as OOM-killed and emits the `oom` event.
-  mutating func noteOutOfMemory(
+  mutating func recordOutOfMemory(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: number].state.isOOMKilled = true
@@ -119,7 +119,7 @@ extension Engine {
     case .write(let stream, let bytes): write(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
       if reloads, let (number, _) = process(of: owner) { reloadProxy(of: number, at: now, into: &out) }
-    case .ranOutOfMemory: if let (number, _) = process(of: owner) { noteOutOfMemory(number, at: now, into: &out) }
+    case .ranOutOfMemory: if let (number, _) = process(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
       case .main(let number): processEnded(number, code: code, at: now)
@@ -127,11 +127,11 @@ extension Engine {
       case .exec(let exec): endExec(exec, code: code, at: now, into: &out)
       }
     case .run(let external, let command): return run(command, external, for: owner, at: now, into: &out)
-    case .feed(let external, let bytes): return tellTool(external, of: owner, .input(bytes), at: now, into: &out)
-    case .endFeed(let external): return tellTool(external, of: owner, .inputEnded, at: now, into: &out)
+    case .feed(let external, let bytes): return sendToTool(external, of: owner, .input(bytes), at: now, into: &out)
+    case .endFeed(let external): return sendToTool(external, of: owner, .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
       if endNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
-      return tellTool(external, of: owner, .signal(Int(signal.number)), at: now, into: &out)
+      return sendToTool(external, of: owner, .signal(Int(signal.number)), at: now, into: &out)
     }
     return []
   }
@@ -145,25 +145,25 @@ extension Engine {
     let persona = persona(of: number).value
     if startNodeCommand(command, external, for: owner, in: number) { return [] }
     if !persona.canStart(command.arguments) { return [.notFound(external)] }
-    if let done = runInside(command, of: number, at: now) {
+    if let done = runBuiltinCommand(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
       if !done.output.isEmpty { inputs.append(.wrote(external, .output, Array(done.output.utf8))) }
       if !done.error.isEmpty { inputs.append(.wrote(external, .error, Array(done.error.utf8))) }
-      return done.isOver ? inputs + [.ended(external, done.code)] : inputs
+      return done.hasExited ? inputs + [.ended(external, done.code)] : inputs
     }
     if let inputs = startTool(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
-    if case .probe = owner { return [.ended(external, checkCode(of: number))] }
+    if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
     let text = "\(name): the lab knows this program by its name only, and cannot do what it does\n"
     return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
   }
 
-  private mutating func tellTool(
+  private mutating func sendToTool(
     _ external: ExternalID, of owner: ProcessOwner, _ event: NetEvent, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    tool(external, of: owner).map { tell($0, event, at: now, into: &out) } ?? []
+    tool(external, of: owner).map { stepProgram($0, event, at: now, into: &out) } ?? []
   }
 
   private mutating func write(
@@ -173,7 +173,7 @@ extension Engine {
     switch owner {
     case .main(let number):
       let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
-      write(tty ? Terminal.shown(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
+      write(tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
     case .probe(let number):
       // Store only as much output as will be reported.
       let room = HealthProbe.outputLimit + 1 - (memory.running[existing: number].probe?.output.count ?? 0)
@@ -182,7 +182,7 @@ extension Engine {
       let exec = memory.execs[existing: number]
       let isWanted = stream == .output || exec.spec.tty ? exec.spec.attachStdout : exec.spec.attachStderr
       if !isWanted || exec.isDetached { return }
-      let shown = exec.spec.tty && !isReal(exec.host) ? Terminal.shown(bytes) : bytes
+      let shown = exec.spec.tty && !isReal(exec.host) ? Terminal.translateOutput(bytes) : bytes
       out.post(.execOutput(exec.id, exec.spec.tty ? .output : stream, shown))
     }
   }
@@ -192,8 +192,8 @@ extension Engine {
   mutating func setting(
     for container: Container, of number: ContainerNumber, tty: Bool, user: String = "", extra: [String] = [],
     at now: Instant
-  ) -> ProcessSetting {
-    var setting = ProcessSetting(in: persona(of: number))
+  ) -> ProcessStartOptions {
+    var setting = ProcessStartOptions(in: persona(of: number))
     let config = container.config.value
     // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
     setting.user = (try? identity(user, of: number, at: now)) ?? UserIdentity()
@@ -216,7 +216,7 @@ extension Engine {
     return setting
   }
 
-  mutating func setting(for exec: Exec, number: Int, at now: Instant) -> ProcessSetting {
+  mutating func setting(for exec: Exec, number: Int, at now: Instant) -> ProcessStartOptions {
     let container = disk.containers[existing: exec.host]
     var setting = setting(
       for: container, of: exec.host, tty: exec.spec.tty, user: exec.spec.user, extra: exec.spec.env, at: now)

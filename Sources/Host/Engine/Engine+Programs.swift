@@ -56,12 +56,12 @@ extension Engine {
   }
 
   /// Delivers a network event, such as a reply or an incoming connection, to a program.
-  public mutating func hear(
+  public mutating func handleNetworkEvent(
     _ event: NetEvent, for id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = tell(id, event, at: now, into: &out)
+    let inputs = stepProgram(id, event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { step(owner, input, at: now, into: &out) }
     rescheduleOwner(owner)
@@ -106,7 +106,7 @@ extension Engine {
     _ = freshFiles(of: number)
     let id = add(RunningProgram(container: number, role: .server(index), machine: Server(description)))
     memory.running.update(number) { $0.servers[index] = id }
-    _ = tell(id, .started, at: now, into: &out)
+    _ = stepProgram(id, .started, at: now, into: &out)
     return id
   }
 
@@ -131,7 +131,7 @@ extension Engine {
   ) {
     guard let held = memory.running[number]?.heldEvents, !held.isEmpty else { return }
     memory.running[existing: number].heldEvents = []
-    for (program, event) in held { hear(event, for: program, at: now, into: &out) }
+    for (program, event) in held { handleNetworkEvent(event, for: program, at: now, into: &out) }
   }
 
   // MARK: Commands
@@ -158,18 +158,18 @@ extension Engine {
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = tell(add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
+      _ = stepProgram(add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
       return [.ended(external, 0)]
     }
     let id = add(
       RunningProgram(container: number, role: .command(owner, external), machine: machine, directory: command.directory)
     )
-    let inputs = tell(id, .started, at: now, into: &out)
-    return Engine.readers.contains(name) ? inputs + [.wantsInput(external)] : inputs
+    let inputs = stepProgram(id, .started, at: now, into: &out)
+    return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
 
   /// Network commands that read their standard input.
-  private static let readers = ["nc", "redis-cli", "telnet"]
+  private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
   /// Returns the network program that a process started under this external command ID.
   func tool(_ external: ExternalID, of owner: ProcessOwner) -> ProgramID? {
@@ -206,7 +206,7 @@ extension Engine {
 
   /// Wakes a program whose deadline has passed.
   mutating func continueProgram(_ id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    hear(.due, for: id, at: now, into: &out)
+    handleNetworkEvent(.due, for: id, at: now, into: &out)
   }
 
   mutating func add(_ program: RunningProgram) -> ProgramID {
@@ -217,7 +217,7 @@ extension Engine {
   }
 
   /// Steps a program with an event and performs its actions. Returns the inputs for the process that started it.
-  mutating func tell(
+  mutating func stepProgram(
     _ id: ProgramID, _ event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
@@ -231,12 +231,12 @@ extension Engine {
       return []
     }
     // Move the program out of the table so that it is mutated in place while it reads the engine's state.
-    memory.programs[existing: id].machine = Silent()
+    memory.programs[existing: id].machine = PlaceholderProgram()
     var orders = Outbox<NetOrder>()
     if case .server = program.role {
-      lendPlace(of: program.container) { program.machine.step(event, in: $0, at: now, into: &orders) }
+      withProgramContext(of: program.container) { program.machine.step(event, in: $0, at: now, into: &orders) }
     } else {
-      program.machine.step(event, in: place(of: program.container), at: now, into: &orders)
+      program.machine.step(event, in: programContext(of: program.container), at: now, into: &orders)
     }
     let due = program.machine.nextDeadline
     memory.programs[id] = program
@@ -281,10 +281,10 @@ extension Engine {
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
-      var files = takeFiles(number, at: now)
+      var files = checkOutFiles(number, at: now)
       try? files.write(
         FileTree.absolute(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
-      putFiles(files, number, at: now)
+      checkInFiles(files, number, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, order))
     }
@@ -292,20 +292,20 @@ extension Engine {
   }
 
   /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
-  func place(of number: ContainerNumber) -> NetPlace {
-    place(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
+  func programContext(of number: ContainerNumber) -> NetPlace {
+    programContext(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
   }
 
   /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
-  private mutating func lendPlace(of number: ContainerNumber, to body: (NetPlace) -> Void) {
+  private mutating func withProgramContext(of number: ContainerNumber, to body: (NetPlace) -> Void) {
     withoutActuallyEscaping({ (path: String) in file(path, in: number) }) { read in
       withoutActuallyEscaping({ (path: String) in names(in: path, of: number) }) { list in
-        body(place(of: number, read: read, list: list))
+        body(programContext(of: number, read: read, list: list))
       }
     }
   }
 
-  private func place(
+  private func programContext(
     of number: ContainerNumber, read: @escaping (String) -> [UInt8]?, list: @escaping (String) -> [String]?
   ) -> NetPlace {
     let container = disk.containers[existing: number]
@@ -318,7 +318,7 @@ extension Engine {
 
   private func file(_ path: String, in number: ContainerNumber) -> [UInt8]? {
     // A registry's catalog is a virtual file, generated from the images pushed to it.
-    if path == "/var/lib/registry/catalog", let shelf = disk.shelves[disk.containers[existing: number].id] {
+    if path == "/var/lib/registry/catalog", let shelf = disk.registries[disk.containers[existing: number].id] {
       return Array(shelf.catalog.utf8)
     }
     return contents(of: path, in: number)
@@ -326,7 +326,7 @@ extension Engine {
 }
 
 /// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
-struct Silent: NetProgram {
+struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {}
 }

@@ -77,7 +77,7 @@ extension Engine {
   public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> PullID {
     memory.nextPull += 1
     let id = PullID(number: memory.nextPull)
-    let answersAt = now + drawCost(config.costs.manifest)
+    let answersAt = now + randomDelay(config.costs.manifest)
     memory.pulls[id] = Pull(
       reference: reference.withDefaultTag, login: login, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
@@ -139,10 +139,10 @@ extension Engine {
       if !stage.isHere {
         let lane = lanes.indices.min { lanes[$0] < lanes[$1] } ?? 0
         stage.begins = lanes[lane]
-        stage.downloaded = stage.begins + Engine.span(of: layer.downloadSize, at: config.costs.downloadRate)
+        stage.downloaded = stage.begins + Engine.transferDuration(of: layer.downloadSize, at: config.costs.downloadRate)
         lanes[lane] = stage.downloaded
         stage.extractionBegins = max(stage.downloaded, unpacked)
-        stage.done = stage.extractionBegins + Engine.span(of: layer.size, at: config.costs.unpackRate)
+        stage.done = stage.extractionBegins + Engine.transferDuration(of: layer.size, at: config.costs.unpackRate)
         unpacked = stage.done
       }
       pull.plan.append(stage)
@@ -151,7 +151,7 @@ extension Engine {
     pull.endsAt = unpacked
   }
 
-  static func span(of bytes: UInt64, at rate: Int64) -> Duration {
+  static func transferDuration(of bytes: UInt64, at rate: Int64) -> Duration {
     if rate == .max { return .zero }
     return .microseconds(Int64(bytes) / max(1, rate / 1_000_000))
   }
@@ -167,8 +167,8 @@ extension Engine {
   }
 
   /// Adds the preinstalled images to a new disk, skipping any that no registry has.
-  mutating func addImagesAtHand() {
-    for reference in config.imagesAtHand {
+  mutating func addPreinstalledImages() {
+    for reference in config.preinstalledImages {
       guard let persona = try? config.library.value.persona(for: reference) else { continue }
       add(Image(of: persona, as: reference), as: reference, at: .zero)
     }
@@ -177,7 +177,7 @@ extension Engine {
   /// Stores an image under a reference, as a completed pull does.
   public mutating func add(_ image: Image, as reference: ImageReference, at now: Instant) {
     // Keep a locally built image, because it records its parent.
-    if disk.images[image.id]?.isOwn != true { disk.images[image.id] = image }
+    if disk.images[image.id]?.isLocallyCreated != true { disk.images[image.id] = image }
     memory.personas[image.id] = nil
     disk.imageNames["\(reference.familiarName)@\(image.digest)"] = image.id
     if reference.digest == nil {

@@ -65,7 +65,7 @@ extension Engine {
   }
 
   /// Returns whether a container can reach addresses outside its own networks.
-  public func leadsOut(_ container: Container) -> Bool {
+  public func hasExternalConnectivity(_ container: Container) -> Bool {
     if container.gatewayEndpoint?.isUp ?? false { return true }
     return container.endpoints.contains { endpoint in
       guard endpoint.isUp, let record = disk.networks[endpoint.network] else { return false }
@@ -105,7 +105,7 @@ extension Engine {
       memory.nodeViews[id]?.overrides("/etc/hosts")
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
     let text = isWritten ? contents(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
-    for line in (text ?? hosts(of: container)).split(separator: "\n") {
+    for line in (text ?? hostsFile(of: container)).split(separator: "\n") {
       let words = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
       guard words.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }
       if let address = words.first.flatMap({ IPv4Address(String($0)) }) { return address }

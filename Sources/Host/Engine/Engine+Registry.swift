@@ -70,7 +70,7 @@ public struct RegistryShelf: Equatable, Sendable {
   }
 
   /// Handles a registry call: stores an image, looks one up, or lists tags.
-  public mutating func answer(_ call: RegistryCall) -> RegistryReply {
+  public mutating func handle(_ call: RegistryCall) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
     if call.reference.tag == nil, call.reference.digest == nil {
       let tags = images.keys.filter { $0.hasPrefix(path + ":") }.map { String($0.dropFirst(path.count + 1)) }
@@ -125,7 +125,7 @@ extension Engine {
   public mutating func registryReplied(
     _ id: RegistryCallID, _ reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    guard config.reachesLab else { return }
+    guard config.isConnectedToLab else { return }
     if let pull = memory.pulls.first(where: { $0.value.call == id })?.key {
       memory.pulls.update(pull) {
         $0.call = nil
@@ -155,13 +155,13 @@ extension Engine {
     case .refused:
       // Tutorials often use a private registry without starting it, so a recognized image name still resolves.
       let isReal = config.real?.includes(reference) ?? false
-      if !isReal, config.library.value.likeness(of: reference) != nil { return try resolve(reference) }
+      if !isReal, config.library.value.matchingPersona(of: reference) != nil { return try resolve(reference) }
       throw .registryRefused(reference.domain)
     }
   }
 
   /// The reply that an engine outside a lab uses for every registry call; nil in a lab.
-  var replyWithoutCall: RegistryReply? { config.reachesLab ? nil : .elsewhere }
+  var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .elsewhere }
 
   // MARK: The registry's side
 
@@ -174,13 +174,13 @@ extension Engine {
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
   public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
-    if let number = disk.numbers[id], !admits(RegistryLogin(header: call.login), to: number) { return .unauthorized }
-    return disk.shelves[id, default: RegistryShelf()].answer(call)
+    if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) { return .unauthorized }
+    return disk.registries[id, default: RegistryShelf()].handle(call)
   }
 
   /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
   /// passes.
-  private func admits(_ login: RegistryLogin?, to number: ContainerNumber) -> Bool {
+  private func isAuthorized(_ login: RegistryLogin?, to number: ContainerNumber) -> Bool {
     let variables = disk.containers[existing: number].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
     let name = "REGISTRY_AUTH_HTPASSWD_PATH="
@@ -192,7 +192,7 @@ extension Engine {
   }
 
   /// Returns whether `--insecure-registry` allows plain HTTP to this registry.
-  public func trusts(registry address: String) -> Bool {
+  public func allowsInsecure(registry address: String) -> Bool {
     let ip = IPv4Address(String(address.prefix { $0 != ":" }))
     return config.daemon.settings.list("insecure-registry").contains { entry in
       [address, "http://" + address].contains(entry) || ip.flatMap { IPv4Subnet(entry)?.contains($0) } == true

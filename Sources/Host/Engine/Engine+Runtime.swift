@@ -15,17 +15,17 @@ extension Engine {
     try checkDevices(of: number)
     let container = disk.containers[existing: number]
     for (namespace, mode) in [("IPC", container.host.value.ipcMode), ("PID", container.host.value.pidMode)] {
-      if let other = sharer(by: mode), !other.state.isRunning {
+      if let other = namespaceOwner(by: mode), !other.state.isRunning {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
     }
-    for mount in container.mounts where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.part) {
-      throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.part)
+    for mount in container.mounts where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.normalizedSubpath) {
+      throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }
 
   /// Returns the container named by a namespace mode such as `container:web`.
-  func sharer(by mode: String) -> Container? {
+  func namespaceOwner(by mode: String) -> Container? {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
@@ -34,7 +34,7 @@ extension Engine {
   func capabilities(of user: UserIdentity, in container: Container, _ persona: Persona) -> Capabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
-    return persona.knowsOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
+    return persona.hasRealisticOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
   }
 
   private func checkDevices(of number: ContainerNumber) throws(EngineError) {
@@ -57,8 +57,8 @@ extension Engine {
     let text = asked.isEmpty ? container.config.value.user : asked
     let groups = container.host.value.groupAdd ?? []
     if text.isEmpty && groups.isEmpty || isReal(number) { return UserIdentity() }
-    let files = takeFiles(number, at: now)
-    putFiles(files, number, at: now)
+    let files = checkOutFiles(number, at: now)
+    checkInFiles(files, number, at: now)
     do {
       var identity = try text.isEmpty ? UserIdentity() : UserIdentity(text, in: files)
       for group in groups { identity.groups.append(try UserIdentity.group(group, in: files)) }
@@ -73,9 +73,9 @@ extension Engine {
   }
 
   /// Resolves a container's command line to the program to run. Throws if the image has no such executable.
-  mutating func resolveCommand(of number: ContainerNumber, at now: Instant) throws(EngineError) -> Launch {
+  mutating func resolveCommand(of number: ContainerNumber, at now: Instant) throws(EngineError) -> ResolvedCommand {
     let config = disk.containers[existing: number].config.value
-    do throws(LaunchRefusal) {
+    do throws(LaunchError) {
       return try launch(
         config.commandLine, in: number, directory: config.workingDirectory, isMain: true, at: now)
     } catch {
@@ -86,23 +86,23 @@ extension Engine {
   /// Resolves a command line in a container, first through the image's persona and then through the container's files.
   mutating func launch(
     _ words: [String], in number: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
-  ) throws(LaunchRefusal) -> Launch {
+  ) throws(LaunchError) -> ResolvedCommand {
     if isReal(number) { return Engine.standIn }
     let own = disk.containers[existing: number].config.value.workingDirectory
     // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {
-      let files = takeFiles(number, at: now)
-      putFiles(files, number, at: now)
+      let files = checkOutFiles(number, at: now)
+      checkInFiles(files, number, at: now)
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
     let persona = persona(of: number).value
     let script = isMain ? persona.script(in: words) : nil
-    var refusal = LaunchRefusal.notOnPath("")
+    var refusal = LaunchError.notOnPath("")
     if script == nil {
-      do throws(LaunchRefusal) { return try persona.launch(words, isMain: isMain) } catch { refusal = error }
+      do throws(LaunchError) { return try persona.resolveCommand(words, isMain: isMain) } catch { refusal = error }
     }
-    let files = takeFiles(number, at: now)
-    putFiles(files, number, at: now)
+    let files = checkOutFiles(number, at: now)
+    checkInFiles(files, number, at: now)
     if let script {
       let path = FileTree.absolute(script, from: directory.isEmpty ? "/" : directory)
       return .program(persona.program(ofScript: path, isThere: files.exists(path)))
@@ -116,9 +116,9 @@ extension Engine {
       guard let entry = files.entry(path), case .file(let bytes) = entry.content else { break }
       if entry.mode & 0o111 == 0 { throw .notExecutable(first) }
       let interpreter = FileTree.interpreter(of: bytes)
-      if interpreter.isEmpty { return .program(persona.stranger) }
+      if interpreter.isEmpty { return .program(persona.fallbackProgram) }
       words = interpreter + [path] + words.dropFirst()
-      if let launch = try? persona.launch(words, isMain: isMain) { return launch }
+      if let launch = try? persona.resolveCommand(words, isMain: isMain) { return launch }
     }
     if !isMain, machineFlags(of: number) != nil, NodeTools.command(words) != nil { return .command(words) }
     throw refusal

@@ -1,22 +1,22 @@
 import SimBase
 
 /// The log collector and network shares that a starting container depends on. `World` checks that they are reachable.
-public struct ServerNeeds: Sendable {
+public struct StartDependencies: Sendable {
   public let container: ContainerID
   public let collector: OutsideServer?
   public let shares: [(volume: String, share: NetworkShare)]
 }
 
 extension Engine {
-  public var hasServerNeeds: Bool { !memory.serverNeeds.isEmpty }
+  public var hasStartDependencies: Bool { !memory.startDependencies.isEmpty }
 
   /// Removes and returns the pending start dependencies. The caller must call `resolveStart` for each.
-  public mutating func drainServerNeeds() -> [ServerNeeds] {
-    defer { memory.serverNeeds = [] }
-    return memory.serverNeeds
+  public mutating func drainStartDependencies() -> [StartDependencies] {
+    defer { memory.startDependencies = [] }
+    return memory.startDependencies
   }
 
-  func serverNeeds(of number: ContainerNumber) -> ServerNeeds? {
+  func startDependencies(of number: ContainerNumber) -> StartDependencies? {
     guard isInLab, !isReal(number) else { return nil }
     let container = disk.containers[existing: number]
     let collector = OutsideServer(logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
@@ -28,13 +28,13 @@ extension Engine {
       }
     }
     return collector == nil && shares.isEmpty
-      ? nil : ServerNeeds(container: container.id, collector: collector, shares: shares)
+      ? nil : StartDependencies(container: container.id, collector: collector, shares: shares)
   }
 
   /// Schedules the start of a container that was waiting for its dependencies, or its failure if `failure` is set.
-  public mutating func settleStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
+  public mutating func resolveStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
-    let due = instant + drawCost(config.costs.start) + gossipDelay(of: number)
+    let due = instant + randomDelay(config.costs.start) + gossipDelay(of: number)
     memory.running.update(number) { ($0.phase, $0.startFailure) = (.starting(due), failure?.message) }
     reschedule(number)
   }

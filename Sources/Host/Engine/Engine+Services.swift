@@ -19,7 +19,7 @@ extension Engine {
   /// Determines and records the servers that a container provides, when its process starts or reloads.
   mutating func findServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: number).value
-    if persona.services.isEmpty, !persona.answersPlainly { return }
+    if persona.services.isEmpty, !persona.usesGenericServer { return }
     if let config = proxyConfiguration(of: number) {
       return memory.running[existing: number].services = persona.services(for: config, isReloaded: isReloading)
     }
@@ -28,8 +28,8 @@ extension Engine {
       // Cache the image's files now, because the configuration is read through non-mutating code.
       _ = freshFiles(of: number)
     }
-    var services = persona.services(in: place(of: number))
-    if persona.answersPlainly {
+    var services = persona.services(in: programContext(of: number))
+    if persona.usesGenericServer {
       let known = FallbackServer.ports(of: persona.name).map { ContainerPort($0) }
       services.add(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.add(container.config.value.portsOfHealthCheck)
@@ -43,14 +43,14 @@ extension Engine {
     guard let kind = persona(of: number).value.proxyKind else { return nil }
     let container = disk.containers[existing: number]
     let isUntouched =
-      container.mounts.isEmpty && memory.handedFiles[number]?.isEmpty != false && container.files == nil
-      && disk.images[container.image]?.isOwn != true
+      container.mounts.isEmpty && memory.injectedFiles[number]?.isEmpty != false && container.files == nil
+      && disk.images[container.image]?.isLocallyCreated != true
     if kind == .nginx, let error = nginxStartError(in: number) {
       return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
     }
     if kind == .nginx, isUntouched { return nil }
     _ = freshFiles(of: number)
-    return kind.configuration(in: place(of: number))
+    return kind.configuration(in: programContext(of: number))
   }
 
   /// Returns the startup error of the official nginx in a hardened container, unless its temp paths are reconfigured.
@@ -90,8 +90,8 @@ extension Engine {
   }
 
   /// Makes an unknown program's generic server listen on the target ports that its swarm service publishes.
-  mutating func declare(_ ports: [MeshPort], of number: ContainerNumber) {
-    if ports.isEmpty || !knownPersona(of: number).answersPlainly { return }
+  mutating func listenOnTargetPorts(_ ports: [MeshPort], of number: ContainerNumber) {
+    if ports.isEmpty || !knownPersona(of: number).usesGenericServer { return }
     memory.running.update(number) { run in
       run.services.removeAll { $0.port == Self.anyPort }
       run.services.add(ports.map { ContainerPort($0.target, $0.transport) })

@@ -23,7 +23,7 @@ extension Engine {
     if memory.running.contains(number) { throw .alreadyStarted }
     memory.restarts[number] = nil
     disk.containers[existing: number].state.isStoppedByUser = false
-    try begin(number, at: now, into: &out)
+    try beginStart(number, at: now, into: &out)
     if isRestart { memory.running[existing: number].isRestart = true }
   }
 
@@ -45,44 +45,44 @@ extension Engine {
     }
     cancelRestart(number, at: now)
     disk.containers[existing: number].state.isStoppedByUser = false
-    try begin(number, at: now, into: &out)
+    try beginStart(number, at: now, into: &out)
     memory.running[existing: number].isRestart = true
   }
 
   /// Sets up a container's networks and mounts and resolves its command. The process starts after containerd's delay.
-  mutating func begin(
+  mutating func beginStart(
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     disk.containers[existing: number].state.error = ""
     memory.seenMounts[number] = nil
     if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: number].id, at: now) }
     do { try checkSharedNamespace(number) } catch {
-      throw refuseStart(number, error, code: 128, at: now, into: &out)
+      throw recordStartFailure(number, error, code: 128, at: now, into: &out)
     }
     do { try joinNetworks(number, at: now, into: &out) } catch {
-      throw refuseStart(number, .networking(error), code: 128, at: now, into: &out)
+      throw recordStartFailure(number, .networking(error), code: 128, at: now, into: &out)
     }
-    let launch: Launch
+    let launch: ResolvedCommand
     do throws(EngineError) {
       try checkLinks(of: number)
       if !isReal(number) {
         try mountVolumes(of: number)
-        if let reason = disk.containers[existing: number].host.value.logStartFault { throw .logDriver(reason) }
+        if let reason = disk.containers[existing: number].host.value.logStartError { throw .logDriver(reason) }
       }
       try checkRuntimeSettings(of: number, at: now)
-      launch = try isReal(number) ? Engine.standIn : permitted(resolveCommand(of: number, at: now), in: number)
+      launch = try isReal(number) ? Engine.standIn : checkingDaemonPrivileges(resolveCommand(of: number, at: now), in: number)
     } catch {
       leaveNetworks(number, at: now, into: &out)
       var code: Int32 = 128
       if case .launch(let refusal) = error { code = refusal.exitCode }
-      throw refuseStart(number, error, code: code, at: now, into: &out)
+      throw recordStartFailure(number, error, code: code, at: now, into: &out)
     }
-    noteMounts("mount", number, at: now, into: &out)
-    let needs = serverNeeds(of: number)
-    if let needs { memory.serverNeeds.append(needs) }
-    let ready = needs == nil ? now + drawCost(config.costs.start) + gossipDelay(of: number) : .distantFuture
+    emitMountEvents("mount", number, at: now, into: &out)
+    let needs = startDependencies(of: number)
+    if let needs { memory.startDependencies.append(needs) }
+    let ready = needs == nil ? now + randomDelay(config.costs.start) + gossipDelay(of: number) : .distantFuture
     memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
-    if isReal(number) { orderStart(of: number) }
+    if isReal(number) { requestRealStart(of: number) }
     reschedule(number)
   }
 
@@ -91,7 +91,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
   func gossipDelay(of number: ContainerNumber) -> Duration {
-    guard waitsForGossipInVain, !config.behavesAsInFormat1 else { return .zero }
+    guard isGossipBlocked, !config.behavesAsInFormat1 else { return .zero }
     let isFirst = disk.containers[existing: number].endpoints.contains { endpoint in
       guard let record = disk.networks[endpoint.network] else { return false }
       return record.hasSwarmAddresses && !record.isIngress && members(of: record.id).count == 1
@@ -99,7 +99,7 @@ extension Engine {
     return isFirst ? .seconds(10) : .zero
   }
 
-  mutating func refuseStart(
+  mutating func recordStartFailure(
     _ number: ContainerNumber, _ error: EngineError, code: Int32, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> EngineError {
@@ -118,11 +118,11 @@ extension Engine {
     disk.containers[existing: number].state.error = error.message
     out.post(.startFailed(disk.containers[existing: number].id, error))
     // A client that signalled the container in the meantime is waiting for it to exit.
-    if !memory.running[existing: number].asked.isEmpty { return finish(number, code: code, at: now, into: &out) }
+    if !memory.running[existing: number].pendingSignals.isEmpty { return handleExit(number, code: code, at: now, into: &out) }
     memory.running[number] = nil
     cancelRestart(number, at: now)
     leaveNetworks(number, at: now, into: &out)
-    _ = refuseStart(number, error, code: code, at: now, into: &out)
+    _ = recordStartFailure(number, error, code: code, at: now, into: &out)
   }
 
   /// Returns whether a container is starting but its process is not running yet.
@@ -157,20 +157,20 @@ extension Engine {
     scheduleProbe(number, after: now)
     post(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
-    noteMachine(number) { .on($0) }
+    queueMachineEvent(number) { .on($0) }
     if memory.running[existing: number].isRestart {
       memory.running[existing: number].isRestart = false
       post(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
       out.post(.restarted(container.id))
     }
-    let asked = memory.running[existing: number].asked
-    memory.running[existing: number].asked = []
+    let asked = memory.running[existing: number].pendingSignals
+    memory.running[existing: number].pendingSignals = []
     step(.main(number), .wake, at: now, into: &out)
     startWorkers(of: number, at: now, into: &out)
     if !container.config.value.openStdin && !container.config.value.tty {
       step(.main(number), .endOfInput, at: now, into: &out)
     }
-    takeEarlyInput(number, at: now, into: &out)
+    deliverEarlyInput(number, at: now, into: &out)
     for signal in asked { deliver(signal, to: number, at: now, into: &out) }
     reschedule(number)
   }
@@ -179,7 +179,7 @@ extension Engine {
   mutating func continueContainer(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     if let timer = memory.restarts[number], let due = timer.due, due <= now {
       memory.restarts[existing: number].due = nil
-      startAgain(number, at: now, into: &out)
+      restartByPolicy(number, at: now, into: &out)
       return
     }
     guard let phase = memory.running[number]?.phase else { return }
@@ -190,11 +190,11 @@ extension Engine {
         return becomeRunning(number, at: now, into: &out)
       }
       failStart(number, .system(failure), code: 128, at: now, into: &out)
-    case .ending(let code, let instant): if instant <= now { finish(number, code: code, at: now, into: &out) }
+    case .ending(let code, let instant): if instant <= now { handleExit(number, code: code, at: now, into: &out) }
     case .running:
       if let killAt = memory.running[existing: number].killAt, killAt <= now {
         memory.running[existing: number].killAt = nil
-        noteKill(.kill, number, at: now, into: &out)
+        emitKillEvent(.kill, number, at: now, into: &out)
         deliver(.kill, to: number, at: now, into: &out)
       }
       if memory.running[existing: number].pausedAt == nil {
@@ -208,8 +208,8 @@ extension Engine {
 
   /// Records that a container's main process has exited. The engine handles the exit after a short delay.
   mutating func processEnded(_ number: ContainerNumber, code: Int32, at now: Instant) {
-    noteMachine(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
-    let reportedAt = isReal(number) ? now : now + drawCost(config.costs.exit)
+    queueMachineEvent(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
+    let reportedAt = isReal(number) ? now : now + randomDelay(config.costs.exit)
     endRealProcess(of: .main(number))
     endPrograms(of: number)
     memory.running.update(number) { run in
@@ -240,29 +240,29 @@ extension Engine {
 
   mutating func persona(ofImage id: ImageID) -> Shared<Persona> {
     if let known = memory.personas[id] { return known }
-    let shared = Shared(foundPersona(ofImage: id))
+    let shared = Shared(computePersona(ofImage: id))
     memory.personas[id] = shared
     return shared
   }
 
   /// Computes an image's persona without caching it.
-  func foundPersona(ofImage id: ImageID) -> Persona {
+  func computePersona(ofImage id: ImageID) -> Persona {
     let image = disk.images[id]
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
-    if let image, image.isOwn { _ = shape(&persona, of: image, named: []) }
+    if let image, image.isLocallyCreated { _ = adaptPersona(&persona, of: image, named: []) }
     return persona
   }
 
   /// Returns how containers of a locally built image with these names will be simulated; nil if it has no command.
-  public func behaviour(of image: Image, named names: [ImageReference]) -> MadeImage.Behaviour? {
+  public func behaviour(of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
-    return shape(&persona, of: image, named: names)
+    return adaptPersona(&persona, of: image, named: names)
   }
 
-  private func shape(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> MadeImage.Behaviour? {
+  private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
     for step in image.history { persona.install(by: step.createdBy) }
     let names = names + self.names(of: image.id).tags.compactMap { try? ImageReference($0) }
-    return persona.become(
-      MadeImage(config: image.config, names: names, files: freshFiles(of: image)), with: config.library.value)
+    return persona.adapt(
+      LocalImage(config: image.config, names: names, files: freshFiles(of: image)), with: config.library.value)
   }
 }

@@ -39,8 +39,8 @@ extension Engine {
     }
     let patience = timeout ?? container.stopTimeoutSeconds.map { .seconds(Int64($0)) } ?? config.stopTimeout
     disk.containers[existing: number].state.isStoppedByUser = !memory.isShuttingDown
-    memory.running[existing: number].isStopAsked = true
-    noteKill(asked, number, at: now, into: &out)
+    memory.running[existing: number].isStopRequested = true
+    emitKillEvent(asked, number, at: now, into: &out)
     deliver(asked, to: number, at: now, into: &out)
     if patience >= .zero && !isEnding(number) { memory.running[existing: number].killAt = now + patience }
     reschedule(number)
@@ -61,7 +61,7 @@ extension Engine {
     // A signal other than the stop signal or SIGKILL leaves the restart policy in effect.
     let own = disk.containers[existing: number].config.value.stopSignal.flatMap { Signal($0) }
     if own == nil || own == signal || signal == .kill { disk.containers[existing: number].state.isStoppedByUser = true }
-    noteKill(signal, number, at: now, into: &out)
+    emitKillEvent(signal, number, at: now, into: &out)
     deliver(signal, to: number, at: now, into: &out)
     reschedule(number)
   }
@@ -85,7 +85,7 @@ extension Engine {
       run.probe = nil
       run.nextProbe = nil
     }
-    noteMachine(number) { .halted($0) }
+    queueMachineEvent(number) { .halted($0) }
     post(EngineEvent("pause", container: container, attributes: [], at: now), into: &out)
     reschedule(number)
   }
@@ -105,7 +105,7 @@ extension Engine {
   }
 
   private mutating func thaw(_ number: ContainerNumber, at now: Instant) {
-    noteMachine(number) { .resumed($0) }
+    queueMachineEvent(number) { .resumed($0) }
     disk.containers[existing: number].state.status = .running
     memory.running.update(number) { run in
       if let pausedAt = run.pausedAt { run.process?.freeze(for: now - pausedAt) }
@@ -138,7 +138,7 @@ extension Engine {
     }
     memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: withVolumes)
     disk.containers[existing: number].state.isStoppedByUser = true
-    noteKill(.kill, number, at: now, into: &out)
+    emitKillEvent(.kill, number, at: now, into: &out)
     deliver(.kill, to: number, at: now, into: &out)
     reschedule(number)
   }
@@ -156,7 +156,7 @@ extension Engine {
     if case .ending? = memory.running[number]?.phase { true } else { false }
   }
 
-  mutating func noteKill(
+  mutating func emitKillEvent(
     _ signal: Signal, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let attributes = [("signal", String(signal.number))]
@@ -170,14 +170,14 @@ extension Engine {
     guard let phase = memory.running[number]?.phase else { return }
     switch phase {
     case .ending: return
-    case .starting: memory.running[existing: number].asked.append(signal)
+    case .starting: memory.running[existing: number].pendingSignals.append(signal)
     case .running:
       if memory.running[existing: number].hungAt != nil, signal != .kill { return }
       if memory.running[existing: number].pausedAt != nil { thaw(number, at: now) }
-      if signal.number == 1 { noteMachine(number) { .reload($0) } }
+      if signal.number == 1 { queueMachineEvent(number) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadProxy(of: number, at: now, into: &out) }
       for server in memory.running[existing: number].servers.values {
-        _ = tell(server, .signal(Int(signal.number)), at: now, into: &out)
+        _ = stepProgram(server, .signal(Int(signal.number)), at: now, into: &out)
       }
       step(.main(number), .signal(signal), at: now, into: &out)
     }

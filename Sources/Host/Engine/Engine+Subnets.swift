@@ -7,7 +7,7 @@ extension Engine {
   /// Returns the lowest free subnet in the default address pools.
   private func freeSubnet() throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
-    let blocked = (own + config.surroundings).sorted()
+    let blocked = (own + config.hostSubnets).sorted()
     guard let free = AddressSpace.lowestFree(in: PredefinedPool.local, besides: blocked) else {
       throw .network(.poolsUsedUp)
     }
@@ -40,13 +40,13 @@ extension Engine {
     }
     record.subnets = configs
     for text in configs.flatMap({ $0.auxiliary.values }) {
-      if let address = IPv4Address(text) { _ = record.take(address) }
+      if let address = IPv4Address(text) { _ = record.reserve(address) }
     }
     if let gateway = record.gateway {
-      _ = record.take(gateway)
+      _ = record.reserve(gateway)
     } else if let index = record.subnets.firstIndex(where: { IPv4Subnet($0.subnet) != nil }), record.driver == "bridge"
     {
-      record.impliedGateway = record.takeAddress()
+      record.impliedGateway = record.allocateAddress()
       if isOwnChoice { record.subnets[index].gateway = record.impliedGateway?.description ?? "" }
     }
   }
@@ -55,13 +55,13 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/network.go` (`createNetwork`), `daemon/libnetwork/controller.go` (`NewNetwork`),
   /// `daemon/libnetwork/network.go` (`validateConfiguration`); the texts are measured.
-  public func check(_ spec: NetworkSpec) throws(EngineError) {
+  public func validateNetwork(_ spec: NetworkSpec) throws(EngineError) {
     if Engine.predefinedNetworkNames.contains(spec.name) { throw .network(.predefinedName(spec.name)) }
-    let problems = spec.subnets.flatMap { $0.faults }
+    let problems = spec.subnets.flatMap { $0.validationErrors }
     if !problems.isEmpty { throw .network(.badConfig(problems)) }
     if spec.name.trimmed().isEmpty { throw .network(.emptyName) }
     if networks.contains(where: { $0.name == spec.name }) { throw .network(.nameInUse(spec.name)) }
-    try checkTemplate(spec)
+    try validateConfigNetwork(spec)
     if spec.isConfigOnly { return }
     if !["bridge", "macvlan", "ipvlan", "host", "null", "overlay"].contains(spec.driver) {
       throw .network(.noSuchDriver(spec.driver))
@@ -74,7 +74,7 @@ extension Engine {
   }
 
   /// Throws if a config-only network has operator fields, or a `--config-from` network has settings of its own.
-  private func checkTemplate(_ spec: NetworkSpec) throws(EngineError) {
+  private func validateConfigNetwork(_ spec: NetworkSpec) throws(EngineError) {
     if spec.isConfigOnly, spec.isIngress || spec.isInternal || spec.isAttachable || !spec.scope.isEmpty {
       throw .network(.operatorFields)
     }
@@ -100,7 +100,7 @@ extension Engine {
 
 extension SubnetConfig {
   /// All validation errors of this subnet config, with Docker's wording and order.
-  var faults: [String] {
+  var validationErrors: [String] {
     // IPv6 subnets are not validated. A config without a valid subnet gets only that error.
     if subnet.contains(":") { return [] }
     guard let (address, block) = IPv4Subnet.parse(subnet) else {
@@ -108,13 +108,13 @@ extension SubnetConfig {
     }
     var problems: [String] = []
     if address != block.base { problems.append("invalid subnet \(subnet): it should be \(block)") }
-    if !range.isEmpty { problems += rangeFaults(in: block) }
-    if !gateway.isEmpty { problems += fault(of: gateway, as: "gateway \(gateway)", in: block) }
-    for (name, address) in auxiliary { problems += fault(of: address, as: "auxiliary address \(name)", in: block) }
+    if !range.isEmpty { problems += rangeErrors(in: block) }
+    if !gateway.isEmpty { problems += addressErrors(of: gateway, as: "gateway \(gateway)", in: block) }
+    for (name, address) in auxiliary { problems += addressErrors(of: address, as: "auxiliary address \(name)", in: block) }
     return problems
   }
 
-  private func rangeFaults(in block: IPv4Subnet) -> [String] {
+  private func rangeErrors(in block: IPv4Subnet) -> [String] {
     if range.contains(":") { return ["invalid ip-range \(range): parent subnet is an IPv4 block"] }
     guard let (start, part) = IPv4Subnet.parse(range) else {
       return ["invalid ip-range \(range): invalid CIDR block notation"]
@@ -130,7 +130,7 @@ extension SubnetConfig {
     return problems
   }
 
-  private func fault(of text: String, as what: String, in block: IPv4Subnet) -> [String] {
+  private func addressErrors(of text: String, as what: String, in block: IPv4Subnet) -> [String] {
     if text.contains(":") { return ["invalid \(what): parent subnet is an IPv4 block"] }
     guard let address = IPv4Address(text) else { return ["invalid \(what): invalid address"] }
     return block.contains(address) ? [] : ["invalid \(what): parent subnet \(subnet) doesn't contain this address"]

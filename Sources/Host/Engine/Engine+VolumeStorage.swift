@@ -16,7 +16,7 @@ enum VolumeStorage: Equatable {
 
 extension Engine {
   /// Whether host paths and servers are simulated. Under `swarmlab dockerd` they refer to the user's real machine.
-  var isInLab: Bool { config.reachesLab && config.daemon.hosted == nil }
+  var isInLab: Bool { config.isConnectedToLab && config.daemon.hosted == nil }
 
   func storage(ofVolume name: String) -> VolumeStorage {
     // Earlier builds stored every volume's files in the volume itself. A volume that has such files keeps doing so.
@@ -53,7 +53,7 @@ extension Engine {
   mutating func mountVolumes(of number: ContainerNumber) throws(EngineError) {
     for mount in disk.containers[existing: number].mounts where mount.kind == .volume {
       switch storage(ofVolume: mount.source) {
-      case .folder(let path) where !disk.hasOnMachine(path):
+      case .folder(let path) where !disk.hostPathExists(path):
         throw mountError(mount.source, "no such file or directory")
       case .unmountable(let reason): throw mountError(mount.source, reason)
       case .memory where !isMounted(mount.source): memory.mountedFiles[mount.source] = FileTree()

@@ -34,7 +34,7 @@ extension Engine {
     var labels = labels
     var name = name
     if name.isEmpty {
-      let id: HexID<ContainerTag> = drawID()
+      let id: HexID<ContainerTag> = randomID()
       name = id.description
       labels = labels ?? [:]
       labels?["com.docker.volume.anonymous"] = ""
@@ -45,7 +45,7 @@ extension Engine {
     } else if name.utf8.count > 255 {
       throw .longVolumeName(name)
     }
-    if driver == "local", let problem = Volume.fault(of: options ?? [:]) { throw .volumeOptions(problem, volume: name) }
+    if driver == "local", let problem = Volume.validationError(of: options ?? [:]) { throw .volumeOptions(problem, volume: name) }
     try checkDiskSpace(for: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
     var volume = Volume(name, created: now)
     volume.driver = driver
@@ -67,7 +67,7 @@ extension Engine {
     let holders = users(ofVolume: name)
     if !holders.isEmpty { throw .volumeInUse(name, by: holders) }
     disk.volumes[name] = nil
-    forgetFileUse()
+    invalidateFileUse()
     post(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
   }
 
@@ -86,7 +86,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`UnmountVolumes`), `daemon/volumes_unix.go`
   /// (`setupMounts`).
-  mutating func noteMounts(
+  mutating func emitMountEvents(
     _ action: String, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let container = disk.containers[existing: number]
@@ -129,7 +129,7 @@ extension Engine {
       if mount.kind == .npipe { throw .invalidConfig(.unknownMountType(mount.kind.text)) }
       if FileTree.normalized(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
     }
-    for mount in host.mounts ?? [] where mount.kind == .bind && !isReal && !disk.hasOnMachine(mount.source) {
+    for mount in host.mounts ?? [] where mount.kind == .bind && !isReal && !disk.hostPathExists(mount.source) {
       guard mount.details.switches.contains("CreateMountpoint"), mount.source.hasPrefix("/") else {
         throw .invalidConfig(.missingBindSource(mount.source))
       }
@@ -182,7 +182,7 @@ extension Engine {
 
 extension HostConfig {
   /// Returns whether this config mounts a volume by name, as opposed to an anonymous volume.
-  func names(volume name: String) -> Bool {
+  func explicitlyMounts(volume name: String) -> Bool {
     (binds ?? []).contains { $0.hasPrefix(name + ":") }
       || (mounts ?? []).contains { $0.kind == .volume && $0.source == name }
   }

@@ -30,7 +30,7 @@ public struct Engine: Sendable {
   /// Whether the machine is in a swarm, in which case a network unknown to this engine may be a swarm network.
   public var isInSwarm = false
   /// Whether gossip with other nodes is blocked, which delays the start of the first container on each overlay.
-  public var waitsForGossipInVain = false
+  public var isGossipBlocked = false
   public var condition: MachineCondition = MachineCondition()
   var disk: EngineDisk
   var memory = EngineMemory()
@@ -50,10 +50,10 @@ public struct Engine: Sendable {
     nameDice = dice.forked("names/\(disk.boots)")
     processDice = dice.forked("processes")
     self.disk.boots += 1
-    self.disk.completeMachine()
+    self.disk.addMissingHostFiles()
     if self.disk.networks.isEmpty {
       addPredefinedNetworks()
-      addImagesAtHand()
+      addPreinstalledImages()
     }
   }
 
@@ -117,9 +117,9 @@ public struct Engine: Sendable {
 
   // MARK: Random values
 
-  mutating func drawID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idDice) }
-  mutating func drawCost(_ range: Range<Duration>) -> Duration { costDice.duration(in: range) }
-  mutating func drawName(attempt: Int) -> String { ContainerName.drawn(from: &nameDice, attempt: attempt) }
+  mutating func randomID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idDice) }
+  mutating func randomDelay(_ range: Range<Duration>) -> Duration { costDice.duration(in: range) }
+  mutating func randomName(attempt: Int) -> String { ContainerName.random(from: &nameDice, attempt: attempt) }
 }
 
 /// An engine's volatile state, which is lost in a crash.
@@ -140,9 +140,9 @@ struct EngineMemory: Sendable {
   var hostPorts: Table<HostPort, [PortHolder]> = [:]
   /// The host ports that the routing mesh has reserved.
   var meshPorts: Table<HostPort, Bool> = [:]
-  var deadlines = DeadlineHeap<Due>()
+  var deadlines = DeadlineHeap<DeadlineKey>()
   var events = ChunkedList<EngineEvent>()
-  var watches: Table<ContainerNumber, Watch> = [:]
+  var watches: Table<ContainerNumber, SubscriberCounts> = [:]
   var eventFollowers = 0
   /// The most recent config merged with an image's defaults, cached so that a service's tasks share it.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
@@ -155,9 +155,9 @@ struct EngineMemory: Sendable {
   var programs: Table<ProgramID, RunningProgram> = [:]
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
-  var endpointNews: [EndpointNews] = []
+  var endpointEvents: [EndpointNews] = []
   /// Machine events that have not been drained yet.
-  var machineNews: [MachineNews] = []
+  var machineEvents: [MachineNews] = []
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: Table<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.
@@ -168,7 +168,7 @@ struct EngineMemory: Sendable {
   /// Each mount's contents when the container's process last ran, used to detect which side has changed since.
   var seenMounts: Table<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
-  var handedFiles: Table<ContainerNumber, [HandedFile]> = [:]
+  var injectedFiles: Table<ContainerNumber, [InjectedFile]> = [:]
   /// A cache of each image's persona, because the lookup by name is slow.
   var personas: Table<ImageID, Shared<Persona>> = [:]
   /// The containers that run a build step.
@@ -176,30 +176,30 @@ struct EngineMemory: Sendable {
   var buildCache = BuildCache()
   /// The files of mounted tmpfs and network share volumes, by volume name.
   var mountedFiles: Table<String, FileTree> = [:]
-  var serverNeeds: [ServerNeeds] = []
+  var startDependencies: [StartDependencies] = []
   /// A cache of each image's initial file system.
   var freshFiles: Table<ImageID, FileTree> = [:]
   /// An upper bound on the bytes that containers have written to the disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
-  var real = RealMemory()
+  var real = RealProcessState()
 }
 
 /// The number of clients that are attached to a container or follow its log.
-struct Watch: Sendable {
+struct SubscriberCounts: Sendable {
   var outputs = 0
   var logs = 0
 }
 
 /// Identifies the owner of an entry in the engine's deadline heap.
-enum Due: Hashable, Comparable, Sendable {
+enum DeadlineKey: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
   case exec(Int)
   case pull(PullID)
   case push(PushID)
   case program(ProgramID)
 
-  static func < (a: Due, b: Due) -> Bool { a.order < b.order }
+  static func < (a: DeadlineKey, b: DeadlineKey) -> Bool { a.order < b.order }
 
   private var order: (Int, Int) {
     switch self {

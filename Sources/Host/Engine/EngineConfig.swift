@@ -17,11 +17,11 @@ public struct EngineConfig: Sendable {
   /// The personas of the images that public registries provide.
   public var library = Shared(PersonaLibrary())
   /// The images that are preinstalled on a new machine.
-  public var imagesAtHand: [ImageReference] = []
+  public var preinstalledImages: [ImageReference] = []
   /// Whether a lab carries the engine's registry calls and endpoint events. If not, images are generated from personas.
-  public var reachesLab = false
+  public var isConnectedToLab = false
   /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
-  public var surroundings: [IPv4Subnet] = []
+  public var hostSubnets: [IPv4Subnet] = []
   /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
   /// Whether `docker:dind` containers are lab nodes. True for the laptop's engine.
@@ -35,7 +35,7 @@ public struct EngineConfig: Sendable {
   /// Extra commands available in containers, such as `docker`.
   public var commands = CommandShelf()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
-  public var real: RealChoice?
+  public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
   /// Whether to behave as in lab format 1, so that such labs replay identically: tasks stop without their runner's
@@ -55,7 +55,7 @@ public struct EngineConfig: Sendable {
   /// Uses the minimal image file systems of lab format 3 and earlier, on top of which such labs stored their changes.
   public mutating func keepImagesSparse() {
     var sparse = library.value
-    sparse.isFurnished = false
+    sparse.hasDetailedFiles = false
     library = Shared(sparse)
   }
 }

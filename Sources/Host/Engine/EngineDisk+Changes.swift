@@ -18,7 +18,7 @@ extension EngineDisk: Archivable {
   public func isUntouched(since old: EngineDisk) -> Bool {
     images.isShared(with: old.images) && imageNames.isShared(with: old.imageNames) && tagged.isShared(with: old.tagged)
       && containers.isShared(with: old.containers) && volumes.isShared(with: old.volumes)
-      && networks.isShared(with: old.networks) && links.isShared(with: old.links) && shelves.isShared(with: old.shelves)
+      && networks.isShared(with: old.networks) && links.isShared(with: old.links) && registries.isShared(with: old.registries)
       && machineFiles == old.machineFiles && nextContainer == old.nextContainer && nextHostPort == old.nextHostPort
       && boots == old.boots
   }
@@ -51,7 +51,7 @@ extension EngineDisk: Archivable {
     a.field(&nextHostPort)
     a.changes(of: &links, since: old.links, "", ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.changes(
-      of: &shelves, since: old.shelves, ContainerID(), RegistryShelf(), isSame: ==, key: { $0.field(&$1) },
+      of: &registries, since: old.registries, ContainerID(), RegistryShelf(), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
     let containers = containers
@@ -80,7 +80,7 @@ extension Container {
     var isNew = id != old.id
     var logChange = a.isReading ? LogChange() : LogChange(from: old.log, to: log)
     a.field(&isNew, adding: &logChange)
-    if isNew { archiveMake(&a) }
+    if isNew { archiveCreationFields(&a) }
     a.field(&name)
     a.field(&host)
     a.field(&state)
@@ -101,13 +101,13 @@ extension Container {
     logChange.apply(to: &log)
   }
 
-  private mutating func archiveMake(_ a: inout Archive) {
+  private mutating func archiveCreationFields(_ a: inout Archive) {
     var (id, created, image, mounts, config) = (id, created, image, mounts, config)
     var mark = task?.value
     a.field(&id)
     a.field(&created)
     a.field(&config)
-    a.optional(&mark, TaskMark.blank) { $1.archive(&$0) }
+    a.optional(&mark, TaskIdentity.blank) { $1.archive(&$0) }
     a.field(&image)
     a.field(&mounts)
     if !a.isReading { return }
@@ -129,9 +129,9 @@ extension Container {
   }
 }
 
-extension TaskMark {
-  fileprivate static var blank: TaskMark {
-    TaskMark(nodeID: "", serviceID: "", serviceName: "", taskID: "", taskName: "")
+extension TaskIdentity {
+  fileprivate static var blank: TaskIdentity {
+    TaskIdentity(nodeID: "", serviceID: "", serviceName: "", taskID: "", taskName: "")
   }
 
   fileprivate mutating func archive(_ a: inout Archive) {

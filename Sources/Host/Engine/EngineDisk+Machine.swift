@@ -5,13 +5,13 @@ import Workloads
 /// The standard files of a Linux Docker host, which stacks often bind-mount into containers.
 extension EngineDisk {
   /// Returns whether a bind mount's source exists. Every path under a system-managed directory is assumed to exist.
-  func hasOnMachine(_ path: String) -> Bool {
-    machineFiles.exists(path) || EngineDisk.isKeptBySystem(path)
+  func hostPathExists(_ path: String) -> Bool {
+    machineFiles.exists(path) || EngineDisk.isSystemManaged(path)
   }
 
-  package static func isKeptBySystem(_ path: String) -> Bool { full.contains { path.hasPrefix($0) } }
+  package static func isSystemManaged(_ path: String) -> Bool { systemDirectories.contains { path.hasPrefix($0) } }
 
-  private static let full = [
+  private static let systemDirectories = [
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
   ]
 
@@ -25,7 +25,7 @@ extension EngineDisk {
   }
 
   /// Adds the standard host files to a disk that was saved by an earlier build without them.
-  mutating func completeMachine() {
+  mutating func addMissingHostFiles() {
     if machineFiles.exists("/proc") { return }
     let fresh = EngineDisk.freshMachine
     for path in fresh.paths where !machineFiles.exists(path) {

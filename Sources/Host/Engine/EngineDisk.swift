@@ -19,7 +19,7 @@ public struct EngineDisk: Sendable {
   var links: Table<String, ContainerID> = [:]
   var nextContainer = 0
   /// The images pushed to each registry container.
-  var shelves: Table<ContainerID, RegistryShelf> = [:]
+  var registries: Table<ContainerID, RegistryShelf> = [:]
   var volumes: Table<String, Volume> = [:]
   var networks: Table<EngineNetworkID, NetworkRecord> = [:]
   /// The host's file system, which is the source of bind mounts.
@@ -47,7 +47,7 @@ public struct EngineDisk: Sendable {
     guard let container = containers.removeValue(number) else { return nil }
     numbers[container.id] = nil
     names[container.name] = nil
-    shelves[container.id] = nil
+    registries[container.id] = nil
     dropLinks(of: container)
     return container
   }

@@ -111,7 +111,7 @@ extension EngineError {
     case .registryUnreachable(let host):
       "Get \"https://\(host)/v2/\": dial tcp: lookup \(host.prefix { $0 != ":" }): no such host"
     case .noCredentials(let question): question + "no basic auth credentials"
-    case .registryRefused(let address): EngineError.refusal(of: address)
+    case .registryRefused(let address): EngineError.connectionRefusedMessage(of: address)
     case .registrySpeaksNoTLS(let address):
       "Get \"https://\(address)/v2/\": http: server gave HTTP response to HTTPS client"
     case .imageNameInUse(let name, let holder, let image):
@@ -219,7 +219,7 @@ extension EngineError.ConfigFault {
 extension EngineError {
   /// Returns Docker's "connection refused" message for a registry. Source: measured, a real 28.5.2 engine: for a
   /// registry on localhost, plain HTTP is tried last.
-  fileprivate static func refusal(of address: String) -> String {
+  fileprivate static func connectionRefusedMessage(of address: String) -> String {
     let host = address.prefix { $0 != ":" }
     let port = address.dropFirst(host.count + 1)
     let isSelf = host == "localhost" || host.hasPrefix("127.")

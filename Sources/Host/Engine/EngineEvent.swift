@@ -41,7 +41,7 @@ public struct EngineEvent: Sendable, Equatable {
   private var own: [Attribute]
   /// The container's config, from which labels and image are read lazily, because most events are never read.
   private var config: Shared<ContainerConfig>?
-  private var task: Shared<TaskMark>?
+  private var task: Shared<TaskIdentity>?
 
   private struct Attribute: Sendable, Equatable {
     var key: String

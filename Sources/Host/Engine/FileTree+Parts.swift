@@ -3,35 +3,35 @@ import SimBase
 
 extension FileTree {
   /// The reserved path at which a subtree stores its content when the subtree is a single file.
-  static var lone: String { "/\u{1}" }
+  static var singleFilePath: String { "/\u{1}" }
 
   /// Returns a copy of the file or directory at `path` as a separate tree; an empty tree if the path does not exist.
   package func subtree(at path: String) -> FileTree {
     var tree = FileTree()
     if let entry = entry(path), case .file(let bytes) = entry.content {
-      try? tree.write(FileTree.lone, bytes, mode: entry.mode, at: entry.modified)
-      tree.take(rightsOf: entry, at: FileTree.lone)
+      try? tree.write(FileTree.singleFilePath, bytes, mode: entry.mode, at: entry.modified)
+      tree.copyPermissions(rightsOf: entry, at: FileTree.singleFilePath)
     } else if let entry = entry(path) {
       copy(from: path, into: &tree, at: "/")
-      tree.take(rightsOf: entry, at: "/")
+      tree.copyPermissions(rightsOf: entry, at: "/")
     }
     return tree
   }
 
   /// Replaces whatever is at `path` with the contents of `tree`.
   package mutating func graft(_ tree: FileTree, at path: String, at now: Instant) {
-    if let entry = tree.entry(FileTree.lone), case .file(let bytes) = entry.content {
+    if let entry = tree.entry(FileTree.singleFilePath), case .file(let bytes) = entry.content {
       makeParent(of: path, at: now)
       try? write(path, bytes, mode: entry.mode, at: entry.modified)
-      return take(rightsOf: entry, at: path)
+      return copyPermissions(rightsOf: entry, at: path)
     }
     if path != "/" { try? remove(path, recursive: true) }
     try? makeDirectory(path, parents: true, at: now)
     tree.copy(from: "/", into: &self, at: path)
-    if let root = tree.entry("/") { take(rightsOf: root, at: path) }
+    if let root = tree.entry("/") { copyPermissions(rightsOf: root, at: path) }
   }
 
-  private mutating func take(rightsOf entry: FileEntry, at path: String) {
+  private mutating func copyPermissions(rightsOf entry: FileEntry, at path: String) {
     try? setMode(path, entry.mode)
     try? setOwner(path, user: entry.user, group: entry.group)
   }

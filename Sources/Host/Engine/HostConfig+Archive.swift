@@ -31,7 +31,7 @@ extension Archive {
   fileprivate mutating func field(_ list: inout [String]?) { optional(&list, []) { $0.field(&$1) } }
 }
 
-extension HostConfig.Notes: Archivable {
+extension HostConfig.DisplayOnlySettings: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&idFile)

@@ -9,7 +9,7 @@ extension HostConfig {
   }
 
   /// The error for the first invalid namespace mode, if any.
-  var namespaceFault: EngineError.ConfigFault? {
+  var namespaceError: EngineError.ConfigFault? {
     let modes: [(kind: String, mode: String, known: [String], canShare: Bool)] = [
       ("IPC", ipcMode, ["", "none", "private", "shareable", "host"], true),
       ("PID", pidMode, ["", "host"], true),
@@ -26,7 +26,7 @@ extension HostConfig {
   /// The error message for resource limits that conflict or are out of range, if any.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`).
-  var limitFault: String? {
+  var limitError: String? {
     if portBindings?.count ?? 0 > InputLimits.publishedPorts {
       return "too many published ports: a lab's limit is \(InputLimits.publishedPorts)"
     }
@@ -52,7 +52,7 @@ extension HostConfig {
   /// The error for the first unknown capability, if any.
   ///
   /// Source: moby/moby `daemon/container.go` (`validateCapabilities`), `daemon/pkg/oci/caps/utils.go`.
-  var capabilityFault: EngineError.ConfigFault? {
+  var capabilityError: EngineError.ConfigFault? {
     for (list, names) in [("CapAdd", capAdd), ("CapDrop", capDrop)] {
       for name in names ?? [] where Capabilities(named: name) == nil {
         let upper = name.uppercased()

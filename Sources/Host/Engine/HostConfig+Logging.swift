@@ -31,7 +31,7 @@ extension HostConfig {
   }
 
   /// The error for an unknown log driver or log option, if any.
-  var logFault: EngineError.ConfigFault? {
+  var logConfigError: EngineError.ConfigFault? {
     if logDriver == "none" { return nil }
     guard let own = Self.ownLogOptions[logDriver] else { return .logDriver(logDriver) }
     if logOptions.isEmpty { return nil }
@@ -41,7 +41,7 @@ extension HostConfig {
   }
 
   /// The error with which the log driver fails to start because of invalid option values, if any.
-  var logStartFault: String? {
+  var logStartError: String? {
     if logDriver == "gelf", !logOptions.contains("gelf-address") { return "gelf-address is a required parameter" }
     guard !logOptions.isEmpty, ["json-file", "local"].contains(logDriver) else { return nil }
     if let size = logOptions["max-size"], size != "-1" {

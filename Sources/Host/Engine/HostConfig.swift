@@ -173,10 +173,10 @@ public struct HostConfig: Equatable, Sendable {
   /// Whether the container runs an init process (`--init`); nil for the engine's default.
   public var usesInit: Bool?
   /// Settings that are stored only so that `docker inspect` can show them.
-  public var notes = Notes()
+  public var notes = DisplayOnlySettings()
 
   /// Host config settings that have no effect in the simulation.
-  public struct Notes: Equatable, Sendable {
+  public struct DisplayOnlySettings: Equatable, Sendable {
     /// OCI annotations for the container runtime.
     public var annotations: Table<String, String> = [:]
     /// The file to which the client wrote the container's ID (`--cidfile`).
@@ -209,16 +209,16 @@ extension HostConfig {
   }
 
   /// Returns the first validation error of this config on a machine with `cpus` CPUs, or nil if it is valid.
-  func fault(cpus: Int) -> EngineError.ConfigFault? {
+  func validationError(cpus: Int) -> EngineError.ConfigFault? {
     if autoRemove && restartPolicy.name != .no { return .autoRemoveWithPolicy }
     if restartPolicy.maximumRetryCount != 0 && restartPolicy.name != .onFailure { return .retryCountWithoutFailure }
     if restartPolicy.maximumRetryCount < 0 { return .negativeRetryCount }
-    if let error = capabilityFault ?? logFault { return error }
+    if let error = capabilityError ?? logConfigError { return error }
     if memory != 0 && memory < 6 << 20 { return .lowMemory }
     if nanoCPUs < 0 || nanoCPUs > Int64(cpus) * 1_000_000_000 { return .tooManyCPUs(cpus) }
     if shmSize < 0 { return .negativeSharedMemory }
     if memory > 0 && memorySwap > 0 && memorySwap < memory { return .lowSwap }
-    if let sentence = limitFault { return .limits(sentence) }
+    if let sentence = limitError { return .limits(sentence) }
     if !(-1000...1000 ~= oomScoreAdjustment) { return .oomScore(oomScoreAdjustment) }
     if let last = lastProcessor, last >= cpus {
       return .processors(asked: cpusetCpus, available: cpus)
@@ -226,7 +226,7 @@ extension HostConfig {
     if !["", "runc", "io.containerd.runc.v2"].contains(runtime) { return .runtime(runtime) }
     if !["", "default"].contains(isolation) { return .isolation(isolation) }
     if let host = extraHosts?.first(where: { !$0.contains(":") && !$0.contains("=") }) { return .extraHost(host) }
-    return namespaceFault
+    return namespaceError
       ?? portBindings?.first { $0.range == nil && !$0.hostPort.isEmpty }.map { .port($0.hostPort) }
   }
 }

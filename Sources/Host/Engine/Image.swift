@@ -82,14 +82,14 @@ public struct Image: Sendable, Equatable {
   public var size: UInt64 { layers.reduce(0) { $0 + $1.size } }
 
   /// Whether the image was created in the lab, and so has real files and a config document.
-  public var isOwn: Bool { document != nil }
+  public var isLocallyCreated: Bool { document != nil }
 
   /// The comment of the image's last history entry.
-  public var comment: String { ownHistory.last?.comment ?? (isOwn ? "" : "buildkit.dockerfile.v0") }
+  public var comment: String { ownHistory.last?.comment ?? (isLocallyCreated ? "" : "buildkit.dockerfile.v0") }
 
   /// The image's history, oldest first.
   public var history: [HistoryEntry] {
-    if isOwn || persona == PersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
+    if isLocallyCreated || persona == PersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
     var entries: [HistoryEntry] = []
     func addEntry(_ command: String, isEmpty: Bool = true) {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment

@@ -151,7 +151,7 @@ extension TarArchive {
 
 extension Persona {
   /// Returns `layers` with content added: the persona's files in the top layer, and empty archives below.
-  func filled(_ layers: [Image.Layer]) -> [Image.Layer] {
+  func addingContent(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = freshFiles()
     for path in tree.paths {

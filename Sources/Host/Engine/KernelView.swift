@@ -13,7 +13,7 @@ struct KernelView: Sendable {
   let host: Shared<HostConfig>
   let hasInit: Bool
   let mounts: [Mount]
-  let handedFiles: [HandedFile]
+  let injectedFiles: [InjectedFile]
   let cpus: Int
   /// The machine's memory, in bytes.
   let memory: UInt64
@@ -55,7 +55,7 @@ struct KernelView: Sendable {
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, Capabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
-    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).flushRight(16, with: "0") }
+    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(16, with: "0") }
     return [
       "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
       "cmdline": words.map { $0 + "\0" }.joined(), "comm": name,
@@ -101,7 +101,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     return KernelView(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
-      hasInit: hasInit(container), mounts: container.mounts, handedFiles: memory.handedFiles[number] ?? [],
+      hasInit: hasInit(container), mounts: container.mounts, injectedFiles: memory.injectedFiles[number] ?? [],
       cpus: config.cpus, memory: config.memory, isDiskFull: condition(in: container.id).isDiskFull,
       now: now)
   }
@@ -109,7 +109,7 @@ extension Engine {
 
 extension String {
   /// Returns the string right-aligned in a column of `width` characters.
-  package func flushRight(_ width: Int, with filler: Character = " ") -> String {
+  package func rightAligned(_ width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - count)) + self
   }
 }

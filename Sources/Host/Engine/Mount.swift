@@ -42,7 +42,7 @@ public struct Mount: Hashable, Sendable {
   /// The driver options to use if the volume must be created.
   public var options: Table<String, String> = [:]
   /// Whether `nocopy` is set, so that an empty volume is not populated from the image.
-  public var isNotFilled = false
+  public var isNoCopy = false
   /// Whether the request had a `DriverConfig`, even an empty one.
   public var hasDriverConfig = false
   /// The tmpfs size limit in bytes; nil if unspecified, 0 for unlimited.
@@ -75,19 +75,19 @@ public struct Mount: Hashable, Sendable {
 
 extension Mount {
   /// The normalized subpath of the volume or image that is mounted.
-  var part: String { FileTree.normalized(details.subpath) }
+  var normalizedSubpath: String { FileTree.normalized(details.subpath) }
 
   /// Returns the value of a tmpfs option, such as `10m` for `size=10m`.
-  func memoryOption(_ name: String) -> Substring? {
+  func tmpfsOption(_ name: String) -> Substring? {
     details.memoryOptions.last { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1)
   }
 
   /// The initial contents of a tmpfs: an empty root that is world-writable unless the options set a mode.
-  var freshMemory: FileTree {
+  var emptyTmpfs: FileTree {
     var tree = FileTree()
-    let mode = memoryOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)
+    let mode = tmpfsOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)
     try? tree.setMode("/", mode == 0 ? 0o1777 : mode)
-    try? tree.setOwner("/", user: UInt32(memoryOption("uid") ?? "") ?? 0, group: UInt32(memoryOption("gid") ?? "") ?? 0)
+    try? tree.setOwner("/", user: UInt32(tmpfsOption("uid") ?? "") ?? 0, group: UInt32(tmpfsOption("gid") ?? "") ?? 0)
     return tree
   }
 }
@@ -104,7 +104,7 @@ extension Mount: Archivable {
     a.field(&driver)
     a.field(&labels)
     a.field(&options)
-    a.field(&isNotFilled)
+    a.field(&isNoCopy)
     a.field(&hasDriverConfig, adding: &details)
     a.optional(&memorySize, 0) { $0.field(&$1) }
     a.field(&memoryMode)
@@ -136,7 +136,7 @@ extension Mount {
         propagation: propagation ?? "rprivate")
     } else {
       self.init(.volume, source: source, target: target, isReadOnly: isReadOnly, mode: mode)
-      isNotFilled = words.contains("nocopy")
+      isNoCopy = words.contains("nocopy")
     }
   }
 }

@@ -41,7 +41,7 @@ struct MountTable {
       Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
     ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
     var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.row(ofMemory: $0, usualSize: half) }
-    own += kernel.handedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
+    own += kernel.injectedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
     for mount in kernel.mounts where mount.kind != .tmpfs {
       own.append(Row("/dev/vda1", mount.target, "ext4", mount.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk))
     }
@@ -57,11 +57,11 @@ struct MountTable {
       options.append("no" + power)
     }
     options.append("relatime")
-    let bytes = mount.memorySize ?? mount.memoryOption("size").flatMap(size) ?? 0
+    let bytes = mount.memorySize ?? mount.tmpfsOption("size").flatMap(size) ?? 0
     let size = bytes > 0 ? (bytes - 1) / 1_024 + 1 : usualSize
     if bytes > 0 { options.append("size=\(size)k") }
     if mount.memoryMode != 0 { options.append("mode=\(String(mount.memoryMode & 0o7777, radix: 8))") }
-    options += ["mode", "uid", "gid"].compactMap { name in mount.memoryOption(name).map { "\(name)=\($0)" } }
+    options += ["mode", "uid", "gid"].compactMap { name in mount.tmpfsOption(name).map { "\(name)=\($0)" } }
     return Row("tmpfs", mount.target, "tmpfs", options.joined(separator: ","), size: size)
   }
 
@@ -94,12 +94,12 @@ struct MountTable {
     }
     let blockUnit = letters.contains("m") ? "1M-blocks" : "1K-blocks"
     let unit = letters.contains("h") ? "Size" : blockUnit
-    var text = "Filesystem           \(unit.flushRight(9))      Used Available Use% Mounted on\n"
+    var text = "Filesystem           \(unit.rightAligned(9))      Used Available Use% Mounted on\n"
     for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
-      let cells = [row.size, used, row.size - used].map { cell($0).flushRight(10) }.joined()
+      let cells = [row.size, used, row.size - used].map { cell($0).rightAligned(10) }.joined()
       text +=
-        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).flushRight(4))% \(row.path)\n"
+        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(4))% \(row.path)\n"
     }
     return text
   }

@@ -78,7 +78,7 @@ public struct NetworkRecord: Equatable, Sendable {
   public var hasSwarmAddresses: Bool { isSwarm && driver == "overlay" }
 
   /// Copies the settings of a config-only network.
-  mutating func take(_ template: NetworkRecord) {
+  mutating func copySettings(_ template: NetworkRecord) {
     (hasIPv4, hasIPv6) = (template.hasIPv4, template.hasIPv6)
     if let options = template.ipamOptions, !options.isEmpty { ipamOptions = options }
     (subnets, options) = (template.subnets, template.options)
@@ -93,7 +93,7 @@ public struct NetworkRecord: Equatable, Sendable {
     subnets.lazy.compactMap { IPv4Address($0.gateway) }.first ?? impliedGateway
   }
   /// The IPv6 subnet and gateway; nil if the engine assigns no IPv6 addresses on this network.
-  public var block6: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
+  public var ipv6Config: (subnet: NetworkPrefix, gateway: NetworkAddress)? {
     guard hasIPv6, !hasSwarmAddresses, let block = subnets.first(where: { $0.subnet.contains(":") }),
       let subnet = NetworkPrefix(block.subnet)
     else { return nil }
@@ -105,22 +105,22 @@ public struct NetworkRecord: Equatable, Sendable {
   static let predefinedNames = ["bridge", "host", "none"]
 
   /// Marks the node's ingress or load balancer endpoint as disconnected.
-  mutating func loseSandbox() { lacksSandbox = true }
+  mutating func disconnectSandbox() { lacksSandbox = true }
 
   /// Allocates the lowest free address; returns nil if there is none.
   ///
   /// Source: moby/moby `daemon/libnetwork/internal/addrset/addrset.go`; measured: released addresses come back at once.
-  mutating func takeAddress() -> IPv4Address? {
+  mutating func allocateAddress() -> IPv4Address? {
     guard let subnet, let range else { return nil }
     // The network and broadcast addresses are reserved, except in /31 and /32 subnets.
     let edge: UInt32 = subnet.prefixLength < 31 ? 1 : 0
     let (first, last) = (max(range.base.raw, subnet.base.raw + edge), min(range.last.raw, subnet.last.raw - edge))
-    guard first <= last, let free = try? used.takeAny(in: first...last, isSerial: false) else { return nil }
+    guard first <= last, let free = try? used.allocate(in: first...last, isSerial: false) else { return nil }
     return IPv4Address(raw: free)
   }
 
   /// Reserves a specific address. Returns false if it is already in use.
-  mutating func take(_ address: IPv4Address) -> Bool { (try? used.take(address.raw)) != nil }
+  mutating func reserve(_ address: IPv4Address) -> Bool { (try? used.reserve(address.raw)) != nil }
 
   /// Frees an address for reuse.
   mutating func release(_ address: IPv4Address) { used.release(address.raw) }
@@ -149,7 +149,7 @@ extension NetworkRecord: Archivable {
     a.field(&labels)
     var addresses = used.numbers.map { IPv4Address(raw: $0) }
     a.list(&addresses, IPv4Address.any) { $0.field(&$1) }
-    if a.isReading { for address in addresses { _ = take(address) } }
+    if a.isReading { for address in addresses { _ = reserve(address) } }
   }
 }
 

@@ -15,15 +15,15 @@ struct RunningContainer: Sendable {
 
   var phase: Phase
   /// The program that the main process will run.
-  let launch: Launch
+  let launch: ResolvedCommand
   var process: Process?
   /// Signals received while the container was starting.
-  var asked: [Signal] = []
+  var pendingSignals: [Signal] = []
   /// The error message with which the pending start will fail.
   var startFailure: String?
   /// When the stop timeout expires and SIGKILL is sent.
   var killAt: Instant?
-  var isStopAsked = false
+  var isStopRequested = false
   /// Whether the container starts again right after it exits, as for `docker restart`.
   var restartsAfter = false
   /// Whether this start completes a restart request, so that `.restarted` must be posted.
@@ -55,7 +55,7 @@ struct RunningContainer: Sendable {
     var withVolumes: Bool
   }
 
-  init(startingUntil instant: Instant, launch: Launch) {
+  init(startingUntil instant: Instant, launch: ResolvedCommand) {
     phase = .starting(instant)
     self.launch = launch
   }

@@ -28,7 +28,7 @@ extension Volume {
   /// Returns the local driver's error for these options, or nil if they are valid. Size quotas are never supported.
   ///
   /// Source: moby/moby `daemon/volume/local/local_unix.go` (`validateOpts`).
-  static func fault(of options: Table<String, String>) -> String? {
+  static func validationError(of options: Table<String, String>) -> String? {
     for option in options.keys where !["type", "o", "device", "size"].contains(option) {
       return "invalid option: \"\(option)\""
     }

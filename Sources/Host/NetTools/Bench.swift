@@ -98,7 +98,7 @@ struct ApacheBench: NetProgram {
     if let address = IPv4Address(typed: options.url.host) {
       begin(address, now, &out)
     } else {
-      out.post(.resolve(NameQuestion(options.url.host)))
+      out.post(.resolve(NameLookup(options.url.host)))
     }
   }
 
@@ -131,7 +131,7 @@ struct ApacheBench: NetProgram {
   private mutating func handleResponseBytes(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     let isWhole = exchanges.update(number) { exchange in
       exchange.answered = exchange.answered ?? now
-      for part in exchange.reader.parts(bytes) {
+      for part in exchange.reader.parseParts(bytes) {
         switch part {
         case .head(let head): exchange.head = head
         case .body(let bytes): exchange.body += bytes.count

@@ -47,7 +47,7 @@ extension Curl {
 extension Curl {
   mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     facts.answered = facts.answered ?? now
-    for part in reader.parts(bytes) {
+    for part in reader.parseParts(bytes) {
       switch part {
       case .head(let head):
         handleResponseHead(head, now, &out)

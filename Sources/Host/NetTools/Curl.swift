@@ -209,7 +209,7 @@ struct Curl: NetProgram {
     } else {
       stage = .resolving
       connectDeadline = now + options.connectSpan + .milliseconds(1)
-      out.post(.resolve(NameQuestion(peer.host)))
+      out.post(.resolve(NameLookup(peer.host)))
     }
   }
 

@@ -10,7 +10,7 @@ import SimSockets
 struct Dig: NetProgram {
   private let arguments: String
   private let flavor: NetTool.Flavor
-  private let question: NameQuestion
+  private let question: NameLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
   private let shown: Table<String, Bool>
@@ -41,8 +41,8 @@ struct Dig: NetProgram {
         name = word
       }
     }
-    let kind: NameQuestion.Kind = type.isEmpty ? .a : NameQuestion.records(of: "", type: type)[0]
-    question = name.map { NameQuestion($0, kind) } ?? NameQuestion(".", .other("NS"))
+    let kind: NameLookup.Kind = type.isEmpty ? .a : NameLookup.records(of: "", type: type)[0]
+    question = name.map { NameLookup($0, kind) } ?? NameLookup(".", .other("NS"))
     self.server = server
     self.shown = shown
   }

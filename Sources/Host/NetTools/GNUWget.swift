@@ -124,7 +124,7 @@ struct GNUWget: NetProgram {
     idleEndpoint = nil
     if let address = IPv4Address(typed: url.host) { return dial(address, now, &out) }
     log("Resolving \(url.host) (\(url.host))... ", &out)
-    out.post(.resolve(NameQuestion(url.host)))
+    out.post(.resolve(NameLookup(url.host)))
   }
 
   private mutating func handleDNSAnswer(
@@ -160,7 +160,7 @@ struct GNUWget: NetProgram {
 
   private mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     deadline = now + options.patience
-    for part in reader.parts(bytes) {
+    for part in reader.parseParts(bytes) {
       switch part {
       case .head(let head): if !handleResponseHead(head, place, now, &out) { return }
       case .body(let bytes):

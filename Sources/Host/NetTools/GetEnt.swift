@@ -52,8 +52,8 @@ struct GetEnt: NetProgram {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
-        if let address, database != "hosts" { return handleDNSAnswer(NameQuestion(key), .addresses([address]), place, &out) }
-        return out.post(.resolve(address.map { NameQuestion("\($0)", .pointer) } ?? NameQuestion(key)))
+        if let address, database != "hosts" { return handleDNSAnswer(NameLookup(key), .addresses([address]), place, &out) }
+        return out.post(.resolve(address.map { NameLookup("\($0)", .pointer) } ?? NameLookup(key)))
       }
       guard let line = lines(place).first(where: { isEntry($0, to: key) }) else { return out.post(.exit(2)) }
       out.print(line)
@@ -62,7 +62,7 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ question: NameQuestion, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetOrder>
+    _ question: NameLookup, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetOrder>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if question.kind == .pointer {

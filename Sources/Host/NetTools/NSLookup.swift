@@ -13,7 +13,7 @@ struct NSLookup: NetProgram {
   private let flavor: NetTool.Flavor
   private let name: String
   private let server: String?
-  private var questions: [NameQuestion]
+  private var questions: [NameLookup]
   private var answers: [NameAnswer?]
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
@@ -38,7 +38,7 @@ struct NSLookup: NetProgram {
     self.flavor = flavor
     self.name = name
     server = operands.count > 1 ? operands[1] : nil
-    questions = NameQuestion.records(of: name, type: type).map { NameQuestion(name, $0) }
+    questions = NameLookup.records(of: name, type: type).map { NameLookup(name, $0) }
     answers = Array(repeating: nil, count: questions.count)
   }
 

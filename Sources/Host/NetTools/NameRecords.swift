@@ -3,7 +3,7 @@ import SimSockets
 
 // Formatting of DNS queries and answers, shared by `nslookup` and `dig`.
 
-extension NameQuestion {
+extension NameLookup {
   /// Returns the record types to query: `type` if it is given, otherwise PTR for an address and A and AAAA for a name.
   static func records(of name: String, type: String) -> [Kind] {
     switch type {
@@ -49,7 +49,7 @@ extension NameAnswer {
   }
 
   /// Formats the records as `nslookup` does. `dot` is appended to host names that lack a trailing dot.
-  func lines(_ question: NameQuestion, dot: String) -> [String] {
+  func lines(_ question: NameLookup, dot: String) -> [String] {
     let name = question.wireName
     return values.map { value in
       switch question.kind {

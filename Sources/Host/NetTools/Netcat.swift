@@ -88,7 +88,7 @@ struct Netcat: NetProgram {
         self.address = address
         dial(now, &out)
       } else {
-        out.post(.resolve(NameQuestion(host)))
+        out.post(.resolve(NameLookup(host)))
       }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {

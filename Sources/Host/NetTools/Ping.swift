@@ -67,7 +67,7 @@ struct Ping: NetProgram {
       if let address = IPv4Address(typed: host) {
         begin(address, place, now, &out)
       } else {
-        out.post(.resolve(NameQuestion(host)))
+        out.post(.resolve(NameLookup(host)))
       }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
@@ -146,7 +146,7 @@ struct Ping: NetProgram {
     let time = size >= 16 ? " time=\(PingStatistics.shortText(trip)) ms" : ""
     let line = "icmp_seq=\(number) ttl=64\(time)"
     guard let peer else {
-      if heldLines.isEmpty { out.post(.resolve(NameQuestion("\(from)", .pointer))) }
+      if heldLines.isEmpty { out.post(.resolve(NameLookup("\(from)", .pointer))) }
       heldLines.append(line)
       return
     }

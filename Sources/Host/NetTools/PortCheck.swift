@@ -38,7 +38,7 @@ struct DatabaseReadinessCheck: NetProgram {
     switch event {
     case .started:
       deadline = now + .seconds(3)
-      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameQuestion(host))) }
+      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { dial(first, &out) } else { reportAndExit(isUp: false, &out) }
     case .connected: reportAndExit(isUp: true, &out)

@@ -120,7 +120,7 @@ struct RedisClient: NetProgram {
     if let address = address ?? IPv4Address(typed: host) {
       out.post(.dial(.own(connection), to: SocketAddress(address, port)))
     } else {
-      out.post(.resolve(NameQuestion(host)))
+      out.post(.resolve(NameLookup(host)))
     }
   }
 
@@ -166,8 +166,8 @@ struct RedisClient: NetProgram {
   }
 
   private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
-    do throws(RedisTrouble) {
-      for reply in try reader.take(bytes) {
+    do throws(RedisProtocolError) {
+      for reply in try reader.parse(bytes) {
         isWaiting = false
         if greetings > 0 {
           greetings -= 1
@@ -201,7 +201,7 @@ struct RedisClient: NetProgram {
   private mutating func handleInput(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
-      let words = RedisWords.split(line[..<end])
+      let words = RedisArgumentSplitter.split(line[..<end])
       line.removeFirst(end + 1)
       handleCommandLine(words, &out)
     }

@@ -44,7 +44,7 @@ struct Telnet: NetProgram {
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameQuestion(host))) }
+      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return dial(first, &out) }
       let reason = "Server lookup failure:  \(host):\(port), \(ToolFault.lookup(answer))"

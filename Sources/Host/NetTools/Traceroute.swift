@@ -65,7 +65,7 @@ struct Traceroute: NetProgram {
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { begin(address, &out) } else { out.post(.resolve(NameQuestion(host))) }
+      if let address = IPv4Address(typed: host) { begin(address, &out) } else { out.post(.resolve(NameLookup(host))) }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
         isAsking = false
@@ -103,7 +103,7 @@ struct Traceroute: NetProgram {
       guard hop.allSatisfy(\.isOver) else { break }
       let unnamed = hop.compactMap(\.answer?.from).first { names[$0] == nil }
       if let unnamed, !isNumeric {
-        if !isAsking { out.post(.resolve(NameQuestion("\(unnamed)", .pointer))) }
+        if !isAsking { out.post(.resolve(NameLookup("\(unnamed)", .pointer))) }
         isAsking = true
         break
       }

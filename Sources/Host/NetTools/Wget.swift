@@ -45,7 +45,7 @@ struct Wget: NetProgram {
       fail("can't connect to remote host (\(address)): \(ToolFault.connect(failure, .busybox))", &out)
     case .received(.own(connection), let bytes):
       resetTimeout(from: now)
-      for part in reader.parts(bytes) where !handleResponsePart(part, place, now, &out) { return }
+      for part in reader.parseParts(bytes) where !handleResponsePart(part, place, now, &out) { return }
     case .finished(.own(connection)): connectionEnded(place, now, &out)
     case .reset(.own(connection)):
       fail(
@@ -85,7 +85,7 @@ struct Wget: NetProgram {
     } else if url.host.isEmpty {
       fail("bad address ''", &out)
     } else {
-      out.post(.resolve(NameQuestion(url.host)))
+      out.post(.resolve(NameLookup(url.host)))
     }
   }
 

@@ -10,7 +10,7 @@ extension RedisServer {
     var piece = bytes
     while clients.contains(socket) {
       do {
-        let commands = try clients[existing: socket].reader.take(piece)
+        let commands = try clients[existing: socket].reader.parse(piece)
         if commands.isEmpty { return }
         clients[existing: socket].queuedCommands += commands
       } catch {

@@ -93,7 +93,7 @@ struct RedisServer: Sendable {
     else { return }
     var reader = RedisReader()
     var database: UInt8 = 0
-    for case .array(let parts) in (try? reader.take(bytes)) ?? [] {
+    for case .array(let parts) in (try? reader.parse(bytes)) ?? [] {
       let words = parts.compactMap(\.text)
       guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
       if name == "select", words.count == 2 {

@@ -50,7 +50,7 @@ extension ServiceCall {
     if host == nil, ServiceCall.methods.contains(first), parts.count > 1, parts[1].includes("/") {
       throw .address(parts[1])
     }
-    guard let words = RedisWords.split(Array(text.utf8)[...]) else { throw .openQuote }
+    guard let words = RedisArgumentSplitter.split(Array(text.utf8)[...]) else { throw .openQuote }
     if let counts = ServiceCall.rowCommands[first], first != "GET" || words.count > 2 {
       if !counts.contains(words.count) { throw .wrongCount(first) }
       self = .rows(name, Template(text), at: host ?? "db:5432", otherwise: otherwise)

@@ -39,7 +39,7 @@ public struct ServiceCall: Hashable, Sendable {
   public static func redis(
     _ name: String, _ command: String, at host: Template = "redis:6379", otherwise: Template? = nil
   ) -> ServiceCall {
-    let words = RedisWords.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
+    let words = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
     let templates = words.map { Template(String(decoding: $0, as: UTF8.self)) }
     return ServiceCall(name, .redis(host: host, words: templates), otherwise: otherwise)
   }

@@ -15,7 +15,7 @@ struct ServiceCaller: Sendable {
   }
 
   private struct Call: Sendable {
-    var host: NameQuestion?
+    var host: NameLookup?
     var port: UInt16
     var addresses: ArraySlice<IPv4Address>
     var question: [UInt8]
@@ -71,7 +71,7 @@ struct ServiceCaller: Sendable {
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
     } else {
-      let question = NameQuestion(String(name))
+      let question = NameLookup(String(name))
       // One DNS query serves all calls that are waiting for the same name.
       if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
       began.host = question
@@ -140,11 +140,11 @@ struct ServiceCaller: Sendable {
   private static func read(_ bytes: [UInt8], with reader: inout Reader) -> (result: [UInt8]?, Void)? {
     switch reader {
     case .web(var web):
-      guard let answers = try? web.take(bytes) else { return (nil, ()) }
+      guard let answers = try? web.parse(bytes) else { return (nil, ()) }
       reader = .web(web)
       return answers.first { ($0.status ?? 0) >= 200 }.map { (result($0), ()) }
     case .redis(var redis, let takesLast):
-      guard let replies = try? redis.take(bytes) else { return (nil, ()) }
+      guard let replies = try? redis.parse(bytes) else { return (nil, ()) }
       reader = .redis(redis, takesLast: takesLast)
       if takesLast, case .array(let parts)? = replies.first { return (parts.last?.text, ()) }
       return replies.first.map { ($0.text, ()) }

@@ -7,7 +7,7 @@ extension WebServer {
     /// The next thing that the server must handle on a connection.
     enum PendingWork {
       case request(WebMessage)
-      case trouble(WebTrouble)
+      case trouble(WebMessageError)
       case end
       case nothing
     }
@@ -17,7 +17,7 @@ extension WebServer {
     var port: UInt16 = 0
     var reader = WebMessageReader(isAnswer: false)
     private var waiting: [WebMessage] = []
-    private var trouble: WebTrouble?
+    private var trouble: WebMessageError?
     /// Whether the client has closed its sending side.
     var isEnding = false
     var isIdleSince: Instant
@@ -32,13 +32,13 @@ extension WebServer {
     mutating func receive(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
       read(bytes)
-      return reader.takeExpectation()
+      return reader.takeExpectsContinue()
     }
 
     private mutating func read(_ bytes: [UInt8]) {
       if trouble != nil { return }
-      do throws(WebTrouble) {
-        let messages = try reader.take(bytes)
+      do throws(WebMessageError) {
+        let messages = try reader.parse(bytes)
         if waiting.isEmpty { waiting = messages } else { waiting += messages }
       } catch {
         trouble = error

@@ -48,7 +48,7 @@ extension WebServer {
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ trouble: WebTrouble, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    _ trouble: WebMessageError, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
@@ -142,7 +142,7 @@ extension WebServer {
     case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
     case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")
     case (.apache, true):
-      if request.lists("keep-alive", in: "Connection") {
+      if request.hasToken("keep-alive", in: "Connection") {
         bytes.append(static: "Keep-Alive: timeout=5, max=100\r\nConnection: Keep-Alive\r\n")
       }
     case (.python, _): if status >= 400 { bytes.append(static: "Connection: close\r\n") }

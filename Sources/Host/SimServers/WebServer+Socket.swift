@@ -4,8 +4,8 @@ import SimSockets
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
   mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
-    guard request.lists("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else { return false }
-    let accept = WebSocketReader.accepting(key)
+    guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else { return false }
+    let accept = WebSocketReader.acceptValue(key)
     let answer = WebMessage(
       start: "HTTP/1.1 101 Switching Protocols",
       headers: [.init("Upgrade", "websocket"), .init("Connection", "Upgrade"), .init("Sec-WebSocket-Accept", accept)])
@@ -19,21 +19,21 @@ extension WebServer {
 
   /// Echoes a WebSocket client's frames back to it.
   mutating func echo(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
-    guard let frames = sockets[existing: socket].take(bytes) else {
+    guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.
-      out.post(.send(socket, WebSocketReader.bytes(0x88, [3, 234])))
+      out.post(.send(socket, WebSocketReader.encodeFrame(0x88, [3, 234])))
       if removeConnection(socket, into: &out) { out.post(.close(socket)) }
       return
     }
     for frame in frames {
       switch frame.kind {
       case 8:
-        out.post(.send(socket, WebSocketReader.bytes(0x88, Array(frame.payload.prefix(2)))))
+        out.post(.send(socket, WebSocketReader.encodeFrame(0x88, Array(frame.payload.prefix(2)))))
         if removeConnection(socket, into: &out) { out.post(.close(socket)) }
         return
-      case 9: out.post(.send(socket, WebSocketReader.bytes(0x8A, frame.payload)))
+      case 9: out.post(.send(socket, WebSocketReader.encodeFrame(0x8A, frame.payload)))
       case 10: break
-      default: out.post(.send(socket, WebSocketReader.bytes(frame.mark, frame.payload)))
+      default: out.post(.send(socket, WebSocketReader.encodeFrame(frame.mark, frame.payload)))
       }
     }
   }

@@ -78,7 +78,7 @@ public enum SocketNumber: Hashable, Comparable, Sendable {
 /// An action that a network program asks its driver to perform.
 public enum NetOrder: Sendable, Equatable {
   /// Resolves a DNS name. The reply is `.resolved`.
-  case resolve(NameQuestion)
+  case resolve(NameLookup)
   /// Opens a connection. The reply is `.connected` or `.failed`.
   case dial(SocketNumber, to: SocketAddress, over: Transport = .tcp)
   /// Sends bytes on a socket.
@@ -125,7 +125,7 @@ public enum NetEvent: Sendable, Equatable {
   /// The program received a catchable signal, such as 2 (SIGINT) or 15 (SIGTERM).
   case signal(Int)
   /// A DNS query was answered.
-  case resolved(NameQuestion, NameAnswer)
+  case resolved(NameLookup, NameAnswer)
   /// An outgoing connection was established.
   case connected(SocketNumber)
   /// An outgoing connection attempt failed.
@@ -185,7 +185,7 @@ public enum ConnectFailure: Sendable, Hashable {
 }
 
 /// A DNS query.
-public struct NameQuestion: Sendable, Hashable {
+public struct NameLookup: Sendable, Hashable {
   /// The type of lookup.
   public enum Kind: Sendable, Hashable {
     /// An address lookup as by `getaddrinfo`: the hosts file first, then DNS.

@@ -34,11 +34,11 @@ public struct WebMessage: Hashable, Sendable {
   }
 
   /// Returns whether a comma-separated header, such as `Connection`, contains a token.
-  public func lists(_ word: String, in name: String) -> Bool {
+  public func hasToken(_ word: String, in name: String) -> Bool {
     for header in headers where header.name.isHeader(name) {
       for part in header.value.utf8.split(separator: UInt8(ascii: ",")) {
         let bare = part.drop { $0 == 32 || $0 == 9 }.prefix { $0 != 32 && $0 != 9 && $0 != UInt8(ascii: ";") }
-        if bare.isAlike(word.utf8) { return true }
+        if bare.equalsIgnoringCase(word.utf8) { return true }
       }
     }
     return false
@@ -64,7 +64,7 @@ public struct WebMessage: Hashable, Sendable {
   /// Source: RFC 9112, 9.3.
   public var keepsAlive: Bool {
     let isOld = start.utf8.starts(with: "HTTP/1.0".utf8) || start.utf8.suffix(8).elementsEqual("HTTP/1.0".utf8)
-    return isOld ? lists("keep-alive", in: "Connection") : !lists("close", in: "Connection")
+    return isOld ? hasToken("keep-alive", in: "Connection") : !hasToken("close", in: "Connection")
   }
 
   /// The message's wire encoding. With chunked transfer encoding, the body is sent as a single chunk.
@@ -81,7 +81,7 @@ public struct WebMessage: Hashable, Sendable {
       bytes.append(contentsOf: [13, 10])
     }
     bytes.append(contentsOf: [13, 10])
-    if !lists("chunked", in: "Transfer-Encoding") {
+    if !hasToken("chunked", in: "Transfer-Encoding") {
       bytes.append(contentsOf: body)
       return bytes
     }
@@ -97,7 +97,7 @@ public struct WebMessage: Hashable, Sendable {
 }
 
 /// An error in parsing an HTTP message.
-public enum WebTrouble: Error, Hashable, Sendable {
+public enum WebMessageError: Error, Hashable, Sendable {
   /// The start line is not valid HTTP.
   case notHTTP
   /// A header, content length or chunk is malformed.
@@ -119,12 +119,12 @@ public enum WebTrouble: Error, Hashable, Sendable {
 
 extension String {
   /// Returns whether two header names are equal, ignoring case.
-  fileprivate func isHeader(_ name: String) -> Bool { utf8.isAlike(name.utf8) }
+  fileprivate func isHeader(_ name: String) -> Bool { utf8.equalsIgnoringCase(name.utf8) }
 }
 
 extension Collection<UInt8> {
   /// Compares two byte strings, ignoring ASCII case, without allocating.
-  fileprivate func isAlike(_ other: some Collection<UInt8>) -> Bool {
+  fileprivate func equalsIgnoringCase(_ other: some Collection<UInt8>) -> Bool {
     count == other.count
       && zip(self, other).allSatisfy { a, b in
         a == b || (a ^ b == 32 && (97...122).contains(a | 32))

@@ -16,7 +16,7 @@ public struct WebMessageReader: Sendable {
     /// The message is complete.
     case end
     /// The input is not valid HTTP. No more parts follow.
-    case trouble(WebTrouble)
+    case trouble(WebMessageError)
   }
 
   private enum Stage: Sendable, Hashable {
@@ -43,7 +43,7 @@ public struct WebMessageReader: Sendable {
 
   /// The received bytes. The unparsed ones begin at `readOffset`.
   private var buffer: [UInt8] = []
-  private var place = 0
+  private var readOffset = 0
   /// How far an incomplete head has been scanned for its end, so that a head arriving byte by byte is not rescanned.
   private var searched = 0
   private var stage = Stage.head
@@ -51,7 +51,7 @@ public struct WebMessageReader: Sendable {
   private var status = 0
   private var bodySize = 0
   private var message = WebMessage(start: "")
-  private var trouble: WebTrouble?
+  private var trouble: WebMessageError?
   private var expectsContinue = false
 
   public init(isAnswer: Bool, answersHead: Bool = false) {
@@ -65,11 +65,11 @@ public struct WebMessageReader: Sendable {
   ///
   /// Valid messages that precede an error are returned first, and the next call throws. Call again with no bytes until
   /// the result is empty.
-  public mutating func take(_ bytes: [UInt8]) throws(WebTrouble) -> [WebMessage] {
+  public mutating func parse(_ bytes: [UInt8]) throws(WebMessageError) -> [WebMessage] {
     if let trouble { throw trouble }
     add(bytes)
     var messages: [WebMessage] = []
-    do throws(WebTrouble) {
+    do throws(WebMessageError) {
       reading: while let part = try next() {
         switch part {
         case .head(let head): message = head
@@ -93,11 +93,11 @@ public struct WebMessageReader: Sendable {
 
   /// Parses more bytes and returns the parts of the next message, up to its end. The body is not buffered, which suits
   /// callers that print a truncated or endless body, or only count its bytes.
-  public mutating func parts(_ bytes: [UInt8]) -> [Part] {
+  public mutating func parseParts(_ bytes: [UInt8]) -> [Part] {
     if trouble != nil { return [] }
     add(bytes)
     var parts: [Part] = []
-    do throws(WebTrouble) {
+    do throws(WebMessageError) {
       while let part = try next() {
         if part == .end, isInterim { continue }
         parts.append(part)
@@ -122,7 +122,7 @@ public struct WebMessageReader: Sendable {
   public var unfinished: WebMessage? { stage == .head || stage == .over ? nil : message }
 
   /// Whether no bytes of the next message have arrived.
-  public var isBetweenMessages: Bool { stage == .head && place == buffer.count }
+  public var isBetweenMessages: Bool { stage == .head && readOffset == buffer.count }
 
   /// Whether no bytes have arrived at all.
   public var isUntouched: Bool { isBetweenMessages && headSize == 0 }
@@ -134,16 +134,16 @@ public struct WebMessageReader: Sendable {
   public var missing: Int? { if case .body(let missing) = stage { missing } else { nil } }
 
   /// The unparsed bytes. After an error, these are the bytes that caused it.
-  public var rest: ArraySlice<UInt8> { buffer[place...] }
+  public var rest: ArraySlice<UInt8> { buffer[readOffset...] }
 
   /// Removes and returns the unparsed bytes, for continuing in another protocol.
   public mutating func takeRest() -> [UInt8] {
-    defer { (buffer, place, searched) = ([], 0, 0) }
+    defer { (buffer, readOffset, searched) = ([], 0, 0) }
     return Array(rest)
   }
 
   /// Returns whether a request is waiting for `100 Continue` before sending its body, and clears that flag.
-  public mutating func takeExpectation() -> Bool {
+  public mutating func takeExpectsContinue() -> Bool {
     defer { expectsContinue = false }
     return expectsContinue
   }
@@ -154,33 +154,33 @@ public struct WebMessageReader: Sendable {
   // MARK: Parsing
 
   private mutating func add(_ bytes: [UInt8]) {
-    if place == buffer.count {
+    if readOffset == buffer.count {
       buffer = bytes
-      place = 0
+      readOffset = 0
     } else if !bytes.isEmpty {
-      buffer.removeFirst(place)
-      searched = max(0, searched - place)
-      place = 0
+      buffer.removeFirst(readOffset)
+      searched = max(0, searched - readOffset)
+      readOffset = 0
       buffer += bytes
     }
   }
 
   private mutating func dropRead() {
-    if place == buffer.count { (buffer, place) = ([], 0) }
+    if readOffset == buffer.count { (buffer, readOffset) = ([], 0) }
   }
 
   /// Parses the next part. Returns nil if more input is needed.
-  private mutating func next() throws(WebTrouble) -> Part? {
+  private mutating func next() throws(WebMessageError) -> Part? {
     while true {
       switch stage {
       case .head:
         // Reject a TLS handshake immediately, since it would never complete a head.
-        if buffer[place...].starts(with: [0x16, 3]) { throw .malformed }
+        if buffer[readOffset...].starts(with: [0x16, 3]) { throw .malformed }
         guard let head = try takeHead() else { return nil }
         (status, bodySize) = (isAnswer ? head.status ?? 0 : 0, 0)
         stage = try bodyStage(of: head)
         expectsContinue =
-          !isAnswer && stage != .body(missing: 0) && head.lists("100-continue", in: "Expect") && place == buffer.count
+          !isAnswer && stage != .body(missing: 0) && head.hasToken("100-continue", in: "Expect") && readOffset == buffer.count
         return .head(head)
       case .body(let missing):
         if missing == 0 { return finish() }
@@ -220,25 +220,25 @@ public struct WebMessageReader: Sendable {
 
   /// Consumes up to `missing` body bytes. Returns nil if none are buffered.
   private mutating func takePiece(_ missing: Int) -> ArraySlice<UInt8>? {
-    let count = min(missing, buffer.count - place)
+    let count = min(missing, buffer.count - readOffset)
     if count == 0 { return nil }
-    defer { place += count }
+    defer { readOffset += count }
     bodySize += count
-    return buffer[place..<place + count]
+    return buffer[readOffset..<readOffset + count]
   }
 
   /// Consumes a chunk size or trailer line, without its terminator. Returns nil if the line is incomplete.
-  private mutating func takeLine() throws(WebTrouble) -> ArraySlice<UInt8>? {
-    guard let end = buffer[place...].firstIndex(of: 10) else {
-      if buffer.count - place > headLimit { throw .headTooLarge }
+  private mutating func takeLine() throws(WebMessageError) -> ArraySlice<UInt8>? {
+    guard let end = buffer[readOffset...].firstIndex(of: 10) else {
+      if buffer.count - readOffset > headLimit { throw .headTooLarge }
       return nil
     }
-    defer { place = end + 1 }
-    return buffer[place..<(end > place && buffer[end - 1] == 13 ? end - 1 : end)]
+    defer { readOffset = end + 1 }
+    return buffer[readOffset..<(end > readOffset && buffer[end - 1] == 13 ? end - 1 : end)]
   }
 
   /// Returns the state for reading a message's body, according to its framing.
-  private mutating func bodyStage(of head: WebMessage) throws(WebTrouble) -> Stage {
+  private mutating func bodyStage(of head: WebMessage) throws(WebMessageError) -> Stage {
     if isAnswer, let status = head.status {
       let isBare = answersHead || (100..<200).contains(status) || status == 204 || status == 304
       // An interim response is not the final response to the HEAD request.
@@ -248,8 +248,8 @@ public struct WebMessageReader: Sendable {
     let lengths = head.headers.filter { $0.name.utf8.count == 14 && $0.name.lowercased() == "content-length" }
     if head.header("Transfer-Encoding") != nil {
       // Reject ambiguous framing, which enables request smuggling: RFC 9112, 6.3.
-      if !isAnswer && (!lengths.isEmpty || !head.lists("chunked", in: "Transfer-Encoding")) { throw .malformed }
-      return head.lists("chunked", in: "Transfer-Encoding") ? .chunkSize : .untilEnd
+      if !isAnswer && (!lengths.isEmpty || !head.hasToken("chunked", in: "Transfer-Encoding")) { throw .malformed }
+      return head.hasToken("chunked", in: "Transfer-Encoding") ? .chunkSize : .untilEnd
     }
     guard let first = lengths.first else { return isAnswer ? .untilEnd : .body(missing: 0) }
     guard lengths.allSatisfy({ $0.value == first.value }), first.value.utf8.allSatisfy({ (48...57).contains($0) }),
@@ -262,28 +262,28 @@ public struct WebMessageReader: Sendable {
 
 extension WebMessageReader {
   /// Consumes the next message head. Returns nil if it is incomplete.
-  private mutating func takeHead() throws(WebTrouble) -> WebMessage? {
+  private mutating func takeHead() throws(WebMessageError) -> WebMessage? {
     // Skip empty lines before a request: RFC 9112, 2.2.
-    while place < buffer.count, buffer[place] == 13 || buffer[place] == 10 { place += 1 }
+    while readOffset < buffer.count, buffer[readOffset] == 13 || buffer[readOffset] == 10 { readOffset += 1 }
     guard let end = headEnd() else {
-      if buffer.count - place > headLimit { throw .headTooLarge }
+      if buffer.count - readOffset > headLimit { throw .headTooLarge }
       // Fail early if the response cannot begin with `HTTP/`.
-      if isAnswer, !zip(buffer[place...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
+      if isAnswer, !zip(buffer[readOffset...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
       return nil
     }
-    if end - place > headLimit { throw .headTooLarge }
-    let head = try buffer.withUnsafeBufferPointer { bytes throws(WebTrouble) in
-      try WebMessage(head: UnsafeBufferPointer(rebasing: bytes[place..<end]), isAnswer: isAnswer)
+    if end - readOffset > headLimit { throw .headTooLarge }
+    let head = try buffer.withUnsafeBufferPointer { bytes throws(WebMessageError) in
+      try WebMessage(head: UnsafeBufferPointer(rebasing: bytes[readOffset..<end]), isAnswer: isAnswer)
     }
-    headSize += end - place
-    place = end
+    headSize += end - readOffset
+    readOffset = end
     searched = 0
     return head
   }
 
   /// Returns the offset after the empty line that ends the head; nil if that line has not arrived.
   private mutating func headEnd() -> Int? {
-    let start = place
+    let start = readOffset
     let found: Int? = buffer.withUnsafeBufferPointer { bytes in
       var index = max(start, searched)
       while index < bytes.count {

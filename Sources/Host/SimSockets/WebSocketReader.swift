@@ -19,7 +19,7 @@ public struct WebSocketReader: Sendable {
 
   /// Parses more bytes and returns the frames that they complete. Returns nil if a frame is unmasked or larger than
   /// 16 MiB, after which the reader must not be used.
-  public mutating func take(_ bytes: [UInt8]) -> [Frame]? {
+  public mutating func parse(_ bytes: [UInt8]) -> [Frame]? {
     buffer += bytes
     var frames: [Frame] = []
     var offset = 0
@@ -47,12 +47,12 @@ public struct WebSocketReader: Sendable {
   }
 
   /// Returns the `Sec-WebSocket-Accept` value for a client's key.
-  public static func accepting(_ key: String) -> String {
+  public static func acceptValue(_ key: String) -> String {
     Base64.text(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
   }
 
   /// Encodes an unmasked frame, as a server sends it.
-  public static func bytes(_ mark: UInt8, _ payload: [UInt8]) -> [UInt8] {
+  public static func encodeFrame(_ mark: UInt8, _ payload: [UInt8]) -> [UInt8] {
     var bytes = [mark]
     switch payload.count {
     case ...125: bytes.append(UInt8(payload.count))

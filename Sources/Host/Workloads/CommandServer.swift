@@ -14,29 +14,29 @@ public struct CommandServer: Sendable {
   public var greeting: String?
 
   /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.
-  public static func known(_ words: [String], in directory: String) -> CommandServer? {
-    let words = MadeImage.plain(words)
+  public static func recognize(_ words: [String], in directory: String) -> CommandServer? {
+    let words = LocalImage.unwrapCommand(words)
     guard let first = words.first else { return nil }
-    let name = MadeImage.baseName(first)
+    let name = LocalImage.baseName(first)
     let rest = Array(words.dropFirst())
     func path(_ word: String?) -> String { FileTree.absolute(word ?? ".", from: directory) }
     switch name {
     case "httpd":
-      let port = value(of: ["-p"], in: rest).flatMap(number) ?? 80
-      var server = files(name, .busybox, path(value(of: ["-h"], in: rest)), port)
+      let port = value(of: ["-p"], in: rest).flatMap(parsePort) ?? 80
+      var server = fileServer(name, .busybox, path(value(of: ["-h"], in: rest)), port)
       server.isDaemon = !rest.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.includes("f") }
       return server
     case "caddy" where rest.first == "file-server":
-      return files(
+      return fileServer(
         "caddy file-server", .go, path(value(of: ["--root", "-r"], in: rest)), port(rest, ["--listen", "-l"], 80))
     case "php":
       guard let address = value(of: ["-S"], in: rest) else { return nil }
-      return files("php -S", .go, path(value(of: ["-t"], in: rest)), number(address) ?? 80)
+      return fileServer("php -S", .go, path(value(of: ["-t"], in: rest)), parsePort(address) ?? 80)
     case "ruby" where rest.starts(with: ["-run", "-e", "httpd"]):
-      return files("ruby -run -e httpd", .go, path(rest.dropFirst(3).first), port(rest, ["-p", "--port"], 8_080))
-    case "http-server": return files(name, .express, path(nil), port(rest, ["-p", "--port"], 8_080))
+      return fileServer("ruby -run -e httpd", .go, path(rest.dropFirst(3).first), port(rest, ["-p", "--port"], 8_080))
+    case "http-server": return fileServer(name, .express, path(nil), port(rest, ["-p", "--port"], 8_080))
     case "npx" where rest.contains("http-server"):
-      return files("http-server", .express, path(nil), port(rest, ["-p", "--port"], 8_080))
+      return fileServer("http-server", .express, path(nil), port(rest, ["-p", "--port"], 8_080))
     default: return name.hasPrefix("python") ? python(name, rest, path) : nil
     }
   }
@@ -56,18 +56,18 @@ public struct CommandServer: Sendable {
     return server
   }
 
-  private static func files(_ name: String, _ style: WebStyle, _ path: String, _ port: UInt16) -> CommandServer {
+  private static func fileServer(_ name: String, _ style: WebStyle, _ path: String, _ port: UInt16) -> CommandServer {
     CommandServer(name: name, service: PersonaService(port, .site(WebSite(style, folder: WebFolder(path)))))
   }
 
   // MARK: Argument parsing
 
   private static func port(_ words: [String], _ names: [String], _ usual: UInt16) -> UInt16 {
-    value(of: names, in: words).flatMap(number) ?? usual
+    value(of: names, in: words).flatMap(parsePort) ?? usual
   }
 
   /// Parses the port from `8000`, `:8000` or `0.0.0.0:8000`.
-  private static func number(_ text: String) -> UInt16? { UInt16(text.split(separator: ":").last ?? "") }
+  private static func parsePort(_ text: String) -> UInt16? { UInt16(text.split(separator: ":").last ?? "") }
 
   /// Returns an option's value, given as `-p 80`, `-p80` or `--port=80`.
   private static func value(of names: [String], in words: [String]) -> String? {
@@ -83,7 +83,7 @@ public struct CommandServer: Sendable {
 
 extension CommandServer {
   /// Returns the program and services of a server that was installed as a package, taken from its official image.
-  static func packaged(_ name: String, in image: MadeImage, on base: Persona) -> (Program, [PersonaService])? {
+  static func packaged(_ name: String, in image: LocalImage, on base: Persona) -> (Program, [PersonaService])? {
     guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,
       let persona = PersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
       let main = persona.binaries.first

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// **Differs from Docker:** a configuration test always passes, and the version comes from the image's tag, with
 /// missing components set to zero.
-struct Inquiry {
+struct InfoCommand {
   /// The flags or subcommands that trigger this output.
   var words: [String]
   /// The output text, in which `{version}` is replaced by the program's version.
@@ -14,10 +14,10 @@ struct Inquiry {
   var isComplaint = false
 
   /// Returns the program that prints the output for this command line; nil if it is not an informational command.
-  static func answer(_ words: [String], in persona: Persona) -> Program? {
-    guard words.count > 1, let name = words.first.map(MadeImage.baseName), let page = manual[name] else { return nil }
+  static func program(_ words: [String], in persona: Persona) -> Program? {
+    guard words.count > 1, let name = words.first.map(LocalImage.baseName), let page = knownPrograms[name] else { return nil }
     guard let asked = page.inquiries.first(where: { $0.words.contains(words[1]) }) else { return nil }
-    let isOwn = MadeImage.baseName(persona.name) == page.image
+    let isOwn = LocalImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
     let text = asked.answer.replacing("{version}", with: version)
     let check =
@@ -27,57 +27,57 @@ struct Inquiry {
   }
 
   /// The version and informational commands of one program.
-  private struct Page {
+  private struct ProgramInfo {
     /// The program's official image.
     var image: String
     /// The newest version.
     var version: String
-    var inquiries: [Inquiry]
+    var inquiries: [InfoCommand]
 
-    init(_ image: String, _ version: String, _ inquiries: Inquiry...) {
+    init(_ image: String, _ version: String, _ inquiries: InfoCommand...) {
       (self.image, self.version, self.inquiries) = (image, version, inquiries)
     }
   }
 
-  private static func version(_ text: String, _ words: String...) -> Inquiry {
-    Inquiry(words: ["--version"] + words, answer: text)
+  private static func version(_ text: String, _ words: String...) -> InfoCommand {
+    InfoCommand(words: ["--version"] + words, answer: text)
   }
 
-  private static let manual: Table<String, Page> = {
-    let nginx = Page(
-      "nginx", "1.29.3", Inquiry(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
-      Inquiry(
+  private static let knownPrograms: Table<String, ProgramInfo> = {
+    let nginx = ProgramInfo(
+      "nginx", "1.29.3", InfoCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
+      InfoCommand(
         words: ["-t"],
         answer: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
           + "nginx: configuration file /etc/nginx/nginx.conf test is successful", isComplaint: true),
-      Inquiry(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
-    let httpd = Page(
+      InfoCommand(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
+    let httpd = ProgramInfo(
       "httpd", "2.4.65",
-      Inquiry(words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
-      Inquiry(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
-    let python = Page("python", "3.13.7", version("Python {version}", "-V"))
+      InfoCommand(words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
+      InfoCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
+    let python = ProgramInfo("python", "3.13.7", version("Python {version}", "-V"))
     let postgres = "(PostgreSQL) {version}"
-    var manual: Table<String, Page> = [
+    var manual: Table<String, ProgramInfo> = [
       "nginx": nginx, "python": python, "python3": python,
-      "node": Page("node", "22.20.0", version("v{version}", "-v")),
-      "npm": Page("", "10.9.3", version("{version}", "-v")),
-      "redis-server": Page(
+      "node": ProgramInfo("node", "22.20.0", version("v{version}", "-v")),
+      "npm": ProgramInfo("", "10.9.3", version("{version}", "-v")),
+      "redis-server": ProgramInfo(
         "redis", "8.2.1", version("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
-      "mysqld": Page(
+      "mysqld": ProgramInfo(
         "mysql", "9.4.0",
         version("/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", "-V")),
-      "mariadbd": Page(
+      "mariadbd": ProgramInfo(
         "mariadb", "12.0.2",
         version("mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
-      "mongod": Page("mongo", "8.2.1", version("db version v{version}")),
-      "memcached": Page("memcached", "1.6.39", version("memcached {version}", "-V")),
-      "traefik": Page("traefik", "3.5.3", version("Version:      {version}\nCodename:     chabichou", "version")),
-      "registry": Page(
+      "mongod": ProgramInfo("mongo", "8.2.1", version("db version v{version}")),
+      "memcached": ProgramInfo("memcached", "1.6.39", version("memcached {version}", "-V")),
+      "traefik": ProgramInfo("traefik", "3.5.3", version("Version:      {version}\nCodename:     chabichou", "version")),
+      "registry": ProgramInfo(
         "registry", "3.0.0", version("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
     ]
     for name in ["httpd", "apachectl"] { manual[name] = httpd }
     for name in ["postgres", "psql", "pg_isready", "pg_dump"] {
-      manual[name] = Page("postgres", "18.0", version("\(name) \(postgres)", "-V"))
+      manual[name] = ProgramInfo("postgres", "18.0", version("\(name) \(postgres)", "-V"))
     }
     return manual
   }()

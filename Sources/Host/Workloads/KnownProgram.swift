@@ -6,9 +6,9 @@ import SimServers
 /// Recognizes the programs of well-known tutorials in images that users build themselves.
 enum KnownProgram {
   /// The persona that an image matches, and the reason for the match.
-  struct Likeness {
+  struct PersonaMatch {
     var persona: Persona
-    var behaviour: MadeImage.Behaviour
+    var behaviour: LocalImage.Behaviour
   }
 
   /// Strings that identify one tutorial's program, with the persona of that tutorial's image.
@@ -20,38 +20,38 @@ enum KnownProgram {
 
   /// Matches an image to a persona: first a user-defined persona by name, then by the program that the command runs,
   /// then a built-in persona by name. Returns nil if nothing matches.
-  static func likeness(_ words: [String], of image: MadeImage, in library: PersonaLibrary) -> Likeness? {
+  static func matchPersona(_ words: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch? {
     for name in image.names {
-      if let own = library.own.first(where: { MadeImage.baseName($0.name) == name.lastComponent }) {
-        return Likeness(persona: own, behaviour: .name(like: own.name))
+      if let own = library.own.first(where: { LocalImage.baseName($0.name) == name.lastComponent }) {
+        return PersonaMatch(persona: own, behaviour: .name(like: own.name))
       }
     }
     for word in words + words.compactMap(module) where !word.hasPrefix("-") {
       guard let (path, bytes) = image.file(word) else { continue }
       // A compiled program has no settings to read, and may have many megabytes.
       let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
-      let name = MadeImage.baseName(path)
+      let name = LocalImage.baseName(path)
       let counter = text.includes("except") && text.includes("{visits}") ? "get-started" : "stackdemo"
       if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona
         ?? CounterSource(text).map({ _ in counter }),
-        let persona = library.likeness(named: known)
+        let persona = library.matchingPersona(named: known)
       {
-        return Likeness(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))
+        return PersonaMatch(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))
       }
       // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
       for known in isScript ? [] : stems(of: name) {
-        if let persona = library.likeness(named: known), !persona.services.isEmpty {
-          return Likeness(persona: persona, behaviour: .program(name, like: known))
+        if let persona = library.matchingPersona(named: known), !persona.services.isEmpty {
+          return PersonaMatch(persona: persona, behaviour: .program(name, like: known))
         }
       }
     }
     for name in image.names {
-      guard let persona = library.likeness(of: name), !persona.services.isEmpty || !persona.binaries.isEmpty else {
+      guard let persona = library.matchingPersona(of: name), !persona.services.isEmpty || !persona.binaries.isEmpty else {
         continue
       }
-      return Likeness(
-        persona: adapt(persona, to: "", words, image), behaviour: .name(like: MadeImage.baseName(persona.name)))
+      return PersonaMatch(
+        persona: adapt(persona, to: "", words, image), behaviour: .name(like: LocalImage.baseName(persona.name)))
     }
     return nil
   }
@@ -74,7 +74,7 @@ enum KnownProgram {
   // MARK: Ports and hosts
 
   /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
-  private static func adapt(_ persona: Persona, to text: String, _ words: [String], _ image: MadeImage) -> Persona {
+  private static func adapt(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage) -> Persona {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
     if let counter = CounterSource(text) {

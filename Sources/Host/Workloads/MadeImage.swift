@@ -5,7 +5,7 @@ import SimServers
 import SimSockets
 
 /// The metadata and files of a locally built image, from which the behaviour of its containers is inferred.
-public struct MadeImage: Sendable {
+public struct LocalImage: Sendable {
   public var config: ImageConfig
   public var names: [ImageReference]
   public var files: FileTree
@@ -37,7 +37,7 @@ public struct MadeImage: Sendable {
   }
 
   /// Strips wrappers from a command line: `tini --`, `exec`, and `sh -c` around a simple command.
-  static func plain(_ words: [String]) -> [String] {
+  static func unwrapCommand(_ words: [String]) -> [String] {
     var words = words[...]
     while let first = words.first {
       let name = baseName(first)
@@ -76,46 +76,46 @@ extension Persona {
   ///
   /// The command is tried first, then the program's content, then the image's name. If the command is a script, the
   /// last two can still identify what the script starts.
-  public mutating func become(_ image: MadeImage, with library: PersonaLibrary) -> MadeImage.Behaviour? {
-    let words = entered((image.config.entrypoint ?? []) + (image.config.command ?? []))
-    let plain = MadeImage.plain(words)
+  public mutating func adapt(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.Behaviour? {
+    let words = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
+    let plain = LocalImage.unwrapCommand(words)
     guard let first = plain.first else { return nil }
-    let name = MadeImage.baseName(first)
+    let name = LocalImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
     let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && program(for: plain) != nil)
-    if isThere, let server = CommandServer.known(plain, in: image.path(".")), !server.isDaemon {
-      run(Program(onStop: .none), for: words)
-      serve([server.service])
+    if isThere, let server = CommandServer.recognize(plain, in: image.path(".")), !server.isDaemon {
+      registerProgram(Program(onStop: .none), for: words)
+      addServices([server.service])
       return .command(server.name)
     }
     if let (program, services) = CommandServer.packaged(name, in: image, on: self) {
-      run(program, for: words)
-      serve(services)
+      registerProgram(program, for: words)
+      addServices(services)
       return .command(name)
     }
-    let likeness = KnownProgram.likeness(plain, of: image, in: library)
-    let isKnown = knows(words, plain, image)
-    if let likeness { lend(from: likeness.persona) }
+    let likeness = KnownProgram.matchPersona(plain, of: image, in: library)
+    let isKnown = canSimulate(words, plain, image)
+    if let likeness { adoptBehaviour(from: likeness.persona) }
     if isKnown { return .command(name) }
     if let likeness {
-      run(stranger.value, for: words)
+      registerProgram(fallbackProgram.value, for: words)
       return likeness.behaviour
     }
-    run(stranger.value, for: words)
-    answersPlainly = true
-    serve(image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })
+    registerProgram(fallbackProgram.value, for: words)
+    usesGenericServer = true
+    addServices(image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })
     return .generic
   }
 
   /// Returns whether the persona's programs, its tools or the shell can simulate a command.
-  private func knows(_ words: [String], _ plain: [String], _ image: MadeImage) -> Bool {
-    let name = MadeImage.baseName(plain[0])
+  private func canSimulate(_ words: [String], _ plain: [String], _ image: LocalImage) -> Bool {
+    let name = LocalImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
     if let file = image.file(plain[0]), file.bytes.starts(with: "#!".utf8) {
       let line = String(decoding: file.bytes.prefix { $0 != 0x0A }, as: UTF8.self)
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }
     }
-    switch try? launch(words) {
+    switch try? resolveCommand(words) {
     // A shell would discover a missing program only at run time, so check for it here.
     case .command: return has(tool: name) || program(for: plain) != nil || words.count == 3 && plain == words
     case .program: return !runsAnything
@@ -124,13 +124,13 @@ extension Persona {
   }
 
   /// Registers `program` as the simulation of exactly this command line.
-  private mutating func run(_ program: Program, for words: [String]) {
+  private mutating func registerProgram(_ program: Program, for words: [String]) {
     guard let first = words.first else { return }
-    binaries.insert(Binary(MadeImage.baseName(first), arguments: Array(words.dropFirst()), program: program), at: 0)
+    binaries.insert(Binary(LocalImage.baseName(first), arguments: Array(words.dropFirst()), program: program), at: 0)
   }
 
   /// Adds these services, skipping any whose port is already served.
-  private mutating func serve(_ more: [PersonaService]) {
+  private mutating func addServices(_ more: [PersonaService]) {
     for service in more where service.port == nil || !services.contains(where: { $0.port == service.port }) {
       services.append(service)
     }
@@ -138,12 +138,12 @@ extension Persona {
 
   /// Adopts another persona's main program and services. Interpreters run that program too, because scripts in their
   /// languages are not simulated.
-  private mutating func lend(from likeness: Persona) {
-    if let program = likeness.binaries.first?.program { stranger = program }
-    serve(likeness.services)
+  private mutating func adoptBehaviour(from likeness: Persona) {
+    if let program = likeness.binaries.first?.program { fallbackProgram = program }
+    addServices(likeness.services)
     let names = Persona.interpreters.filter(has(tool:))
     if names.isEmpty { return }
-    var binary = Binary("", program: stranger.value)
+    var binary = Binary("", program: fallbackProgram.value)
     binary.names = names
     binaries.append(binary)
   }

@@ -12,7 +12,7 @@ enum OfficialTags {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
     if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }
-    let hasMark = marked.contains(name) && tag.hasPrefix("v")
+    let hasMark = imagesWithVPrefix.contains(name) && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
     return zip(parts, 0...).allSatisfy { part, index in
       index == 0 && (part.first?.isNumber ?? false) ? isVersion(part, upTo: newest) : isVariant(part)
@@ -45,7 +45,7 @@ enum OfficialTags {
   ]
 
   /// The images whose version tags start with `v`.
-  private static let marked = ["traefik"]
+  private static let imagesWithVPrefix = ["traefik"]
 
   private static let cheeses = [
     "banon", "beaufort", "brie", "cantal", "chabichou", "chaource", "chevrotin", "comte", "epoisses", "livarot",

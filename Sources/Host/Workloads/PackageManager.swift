@@ -14,7 +14,7 @@ public enum PackageManager {
   }
 
   public static func hasInstalled(_ tool: String, in files: FileTree) -> Bool {
-    installed(in: files).contains { tools(of: $0).contains(MadeImage.baseName(tool)) }
+    installed(in: files).contains { tools(of: $0).contains(LocalImage.baseName(tool)) }
   }
 
   /// Returns the packages that an install command names.
@@ -25,7 +25,7 @@ public enum PackageManager {
 
   /// Runs a package manager command and returns its output.
   public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
-    let (before, isAlpines) = (installed(in: files), words.first.map(MadeImage.baseName) == "apk")
+    let (before, isAlpines) = (installed(in: files), words.first.map(LocalImage.baseName) == "apk")
     let new = packages(in: words).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
     for (index, name) in new.enumerated() {

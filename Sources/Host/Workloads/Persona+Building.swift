@@ -18,8 +18,8 @@ extension Persona {
   public var forBuilding: Persona {
     var persona = self
     let nothing = Program(ending: .exit(0))
-    persona.stranger = Shared(nothing)
-    persona.isFurnished = knowsOwners
+    persona.fallbackProgram = Shared(nothing)
+    persona.hasDetailedFiles = hasRealisticOwners
     persona.runsAnything = false
     persona.isForBuilding = true
     persona.binaries = binaries.map { binary in

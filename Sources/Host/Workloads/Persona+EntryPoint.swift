@@ -21,7 +21,7 @@ extension Persona {
   }
 
   /// Returns the command line that finally runs, after removing wrapper scripts and applying the entrypoint's rule.
-  func entered(_ words: [String]) -> [String] {
+  func applyingEntryPoint(_ words: [String]) -> [String] {
     var rest = words[...]
     // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.
     while rest.count > 1, let first = rest.first, wrappers.contains(first) {
@@ -29,17 +29,17 @@ extension Persona {
       if entryPoint == nil, next.hasPrefix("-"), next != "--" { break }
       rest.removeFirst()
     }
-    guard let entryPoint, rest.count < words.count, let first = rest.first, isMeant(first, for: entryPoint) else {
+    guard let entryPoint, rest.count < words.count, let first = rest.first, isArgument(first, for: entryPoint) else {
       return Array(rest)
     }
     return [entryPoint.program] + rest
   }
 
-  private func isMeant(_ word: String, for entry: EntryPoint) -> Bool {
+  private func isArgument(_ word: String, for entry: EntryPoint) -> Bool {
     if word.hasPrefix("-") || entry.words.contains(where: { $0 == word || ($0.hasPrefix(".") && word.hasSuffix($0)) }) {
       return true
     }
-    let name = MadeImage.baseName(word)
+    let name = LocalImage.baseName(word)
     return entry.takesAnyWord && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
   }
 

@@ -19,7 +19,7 @@ extension Persona {
     // One file represents all busybox applets. It also identifies the persona of an exported file system.
     if toolbox == .busybox { try? tree.write("/bin/busybox", [], mode: 0o755, at: .zero) }
     if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
-    if isFurnished { furnish(&tree) }
+    if hasDetailedFiles { addFileDetails(&tree) }
     return tree
   }
 
@@ -62,8 +62,8 @@ extension Persona {
     let extra = (["busybox", "alpine", "debian", "ubuntu"].contains(own) ? [] : [own]) + named
     let known = base.map { $0.0 } + ["root", "nobody"]
     for (index, name) in extra.enumerated() where !known.contains(name) && !extra[..<index].contains(name) {
-      if isFurnished, name == "python" { continue }
-      let known = isFurnished ? Persona.accounts[name] : nil
+      if hasDetailedFiles, name == "python" { continue }
+      let known = hasDetailedFiles ? Persona.accounts[name] : nil
       add(name, known?.number ?? 101 + index, known?.home ?? "/var/lib/\(name)")
     }
     add("nobody", 65534, "/")

@@ -9,7 +9,7 @@ extension Persona {
       // A program counts as listening once its last prologue step has begun.
       program.prologue = [.pause(newValue)] + program.prologue.filter { $0.pause == nil } + [.pause(.zero)]
       binaries[0].program = Shared(program)
-      if runsAnything { stranger = binaries[0].program }
+      if runsAnything { fallbackProgram = binaries[0].program }
     }
   }
 }

@@ -7,11 +7,11 @@ extension Persona {
   /// Returns whether the engine can run a command for the shell: the image has the tool, or the image is unknown and
   /// the command starts a recognized server.
   public func canStart(_ words: [String]) -> Bool {
-    has(tool: words.first.map(MadeImage.baseName) ?? "") || startsServer(words)
+    has(tool: words.first.map(LocalImage.baseName) ?? "") || startsServer(words)
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
-  func startsServer(_ words: [String]) -> Bool { runsAnything && CommandServer.known(words, in: "/") != nil }
+  func startsServer(_ words: [String]) -> Bool { runsAnything && CommandServer.recognize(words, in: "/") != nil }
 
   /// Returns whether `name` is an interpreter that the image has.
   public func isInterpreter(_ name: String) -> Bool { Persona.interpreters.contains(name) && has(tool: name) }
@@ -19,15 +19,15 @@ extension Persona {
   /// Returns the script, such as `app.py`, that a command passes to one of the image's interpreters; nil if there is
   /// none.
   public func script(in words: [String]) -> String? {
-    let words = entered(words)
+    let words = applyingEntryPoint(words)
     guard words.count > 1, !words[1].hasPrefix("-"), program(for: words) == nil else { return nil }
-    let name = MadeImage.baseName(words[0])
+    let name = LocalImage.baseName(words[0])
     return isInterpreter(name) ? (name == "npm" ? "package.json" : words[1]) : nil
   }
 
   /// Returns the simulation of a container's main script: a generic server, or an error if the file does not exist.
   public func program(ofScript path: String, isThere: Bool) -> Shared<Program> {
-    if isThere { return stranger }
+    if isThere { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
     return Shared(Program(prologue: [.complain(text)], ending: .exit(2), onStop: .none))
   }
@@ -41,15 +41,15 @@ extension Persona {
   }
 
   /// Returns whether `program` is one of the image's programs that run until they are stopped.
-  public func serves(by program: Shared<Program>) -> Bool {
-    program.value.ending == .serve && (program == stranger || binaries.contains { $0.program == program })
+  public func isServer(by program: Shared<Program>) -> Bool {
+    program.value.ending == .serve && (program == fallbackProgram || binaries.contains { $0.program == program })
   }
 
   /// Returns this persona with each of its server programs replaced by `other`.
-  public func insteadOfServing(_ other: Shared<Program>) -> Persona {
+  public func replacingServers(_ other: Shared<Program>) -> Persona {
     var persona = self
-    persona.stranger = other
-    for index in binaries.indices where serves(by: binaries[index].program) { persona.binaries[index].program = other }
+    persona.fallbackProgram = other
+    for index in binaries.indices where isServer(by: binaries[index].program) { persona.binaries[index].program = other }
     return persona
   }
 
@@ -59,7 +59,7 @@ extension Persona {
       case .file(let bytes)? = files.entry(FileTree.absolute(word, from: command.directory))?.content,
       FileTree.isBinary(bytes)
     else { return nil }
-    return command.isLast ? stranger : Shared(Program(ending: .exit(0), onStop: .none))
+    return command.isLast ? fallbackProgram : Shared(Program(ending: .exit(0), onStop: .none))
   }
 
   /// Returns the simulation of an arbitrary command in an unknown image; nil if the image is fully modelled. A

@@ -78,7 +78,7 @@ public struct Persona: Equatable, Sendable {
   /// Whether the tag marks the image as Alpine-based, regardless of its layers.
   var isAlpine = false
   /// Whether the file system has realistic owners, modes and configuration files (see `addFileDetails`).
-  var isFurnished = true
+  var hasDetailedFiles = true
   /// The image's executables. The default command runs the first.
   public var binaries: [Binary] = []
   public var toolbox = Toolbox.debian
@@ -89,13 +89,13 @@ public struct Persona: Equatable, Sendable {
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
   /// Whether a generic HTTP server responds on every port that the container declares.
-  public var answersPlainly = false
+  public var usesGenericServer = false
   /// Files in addition to the standard ones.
   public var files: [File] = []
   /// The image's servers and background workers.
   public var services: [PersonaService] = []
   /// The behaviour of an unrecognized executable that was added to the image as a file.
-  public var stranger = Shared(Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
+  public var fallbackProgram = Shared(Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
   public init(_ name: String, layers: [Layer]) {
     self.name = name
@@ -103,7 +103,7 @@ public struct Persona: Equatable, Sendable {
   }
 
   /// Whether the file owners and modes match the real image's.
-  public var knowsOwners: Bool { isFurnished && !runsAnything }
+  public var hasRealisticOwners: Bool { hasDetailedFiles && !runsAnything }
   /// Whether the image is based on Alpine.
   var isOnAlpine: Bool { isAlpine || layers.first == .alpine }
 
@@ -125,7 +125,7 @@ public struct PersonaService: Hashable, Sendable {
 }
 
 /// The result of resolving a command line in an image.
-public enum Launch: Equatable, Sendable {
+public enum ResolvedCommand: Equatable, Sendable {
   /// One of the persona's programs.
   case program(Shared<Program>)
   /// A command line that the simulated shell runs, as an applet or as the shell itself.
@@ -133,7 +133,7 @@ public enum Launch: Equatable, Sendable {
 }
 
 /// The reason why a command cannot start in an image, with runc's error message.
-public enum LaunchRefusal: Error, Hashable, Sendable {
+public enum LaunchError: Error, Hashable, Sendable {
   /// A bare command name was not found in `PATH`.
   case notOnPath(String)
   /// The command's path does not exist.
@@ -169,8 +169,8 @@ public enum LaunchRefusal: Error, Hashable, Sendable {
 extension Persona {
   /// Resolves a command line in this image. An unknown program is assumed to serve if `isMain` says that it is the
   /// container's main process, and otherwise to succeed and exit.
-  public func launch(_ words: [String], isMain: Bool = true) throws(LaunchRefusal) -> Launch {
-    let words = entered(words)
+  public func resolveCommand(_ words: [String], isMain: Bool = true) throws(LaunchError) -> ResolvedCommand {
+    let words = applyingEntryPoint(words)
     guard let first = words.first else { throw .notOnPath("") }
     let name = String(first.split(separator: "/").last ?? "")
     let isBare = !first.contains("/")
@@ -191,7 +191,7 @@ extension Persona {
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(words.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = Inquiry.answer(words, in: self) { return Shared(answer) }
+    if program != nil || has(tool: name), let answer = InfoCommand.program(words, in: self) { return Shared(answer) }
     return program
   }
 

@@ -37,7 +37,7 @@ extension PersonaLibrary {
     persona.config.entrypoint = entry
     persona.config.command = shell
     persona.wrappers = entry ?? []
-    persona.answersPlainly = extra.contains(where: Persona.interpreters.contains)
+    persona.usesGenericServer = extra.contains(where: Persona.interpreters.contains)
     return persona
   }
 

@@ -53,7 +53,7 @@ extension PersonaLibrary {
   /// The behaviour of `docker:dind` in an unprivileged container: it prints permission errors and exits.
   ///
   /// Source: moby/moby `hack/dind`.
-  public static let engineWithoutRights = Shared(
+  public static let unprivilegedEngine = Shared(
     Program(
       prologue: [
         .complain("mount: permission denied (are you root?)"), .complain("Could not mount /sys/kernel/security."),

@@ -10,7 +10,7 @@ import SimServers
 /// Any other well-formed name resolves to a generic server, unless the library is strict.
 public struct PersonaLibrary: Sendable {
   /// The reason why an image reference cannot be resolved.
-  public enum Refusal: Error, Hashable, Sendable {
+  public enum LookupError: Error, Hashable, Sendable {
     /// The repository does not exist, or needs a login.
     case denied(repository: String)
     /// The repository has no such tag.
@@ -24,7 +24,7 @@ public struct PersonaLibrary: Sendable {
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
   /// Whether images have detailed file systems, rather than the minimal ones of labs before format 4.
-  public var isFurnished = true
+  public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.
   public var startups: Table<String, Duration> = [:]
@@ -39,11 +39,11 @@ public struct PersonaLibrary: Sendable {
   public static var builtInNames: [String] { Table(builtIn.map { ($0.name, true) }).keys }
 
   /// Returns the persona of the image that a registry has under this reference.
-  public func persona(for reference: ImageReference) throws(Refusal) -> Persona {
-    try general(reference).tagged(reference.tag)
+  public func persona(for reference: ImageReference) throws(LookupError) -> Persona {
+    try untaggedPersona(reference).tagged(reference.tag)
   }
 
-  private func general(_ reference: ImageReference) throws(Refusal) -> Persona {
+  private func untaggedPersona(_ reference: ImageReference) throws(LookupError) -> Persona {
     // `.invalid` never resolves (RFC 6761 §6.4). Neither does a name parsed as a host only because it has capitals.
     let host = reference.domain.prefix { $0 != ":" }
     if host.hasSuffix(".invalid") || host.contains(where: \.isUppercase) { throw .noSuchHost(reference.domain) }
@@ -79,21 +79,21 @@ public struct PersonaLibrary: Sendable {
   }()
 
   /// Returns the persona that matches a reference's repository or its last path component, if any.
-  public func likeness(of reference: ImageReference) -> Persona? {
-    personas(named: reference.familiarName).first ?? likeness(named: reference.lastComponent)
+  public func matchingPersona(of reference: ImageReference) -> Persona? {
+    personas(named: reference.familiarName).first ?? matchingPersona(named: reference.lastComponent)
   }
 
   /// Returns the persona that matches a bare name, including tutorial names such as `friendlyhello` or
   /// `voting-app-vote`.
-  func likeness(named name: String) -> Persona? {
+  func matchingPersona(named name: String) -> Persona? {
     let alike = (own + PersonaLibrary.builtIn).filter { $0.name.split(separator: "/").last.map(String.init) == name }
     if let known = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return known }
     let words = name.split { "-_".contains($0) }.map(String.init)
     if let part = words.last, ["vote", "result", "worker"].contains(part), words.count == 1 || name.includes("voting") {
-      return likeness(named: "examplevotingapp_\(part)")
+      return matchingPersona(named: "examplevotingapp_\(part)")
     }
-    if name == "friendlyhello" { return likeness(named: "get-started") }
-    return words == ["stackdemo", "web"] ? likeness(named: "stackdemo") : nil
+    if name == "friendlyhello" { return matchingPersona(named: "get-started") }
+    return words == ["stackdemo", "web"] ? matchingPersona(named: "stackdemo") : nil
   }
 
   /// Returns the persona with the name and tag stored in an image, or the generic persona if it no longer exists.
@@ -103,7 +103,7 @@ public struct PersonaLibrary: Sendable {
     var persona =
       known.first { persona in tag.map { persona.tags.contains($0) } ?? false }
       ?? known.first { $0.tags.isEmpty } ?? known.first ?? PersonaLibrary.generic(name)
-    persona.isFurnished = isFurnished
+    persona.hasDetailedFiles = hasDetailedFiles
     if let startup = startups[persona.name] { persona.startup = startup }
     return persona.tagged(tag)
   }
@@ -125,7 +125,7 @@ public struct PersonaLibrary: Sendable {
     ]
     persona.runsAnything = true
     persona.services = KnownServers.proxy(of: name).map { [PersonaService(80, $0)] } ?? []
-    persona.answersPlainly = persona.services.isEmpty
+    persona.usesGenericServer = persona.services.isEmpty
     persona.extraTools = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
     return persona
   }

@@ -51,7 +51,7 @@ public enum ProcessOrder: Sendable, Equatable {
 }
 
 /// The environment, identity and limits with which a process starts.
-public struct ProcessSetting: Sendable {
+public struct ProcessStartOptions: Sendable {
   /// Environment variables as `NAME=value`. Later entries take precedence, and a bare name unsets the variable.
   public var environment: [String] = []
   /// The initial working directory.
@@ -105,7 +105,7 @@ public struct ProcessSetting: Sendable {
 /// `freeze(for:)` with the elapsed time, so that the process's clock continues where it stopped.
 public struct Process: Sendable {
   /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
-  private struct Commands: Sendable {
+  private struct EmbeddedShell: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
     var programs: Table<ExternalID, ProgramRun> = [:]
@@ -114,7 +114,7 @@ public struct Process: Sendable {
 
   private var program: ProgramRun?
   /// The shell's state, as an array of at most one element.
-  private var commands: [Commands] = []
+  private var commands: [EmbeddedShell] = []
   private let isInit: Bool
   private let isMain: Bool
   private let stopSignal: Signal
@@ -124,7 +124,7 @@ public struct Process: Sendable {
   private var frozenFor = Duration.zero
 
   /// Creates a process that starts running at its first `step`.
-  public init(_ launch: Launch, _ setting: ProcessSetting, at now: Instant) {
+  public init(_ launch: ResolvedCommand, _ setting: ProcessStartOptions, at now: Instant) {
     (isInit, isMain) = (setting.isInit, setting.isMain)
     (stopSignal, signalsSuccessor) = (setting.stopSignal, setting.signalsSuccessor)
     user = UInt32(clamping: setting.user.userID)
@@ -135,7 +135,7 @@ public struct Process: Sendable {
       var configuration = ShellProcess.Configuration(
         environment: setting.variables, directory: setting.directory, processID: setting.processID,
         isFirstProcess: setting.isInit, isTerminal: setting.isTerminal, hasTerminal: setting.hasTerminal,
-        user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.mortal)
+        user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.exitingOnSignal)
       if let memory = setting.memory { configuration.memory = min(configuration.memory, Int(clamping: memory)) }
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
       configuration.zeroSeconds += setting.clockSkew.seconds
@@ -149,7 +149,7 @@ public struct Process: Sendable {
         }
       }
       configuration.hasBusybox = persona.toolbox == .busybox
-      commands = [Commands(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
+      commands = [EmbeddedShell(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
       startAt = now
     }
   }
@@ -204,8 +204,8 @@ public struct Process: Sendable {
       switch input {
       case .wake: program?.advance(to: now, hostname: hostname, into: &out)
       case .signal(let signal):
-        let asksToStop = asksToStop(signal)
-        program?.take(signal, isInit: isInit, asksToStop: asksToStop, at: now, into: &out)
+        let asksToStop = isStopSignal(signal)
+        program?.handleSignal(signal, isInit: isInit, asksToStop: asksToStop, at: now, into: &out)
       case .bytes, .endOfInput, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     } else if !commands.isEmpty {
@@ -213,7 +213,7 @@ public struct Process: Sendable {
     }
   }
 
-  private func asksToStop(_ signal: Signal) -> Bool {
+  private func isStopSignal(_ signal: Signal) -> Bool {
     [.terminate, .interrupt, .quit].contains(signal) || signal == stopSignal
   }
 
@@ -281,8 +281,8 @@ public struct Process: Sendable {
   private mutating func signal(_ signal: Signal, to id: ExternalID, isInit: Bool, at now: Instant) -> [ShellInput]? {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessOrder>()
-    commands[0].programs[existing: id].take(
-      signal, isInit: isInit, asksToStop: asksToStop(signal), at: now, into: &out)
+    commands[0].programs[existing: id].handleSignal(
+      signal, isInit: isInit, asksToStop: isStopSignal(signal), at: now, into: &out)
     return inputs(from: out, of: id)
   }
 

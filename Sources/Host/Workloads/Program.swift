@@ -95,19 +95,19 @@ extension Program {
 public struct ProgramRun: Sendable {
   private let program: Shared<Program>
   /// The index of the next step in the prologue followed by the rounds.
-  private var place: UInt32 = 0
+  private var stepIndex: UInt32 = 0
   private var round: UInt32 = 1
   private var stopCode: Int32 = 0
   private var isStopping = false
-  private var isOver = false
+  private var hasExited = false
   /// When the program must next be advanced; nil while it is serving or after it has exited.
   public private(set) var nextDeadline: Instant?
 
   /// Whether the program has finished starting and is listening.
-  var isServing: Bool { !isOver && !isStopping && Int(place) >= program.value.prologue.count }
+  var isServing: Bool { !hasExited && !isStopping && Int(stepIndex) >= program.value.prologue.count }
 
   /// Whether the program is a server that is still starting.
-  var isStarting: Bool { !isOver && Int(place) < program.value.prologue.count && program.value.ending == .serve }
+  var isStarting: Bool { !hasExited && Int(stepIndex) < program.value.prologue.count && program.value.ending == .serve }
 
   public init(_ program: Shared<Program>, at now: Instant) {
     self.program = program
@@ -123,20 +123,20 @@ public struct ProgramRun: Sendable {
     }
     nextDeadline = nil
     let program = program.value
-    while !isOver && nextDeadline == nil {
-      let index = Int(place)
+    while !hasExited && nextDeadline == nil {
+      let index = Int(stepIndex)
       if index < program.prologue.count {
-        place += 1
-        take(program.prologue[index], at: now, hostname: hostname, into: &out)
+        stepIndex += 1
+        performStep(program.prologue[index], at: now, hostname: hostname, into: &out)
       } else if program.rounds.isEmpty {
         if case .exit(let code) = program.ending { end(code, into: &out) }
         return
       } else {
         let inRound = index - program.prologue.count
-        take(program.rounds[inRound], at: now, hostname: hostname, into: &out)
-        place += 1
+        performStep(program.rounds[inRound], at: now, hostname: hostname, into: &out)
+        stepIndex += 1
         if inRound + 1 == program.rounds.count {
-          place = UInt32(program.prologue.count)
+          stepIndex = UInt32(program.prologue.count)
           round &+= 1
           let passesTime = program.rounds.contains {
             if case .pause(let span) = $0 { span >= .milliseconds(1) } else { false }
@@ -148,10 +148,10 @@ public struct ProgramRun: Sendable {
   }
 
   /// Handles a signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
-  mutating func take(
+  mutating func handleSignal(
     _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessOrder>
   ) {
-    if isOver { return }
+    if hasExited { return }
     if signal == .kill {
       end(signal.exitCode, into: &out)
     } else if asksToStop, case .exits(let code, let delay) = program.value.onStop {
@@ -164,21 +164,21 @@ public struct ProgramRun: Sendable {
     }
   }
 
-  private mutating func take(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessOrder>) {
+  private mutating func performStep(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessOrder>) {
     switch step {
-    case .print(let text): out.post(.write(.output, Array((filled(text, hostname) + "\n").utf8)))
-    case .complain(let text): out.post(.write(.error, Array((filled(text, hostname) + "\n").utf8)))
+    case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
+    case .complain(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
     case .pause(let span): nextDeadline = now + span
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }
   }
 
-  private func filled(_ text: String, _ hostname: String) -> String {
+  private func expandPlaceholders(_ text: String, _ hostname: String) -> String {
     text.includes("{") ? text.replacing("{n}", with: String(round)).replacing("{hostname}", with: hostname) : text
   }
 
   private mutating func end(_ code: Int32, into out: inout Outbox<ProcessOrder>) {
-    isOver = true
+    hasExited = true
     nextDeadline = nil
     out.post(.exit(code))
   }

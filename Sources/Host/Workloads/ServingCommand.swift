@@ -10,7 +10,7 @@ public struct ServingCommand: NetProgram {
 
   /// Creates the program for a command line run in `directory`. Returns nil if it does not start a known server.
   public init?(_ words: [String], in directory: String, isTerminal: Bool) {
-    guard let command = CommandServer.known(words, in: directory) else { return nil }
+    guard let command = CommandServer.recognize(words, in: directory) else { return nil }
     (self.command, self.isTerminal) = (command, isTerminal)
     server = Server(command.service.server)
   }

@@ -51,7 +51,7 @@ public struct Terminal: Sendable {
   }
 
   /// Converts a process's output for display by translating each LF to CRLF.
-  public static func shown(_ bytes: [UInt8]) -> [UInt8] {
+  public static func translateOutput(_ bytes: [UInt8]) -> [UInt8] {
     if !bytes.contains(10) { return bytes }
     var shown: [UInt8] = []
     shown.reserveCapacity(bytes.count + 8)

@@ -41,7 +41,7 @@ extension Persona.Toolbox {
 
   /// Tools that catch signals to restore the terminal and then exit, even as PID 1.
   /// Source: busybox `procps/top.c` (`sig_catcher`).
-  static let mortal: [String] = ["top"]
+  static let exitingOnSignal: [String] = ["top"]
 }
 
 extension Persona {

@@ -40,7 +40,7 @@ public struct PersonaShelf: Sendable, Equatable {
     var library = PersonaLibrary(own: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
     engine.library = Shared(library)
-    engine.imagesAtHand = entries.flatMap(\.atHand) + preloaded.compactMap { try? ImageReference($0) }
+    engine.preinstalledImages = entries.flatMap(\.atHand) + preloaded.compactMap { try? ImageReference($0) }
     engine.outsideServers = outsideServers
     return engine
   }

@@ -116,7 +116,7 @@ struct LabParser {
       case "personas": document.personas = unquoted(value)
       case "dockerd":
         for (name, flags) in inner {
-          do { document.daemons[name] = try DaemonFlags(DaemonFlags.words(flags)) } catch {
+          do { document.daemons[name] = try DaemonFlags(DaemonFlags.splitArguments(flags)) } catch {
             throw LabFileError(line: number, "dockerd of \(name): \(error.text)")
           }
         }

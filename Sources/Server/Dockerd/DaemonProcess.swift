@@ -44,10 +44,10 @@ public enum DaemonProcess {
     if settings.has("validate") { return say("configuration OK") }
     watchSignals()
     say(DaemonLog.info.line("Starting up"))
-    if !settings.passedOver.isEmpty {
+    if !settings.ignoredOptions.isEmpty {
       say(
         DaemonLog.warning.line(
-          "without effect in a simulated engine: --" + settings.passedOver.joined(separator: ", --")))
+          "without effect in a simulated engine: --" + settings.ignoredOptions.joined(separator: ", --")))
     }
     if let path = settings["pidfile"] { try writePID(to: path) }
     defer { if let path = settings["pidfile"] { try? Files.removeFile(path) } }

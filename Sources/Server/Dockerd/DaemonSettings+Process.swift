@@ -19,7 +19,7 @@ extension DaemonSettings {
     var all = self
     if let file = self["config-file"] {
       do { try all.add(configuration: Files.read(located(file))) } catch {
-        throw .refused(Self.refusal(of: file, "\(error)"))
+        throw .refused(Self.errorMessage(of: file, "\(error)"))
       }
     }
     let home = environment("HOME") ?? folder

@@ -108,7 +108,7 @@ extension Mount {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
     if kind == .bind { return mount.adding(["Source": .string(source)]) }
     let name = node.volumes.first { $0.name == source }.map { engine.name(of: $0, on: node.name) }
-    let options: JSON = ["Labels": engine.labels, "NoCopy": .bool(isNotFilled), "Subpath": .string(details.subpath)]
+    let options: JSON = ["Labels": engine.labels, "NoCopy": .bool(isNoCopy), "Subpath": .string(details.subpath)]
     return mount.adding(["Source": .string(name ?? ""), "VolumeOptions": options])
   }
 

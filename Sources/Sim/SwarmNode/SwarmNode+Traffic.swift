@@ -20,10 +20,10 @@ extension SwarmNode {
   public mutating func drainNetworkCalls() -> [NetworkCall] { engine.drainNetworkCalls() }
 
   /// Removes and returns the pending changes to this node's container endpoints on swarm networks.
-  public mutating func drainEndpointNews() -> [EndpointNews] { engine.drainEndpointNews() }
+  public mutating func drainEndpointNews() -> [EndpointNews] { engine.drainEndpointEvents() }
 
   /// Reserves the routing mesh's published ports on this node.
-  public mutating func occupy(_ ports: [MeshPort]) { engine.occupy(ports) }
+  public mutating func occupy(_ ports: [MeshPort]) { engine.reserveMeshPorts(ports) }
 
   /// The TCP ports on which the machine's own services listen: the swarm's on a member, and an NFS server's.
   public var ownPorts: [UInt16] {

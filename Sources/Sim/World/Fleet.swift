@@ -23,7 +23,7 @@ struct Fleet: Sendable, Equatable {
 extension Fleet: Archivable {
   mutating func archive(_ a: inout Archive) {
     a.list(&added, WorldPlan.NodePlan(name: "", ip: "")) { a, node in
-      var words = node.daemon.words
+      var words = node.daemon.arguments
       a.field(&node.name)
       a.field(&node.hostname)
       a.field(&node.ip)

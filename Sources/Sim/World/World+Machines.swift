@@ -47,8 +47,8 @@ extension World {
       site.node.changeEngine(at: now) { engine, out in
         engine.adopt(
           nodes.map {
-            Engine.Adoption(
-              name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.words, isUp: $0.isUp)
+            Engine.ExistingMachine(
+              name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
           },
           on: MachineNetwork.name, network.subnet, gateway: network.gateway, until: now, into: &out)
       }
@@ -97,7 +97,7 @@ extension World {
   /// one machine.
   mutating func takeMachineNews() {
     let news = connected(laptop) { site in
-      site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineNews() }
+      site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
       machineNews.append(piece)

@@ -47,7 +47,7 @@ extension World {
     thaw(host)
     sites[host].isStopping = true
     let tasks = self[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
-    changeEngine(of: host) { engine, _, _ in for task in tasks { engine.disable(task.id) } }
+    changeEngine(of: host) { engine, _, _ in for task in tasks { engine.deactivateServiceBinding(task.id) } }
     let due = now + (tasks.isEmpty ? .milliseconds(200) : .seconds(2))
     queue.schedule(.stopping(host, boot: sites[host].boot), at: due, causedBy: 0)
   }
@@ -88,9 +88,9 @@ extension World {
       sites[host].runsWithoutEngine = !connected(host) { $0.node.prepareStart(with: flags, at: now) }
       if sites[host].runsWithoutEngine { return }
     }
-    traffic.endpoints.forget(host, at: now)
-    traffic.gossip.started(host)
-    traffic.balancer.forget(host)
+    traffic.endpoints.removeEndpoints(host, at: now)
+    traffic.gossip.nodeStarted(host)
+    traffic.balancer.reset(host)
     if !faults.active.isEmpty { updateCondition(of: host) }
     touch(host, cause: 0) { site, now, _ in
       site.boot += 1
@@ -110,7 +110,7 @@ extension World {
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
     if !sites[host].node.isUp { return }
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
-      traffic.gossip.left(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
+      traffic.gossip.nodeLeft(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
     if inGoodOrder { touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
     end(host, losingPower: false)

@@ -23,7 +23,7 @@ extension World {
   mutating func take(_ report: RealReport, at host: HostID) {
     guard self[host].isUp else { return }
     touch(host, cause: 0) { site, now, _ in
-      site.node.changeEngine(at: now) { engine, out in engine.take(report, at: now, into: &out) }
+      site.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
     }
   }
 

@@ -44,7 +44,7 @@ extension World {
       return .refused
     }
     // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.
-    let isTrusted = self[host].engine.trusts(registry: call.address)
+    let isTrusted = self[host].engine.allowsInsecure(registry: call.address)
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
     return connected(listener.host) { site in
@@ -77,9 +77,9 @@ extension World {
         "Get \"https://\(call.server)/v2/\": dial tcp: lookup \(call.server) on 8.8.8.8:53: "
           + "dial udp 8.8.8.8:53: connect: network is unreachable")
     }
-    if let image = call.image, !image.isOwn, !image.isReal { return .elsewhere }
+    if let image = call.image, !image.isLocallyCreated, !image.isReal { return .elsewhere }
     if call.image == nil && outside.isEmpty { return .elsewhere }
-    let reply = outside.answer(call)
+    let reply = outside.handle(call)
     return reply == .absent ? .elsewhere : reply
   }
 

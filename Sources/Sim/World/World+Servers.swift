@@ -22,14 +22,14 @@ extension World {
   }
 
   mutating func settleServerNeeds(of host: HostID) {
-    for needs in sites[host].node.changeFiles({ $0.drainServerNeeds() }) {
+    for needs in sites[host].node.changeFiles({ $0.drainStartDependencies() }) {
       let (failure, delay) = connect(needs, from: host)
       let due = now + delay
-      sites[host].node.changeFiles { $0.settleStart(of: needs.container, failure: failure, at: due) }
+      sites[host].node.changeFiles { $0.resolveStart(of: needs.container, failure: failure, at: due) }
     }
   }
 
-  private mutating func connect(_ needs: ServerNeeds, from host: HostID) -> (EngineError?, after: Duration) {
+  private mutating func connect(_ needs: StartDependencies, from host: HostID) -> (EngineError?, after: Duration) {
     for (volume, share) in needs.shares {
       do { try mount(share, as: volume, on: host) } catch {
         return (self[host].engine.mountError(volume, error.reason), error.delay)
@@ -47,7 +47,7 @@ extension World {
   mutating func find(_ server: OutsideServer, from host: HostID) throws(ServerFailure) -> ServerPlace {
     var failure = ServerFailure(reason: "no such host")
     var address = IPv4Address(server.host)
-    if address == nil, case .addresses(let all) = resolve(NameQuestion(server.host), from: .node(host)).0 {
+    if address == nil, case .addresses(let all) = resolve(NameLookup(server.host), from: .node(host)).0 {
       address = all.first
     }
     if let address {

@@ -202,14 +202,14 @@ public struct World: Sendable {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
-    engine.reachesLab = true
+    engine.isConnectedToLab = true
     if host != laptop { engine.address = IPv4Address(node.ip) }
-    engine.surroundings = node.subnet.map { [$0] } ?? []
+    engine.hostSubnets = node.subnet.map { [$0] } ?? []
     if host == laptop {
       engine.hostsMachines = true
       engine.real = nil
       engine.machineAuthority = plan.authority ?? .seed(plan.seed)
-      engine.imagesAtHand += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
+      engine.preinstalledImages += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
     }
     return SwarmNode(
       host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
@@ -451,13 +451,13 @@ public struct World: Sendable {
     }
     // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { carryRegistryCalls(from: host, into: &out) }
-    if self[host].engine.hasEndpointNews { takeEndpointNews(of: host) }
+    if self[host].engine.hasEndpointEvents { takeEndpointNews(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
-    if self[host].engine.hasServerNeeds { settleServerNeeds(of: host) }
+    if self[host].engine.hasStartDependencies { settleServerNeeds(of: host) }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
-    if self[host].engine.hasRealOrders { takeRealOrders(of: host) }
-    if host == laptop, self[host].engine.hasMachineNews { takeMachineNews() }
+    if self[host].engine.hasRealActions { takeRealOrders(of: host) }
+    if host == laptop, self[host].engine.hasMachineEvents { takeMachineNews() }
     passOnFileChanges(at: host)
     publish(&out)
     scheduleNetwork(cause: cause)

@@ -20,7 +20,7 @@ extension Agent {
     var config = ContainerConfig()
     config.image = spec.image
     config.labels = spec.labels
-    if let real = task.serviceSpec.value.annotations.labels[RealChoice.label] { config.labels[RealChoice.label] = real }
+    if let real = task.serviceSpec.value.annotations.labels[RealContainerSelector.label] { config.labels[RealContainerSelector.label] = real }
     config.hostname = spec.hostname
     config.env = spec.env + task.assignedGenericResources.environment
     config.user = spec.user
@@ -49,7 +49,7 @@ extension Agent {
       container.networks.removeAll { $0.network == network.id.description }
       container.networks.append(EngineNetworkRequest(network.id.description, settings: settings))
     }
-    container.task = TaskMark(
+    container.task = TaskIdentity(
       nodeID: node.description, serviceID: task.serviceID?.description ?? "",
       serviceName: task.serviceSpec.value.annotations.name, taskID: task.id.description, taskName: name)
     return container
@@ -106,7 +106,7 @@ extension Agent {
     result.driver = mount.volumeOptions?.driver?.name ?? ""
     result.options = mount.volumeOptions?.driver?.options ?? Labels()
     result.labels = mount.volumeOptions?.labels ?? Labels()
-    result.isNotFilled = mount.volumeOptions?.noCopy ?? false
+    result.isNoCopy = mount.volumeOptions?.noCopy ?? false
     // A task's options come with a driver, as messages between managers and workers have one.
     result.hasDriverConfig = mount.volumeOptions != nil
     result.memorySize = mount.tmpfsSize
@@ -125,7 +125,7 @@ extension Agent {
   ///
   /// Source: moby/moby `daemon/container_operations_unix.go` (`setupSecretDir`), `daemon/cluster/convert/container.go`,
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
-  func handedFiles(for task: SwarmTask) throws(TemplateError) -> [HandedFile] {
+  func handedFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
     guard let spec = task.spec.container else { return [] }
     func unknown(_ kind: String, _ id: String) -> TemplateError {
       TemplateError(message: "unable to get \(kind) from \(kind) store: \(kind) \(id) not found")
@@ -163,17 +163,17 @@ extension Agent {
         throw TemplateError(message: "\(prefix): \(error.message)")
       }
     }
-    var files: [HandedFile] = []
+    var files: [InjectedFile] = []
     for (target, secret) in secrets {
       let bytes = try data(secret.data, secret.templating, "secret", secret.id.description)
       // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
-      files.append(try HandedFile(target, in: "/run/secrets/", bytes, as: last))
+      files.append(try InjectedFile(target, in: "/run/secrets/", bytes, as: last))
     }
     for (target, config) in configs {
       let bytes = try data(config.data, config.templating, "config", config.id.description)
       let last = configs.last { $0.object.id == config.id }?.target ?? target
-      files.append(try HandedFile(target, in: "/", bytes, as: last))
+      files.append(try InjectedFile(target, in: "/", bytes, as: last))
     }
     return files
   }
@@ -216,7 +216,7 @@ extension Agent {
   }
 }
 
-extension HandedFile {
+extension InjectedFile {
   /// Creates the file for a target, whose relative path is resolved below `folder`, with the owner and mode of `look`.
   init(
     _ target: FileTarget, in folder: String, _ bytes: [UInt8], as look: FileTarget

@@ -96,7 +96,7 @@ extension Agent {
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
-        engine.hand(try handedFiles(for: task), to: container)
+        engine.injectFiles(try handedFiles(for: task), to: container)
       } catch {
         return fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
@@ -122,7 +122,7 @@ extension Agent {
       return
     }
     // Enable service discovery before the task is reported as running.
-    if let task = tasks[id]?.task.value { engine.enable(container.id, as: task.endpointServices) }
+    if let task = tasks[id]?.task.value { engine.activateServiceBinding(container.id, as: task.endpointServices) }
     tasks.update(id) { $0.work = .idle }
     move(id, to: .running, "started", at: now, engine: engine, into: &out)
   }
@@ -187,7 +187,7 @@ extension Agent {
       stop(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       return
     }
-    engine.disable(container.id)
+    engine.deactivateServiceBinding(container.id)
     let until = now + Agent.gossipDelay
     tasks.update(id) { $0.work = .leavingNetworks(until: until, isUnhealthy: isUnhealthy) }
     deadlines.set(id, to: until)

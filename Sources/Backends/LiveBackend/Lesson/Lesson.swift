@@ -133,9 +133,9 @@ package struct Lesson: Equatable, Sendable {
       if let address = wanted.address, address != node.address {
         return "This file has \(node.name) at \(address), but lab \(plan.name) has it at \(node.address)."
       }
-      if let daemon = document.daemons[node.name], !daemon.words.allSatisfy(node.daemon.words.contains) {
+      if let daemon = document.daemons[node.name], !daemon.arguments.allSatisfy(node.daemon.arguments.contains) {
         return
-          "This file starts \(node.name) with \(daemon.words.joined(separator: " ")), but lab \(plan.name) does not."
+          "This file starts \(node.name) with \(daemon.arguments.joined(separator: " ")), but lab \(plan.name) does not."
       }
     }
     let lacksImages =

@@ -24,7 +24,7 @@ public struct DaemonFlags: Sendable, Equatable {
   }
 
   /// An invalid `dockerd` flag or `daemon.json` setting, with Docker's error message.
-  public struct Fault: Error, Sendable, Equatable, CustomStringConvertible {
+  public struct ConfigurationError: Error, Sendable, Equatable, CustomStringConvertible {
     public var text: String
     public var description: String { text }
 
@@ -32,7 +32,7 @@ public struct DaemonFlags: Sendable, Equatable {
   }
 
   /// The command-line arguments as given.
-  public private(set) var words: [String] = []
+  public private(set) var arguments: [String] = []
   package private(set) var settings: DaemonSettings = DaemonSettings()
   /// The generic resources that tasks can reserve, sorted by kind.
   public private(set) var resources: [Resource] = []
@@ -46,24 +46,24 @@ public struct DaemonFlags: Sendable, Equatable {
   /// Parses `dockerd` arguments, skipping a leading `dockerd`. Unknown flags are ignored if the command is something
   /// else, such as a shell that starts the daemon, or if `isLenient` is set, because labs saved by earlier builds may
   /// have them.
-  public init(_ words: [String], isLenient: Bool = false) throws(Fault) {
+  public init(_ words: [String], isLenient: Bool = false) throws(ConfigurationError) {
     let flags = words.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
     try self.init(DaemonSettings(Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
-    self.words = words
+    self.arguments = words
   }
 
-  package init(_ settings: DaemonSettings) throws(Fault) {
+  package init(_ settings: DaemonSettings) throws(ConfigurationError) {
     self.settings = settings
     cpus = try size("lab-cpus", atMost: 1_024)
     memoryBytes = try size("lab-memory", atMost: 1 << 50).map { UInt64($0) }
     for label in labels where label.first == "=" || !label.contains("=") {
-      throw Fault(text: "bad attribute format: \(label)")
+      throw ConfigurationError(text: "bad attribute format: \(label)")
     }
     var offers: Table<String, [String]> = [:]
     for value in settings.list("node-generic-resource") {
       let parts = value.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2 else {
-        throw Fault(text: "invalid node-generic-resource format `\(value)` expected `name=value`")
+        throw ConfigurationError(text: "invalid node-generic-resource format `\(value)` expected `name=value`")
       }
       offers[parts[0], default: []].append(parts[1])
     }
@@ -83,20 +83,20 @@ public struct DaemonFlags: Sendable, Equatable {
   }
 
   /// Returns these flags merged with the `daemon.json` found in `files`.
-  public func configured(by files: FileTree) throws(Fault) -> DaemonFlags {
+  public func configured(by files: FileTree) throws(ConfigurationError) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
     guard let bytes = try? files.read(path) else { return self }
     var (all, flags) = (settings, self)
-    do throws(Fault) {
+    do throws(ConfigurationError) {
       try all.add(configuration: bytes)
       flags = try DaemonFlags(all)
-    } catch { throw Fault(text: DaemonSettings.refusal(of: path, error.text)) }
+    } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(of: path, error.text)) }
     var host = HostConfig()
     (host.logDriver, host.logOptions) = (flags.logDriver, flags.logOptions)
-    if let error = host.logFault {
-      throw Fault(text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(error).message)")
+    if let error = host.logConfigError {
+      throw ConfigurationError(text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(error).message)")
     }
-    flags.words = words
+    flags.arguments = arguments
     return flags
   }
 
@@ -107,16 +107,16 @@ public struct DaemonFlags: Sendable, Equatable {
     return flags
   }
 
-  private func size(_ name: String, atMost limit: Int) throws(Fault) -> Int? {
+  private func size(_ name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
     guard let value = settings[name] else { return nil }
     guard let size = Int(value), (1...limit).contains(size) else {
-      throw Fault(text: "invalid argument \"\(value)\" for \"--\(name)\" flag: write a whole number above 0")
+      throw ConfigurationError(text: "invalid argument \"\(value)\" for \"--\(name)\" flag: write a whole number above 0")
     }
     return size
   }
 
   /// Splits a command line into arguments at whitespace, honouring single and double quotes.
-  public static func words(_ line: String) -> [String] {
+  public static func splitArguments(_ line: String) -> [String] {
     var words: [String] = []
     var word: String?
     var quote: Character?
@@ -137,13 +137,13 @@ public struct DaemonFlags: Sendable, Equatable {
     return words
   }
 
-  private static func resource(_ kind: String, _ values: [String]) throws(Fault) -> Resource {
+  private static func resource(_ kind: String, _ values: [String]) throws(ConfigurationError) -> Resource {
     if values.count == 1, let count = Int64(values[0]) {
-      if count < 0 { throw Fault(text: "could not parse GenericResource: cannot ask for negative resource \(kind)") }
+      if count < 0 { throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)") }
       return .discrete(kind: kind, count: count)
     }
     if values.contains(where: { Int64($0) != nil }) {
-      throw Fault(
+      throw ConfigurationError(
         text: "could not parse GenericResource: mixed discrete and named resources in expression "
           + "'\(kind)=[\(values.joined(separator: " "))]'")
     }

@@ -46,13 +46,13 @@ package struct DaemonOption: Sendable {
       DaemonOption("validate", .flag, "Validate daemon configuration and exit"),
       DaemonOption("version", .flag, "Print version information and quit"),
     ]
-    + passedOver(
+    + ignoredOptions(
       .flag,
       """
       allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
       no-new-privileges raw-logs rootless selinux-enabled userland-proxy
       """)
-    + passedOver(
+    + ignoredOptions(
       .list,
       """
       add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
@@ -74,7 +74,7 @@ package struct DaemonOption: Sendable {
     "s": "storage-driver", "v": "version",
   ]
 
-  private static func passedOver(_ kind: Kind, _ names: String) -> [DaemonOption] {
+  private static func ignoredOptions(_ kind: Kind, _ names: String) -> [DaemonOption] {
     names.split(whereSeparator: \.isWhitespace).map { DaemonOption(String($0), kind) }
   }
 

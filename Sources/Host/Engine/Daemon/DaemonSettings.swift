@@ -23,17 +23,17 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   /// The names of the options that are set but have no effect in the simulation.
-  package var passedOver: [String] {
+  package var ignoredOptions: [String] {
     DaemonOption.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
   }
 
   // MARK: Parsing
 
   /// Parses `dockerd` arguments. With `isLenient`, invalid arguments are skipped.
-  package init(_ words: [String], isLenient: Bool = false) throws(DaemonFlags.Fault) {
+  package init(_ words: [String], isLenient: Bool = false) throws(DaemonFlags.ConfigurationError) {
     var rest = words[...]
     while let word = rest.popFirst() {
-      do throws(DaemonFlags.Fault) {
+      do throws(DaemonFlags.ConfigurationError) {
         let (option, attached) = try DaemonSettings.option(in: word)
         guard let value = attached ?? (option.kind == .flag ? "true" : rest.popFirst()) else {
           throw .init(text: "flag needs an argument: \(word)")
@@ -46,7 +46,7 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func option(in word: String) throws(DaemonFlags.Fault) -> (DaemonOption, value: String?) {
+  private static func option(in word: String) throws(DaemonFlags.ConfigurationError) -> (DaemonOption, value: String?) {
     guard word.first == "-", let letter = word.dropFirst().first else {
       throw .init(text: "\"dockerd\" accepts no argument(s).")
     }
@@ -62,8 +62,8 @@ package struct DaemonSettings: Sendable, Equatable {
     return (option, tail.isEmpty ? nil : String(tail.dropFirst(tail.first == "=" ? 1 : 0)))
   }
 
-  private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.Fault) {
-    func refusal(by parser: String) -> DaemonFlags.Fault {
+  private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.ConfigurationError) {
+    func refusal(by parser: String) -> DaemonFlags.ConfigurationError {
       .init(
         text:
           "invalid argument \(value.goQuoted) for \"--\(option.name)\" flag: strconv.\(parser): parsing \(value.goQuoted): "
@@ -77,7 +77,7 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   /// Parses a `daemon.json` and adds its settings.
-  package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.Fault) {
+  package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.ConfigurationError) {
     let bytes = Array(SavedText(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     let document: JSON
@@ -99,8 +99,8 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.Fault) -> [String] {
-    func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.Fault {
+  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError) -> [String] {
+    func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.ConfigurationError {
       let kind: String =
         if value.string != nil {
           "string"
@@ -123,7 +123,7 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   /// Returns `dockerd`'s error message for an invalid configuration file.
-  package static func refusal(of file: String, _ reason: String) -> String {
+  package static func errorMessage(of file: String, _ reason: String) -> String {
     "unable to configure the Docker daemon with file \(file): \(reason)"
   }
 

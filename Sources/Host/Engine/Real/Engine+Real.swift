@@ -4,7 +4,7 @@ import SimSockets
 import Workloads
 
 /// An engine's volatile state for the processes that run on the real Docker engine.
-struct RealMemory: Sendable {
+struct RealProcessState: Sendable {
   var owners: Table<RealProcessID, ProcessOwner> = [:]
   var orders: [RealOrder] = []
 
@@ -18,13 +18,13 @@ struct RealMemory: Sendable {
 /// as if it came from the placeholder. SIGKILL needs no report, so a hung real engine cannot block a node.
 extension Engine {
   /// The idle placeholder program that represents a real process.
-  static let standIn = Launch.program(Shared(Program(onStop: .none)))
+  static let standIn = ResolvedCommand.program(Shared(Program(onStop: .none)))
 
   /// Whether there are actions for the real engine that have not been drained yet.
-  public var hasRealOrders: Bool { !memory.real.orders.isEmpty }
+  public var hasRealActions: Bool { !memory.real.orders.isEmpty }
 
   /// Removes and returns the pending actions for the real engine, oldest first.
-  public mutating func drainRealOrders() -> [RealOrder] {
+  public mutating func drainRealActions() -> [RealOrder] {
     defer { memory.real.orders = [] }
     return memory.real.orders
   }
@@ -36,10 +36,10 @@ extension Engine {
     guard config.real != nil, let container = disk.containers[number], !memory.buildSteps.contains(number) else {
       return false
     }
-    return asksToBeReal(container.config.value) || disk.images[container.image]?.isReal ?? false
+    return hasRealLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
   }
 
-  func asksToBeReal(_ asked: ContainerConfig) -> Bool { config.real != nil && asked.labels[RealChoice.label] == "true" }
+  func hasRealLabel(_ asked: ContainerConfig) -> Bool { config.real != nil && asked.labels[RealContainerSelector.label] == "true" }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
   public func realRun(of id: ContainerID) -> RealProcessID? {
@@ -60,30 +60,30 @@ extension Engine {
     let name = String(container.config.value.image.prefix { $0 != "@" })
     return RealPlan(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
-      files: memory.handedFiles[number] ?? [], namespace: namespace(of: container.id)?.id ?? container.id,
-      interfaces: interfaces, leadsOut: leadsOut(container), hosts: hosts(of: container),
+      files: memory.injectedFiles[number] ?? [], namespace: namespace(of: container.id)?.id ?? container.id,
+      interfaces: interfaces, leadsOut: hasExternalConnectivity(container), hosts: hostsFile(of: container),
       run: memory.real.process(of: .main(number)))
   }
 
   // MARK: Actions
 
   /// Asks the real engine to start a container, which stays in the starting phase until `.started` is reported.
-  mutating func orderStart(of number: ContainerNumber) {
-    let id: RealProcessID = drawID()
+  mutating func requestRealStart(of number: ContainerNumber) {
+    let id: RealProcessID = randomID()
     memory.real.owners[id] = .main(number)
     memory.real.orders.append(.start(id, disk.containers[existing: number].id))
     memory.running[existing: number].phase = .starting(.distantFuture)
   }
 
   /// Asks the real engine to run an exec. Does nothing for a simulated container.
-  mutating func orderExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
+  mutating func requestRealExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
     guard isReal(number) else { return }
     memory.real.owners[id] = owner
     memory.real.orders.append(.exec(id, disk.containers[existing: number].id, spec))
   }
 
   /// Forwards an input to a real process. Returns false if the simulated process should handle it instead.
-  mutating func passOn(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
+  mutating func forwardToRealProcess(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
     if case .signal(.kill) = input { return false }
@@ -106,31 +106,31 @@ extension Engine {
   // MARK: Reports
 
   /// Handles a report from the real engine. Reports about processes that have already ended here are ignored.
-  public mutating func take(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func handleRealReport(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
     switch report {
     case .image(let image, let name):
       if let name = try? ImageReference(name) {
         add(image, as: name, at: now)
       } else if !disk.images.contains(image.id) {
-        keep(image)
+        storeImage(image)
       }
     case .fetched(let call, let image): registryReplied(.init(number: call), .found(image), at: now, into: &out)
     case .notFetched(let call, let why): registryReplied(.init(number: call), .failed(why), at: now, into: &out)
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
-      _ = add(RunningProgram(container: number, role: .real(id), machine: Silent()))
+      _ = add(RunningProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
       becomeRunning(number, at: now, into: &out)
-    case .failed(let id, let why): fail(id, why, at: now, into: &out)
-    case .wrote(let id, let stream, let bytes): act(as: id, [.write(stream, bytes)], at: now, into: &out)
+    case .failed(let id, let why): handleRealFailure(id, why, at: now, into: &out)
+    case .wrote(let id, let stream, let bytes): performActions(as: id, [.write(stream, bytes)], at: now, into: &out)
     case .exited(let id, let code, let isOutOfMemory):
-      act(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
+      performActions(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .talked(let id, let order):
       guard case .main(let number)? = memory.real.owners[id], let program = realProgram(of: number) else { return }
       memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
     }
   }
 
-  private mutating func act(
+  private mutating func performActions(
     as id: RealProcessID, _ deeds: [ProcessOrder], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
@@ -138,16 +138,16 @@ extension Engine {
     rescheduleOwner(owner)
   }
 
-  private mutating func fail(
+  private mutating func handleRealFailure(
     _ id: RealProcessID, _ why: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let writeMessage = ProcessOrder.write(.error, Array((why + "\n").utf8))
     guard case .main(let number)? = memory.real.owners[id] else {
-      return act(as: id, [writeMessage, .exit(126)], at: now, into: &out)
+      return performActions(as: id, [writeMessage, .exit(126)], at: now, into: &out)
     }
     disk.containers[existing: number].state.error = why
     guard case .starting? = memory.running[number]?.phase else {
-      return act(as: id, [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
+      return performActions(as: id, [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
     let isMissing = why.includes("executable file not found") || why.includes("no such file or directory")

@@ -3,14 +3,14 @@ import SimBase
 import Workloads
 
 /// Selects which of a lab's containers run on a real Docker engine: by image repository, or by a container label.
-public struct RealChoice: Sendable, Equatable {
+public struct RealContainerSelector: Sendable, Equatable {
   /// Repository patterns, such as `redis` or `me/*`.
   public var patterns: [String]
 
   /// The label that makes a container of any image run on the real engine.
   public static let label = "swarmlab.real"
   /// Selects every image that can run on the real engine.
-  public static let all = RealChoice(patterns: ["**"])
+  public static let all = RealContainerSelector(patterns: ["**"])
 
   public init(patterns: [String]) { self.patterns = patterns }
 
@@ -33,5 +33,5 @@ extension Image {
   }
 
   /// Whether the image is stored on the real engine.
-  public var isReal: Bool { personaTag == Image.realTag && persona == PersonaLibrary.scratch.name && !isOwn }
+  public var isReal: Bool { personaTag == Image.realTag && persona == PersonaLibrary.scratch.name && !isLocallyCreated }
 }

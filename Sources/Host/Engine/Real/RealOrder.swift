@@ -19,13 +19,13 @@ public enum RealOrder: Sendable {
   /// Delivers an event from the lab's network to a container.
   case carry(RealProcessID, NetEvent)
   /// Offers an incoming connection to a container.
-  case offer(RealProcessID, RealOffer)
+  case offer(RealProcessID, RealIncomingConnection)
   /// Releases a process that has ended in the lab, killing its container if it is still running.
   case end(RealProcessID)
 }
 
 /// An incoming connection to a port of a real container.
-public struct RealOffer: Sendable {
+public struct RealIncomingConnection: Sendable {
   /// The socket number that identifies the connection.
   public var socket: SocketNumber
   /// The destination port.
@@ -72,7 +72,7 @@ public struct RealPlan: Sendable {
   /// The image's name or ID on the real engine.
   public var image: String
   /// The container's secret and config files.
-  public var files: [HandedFile]
+  public var files: [InjectedFile]
   /// The container that owns the network namespace, which is usually this container.
   public var namespace: ContainerID
   /// The network interfaces. The last one carries outbound traffic.

@@ -49,7 +49,7 @@ extension WebServer {
       out.post(.send(.own(number), forward.request.bytes))
     case .received(.own(let number), let bytes):
       guard proxy?.forwards.contains(number) == true else { break }
-      guard let answers = try? proxy?.forwards[existing: number].reader.take(bytes) else {
+      guard let answers = try? proxy?.forwards[existing: number].reader.parse(bytes) else {
         return relay(nil, of: number, in: place, at: now, into: &out)
       }
       if let answer = answers.last(where: { $0.status ?? 0 >= 200 }) {
@@ -76,7 +76,7 @@ extension WebServer {
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
-    for name in Table(names.map { ($0, true) }).keys { out.post(.resolve(NameQuestion(name))) }
+    for name in Table(names.map { ($0, true) }).keys { out.post(.resolve(NameLookup(name))) }
     proxy?.config.discovery?.nextPoll = now
     reportUnmodelledFeatures(into: &out)
   }
@@ -157,7 +157,7 @@ extension WebServer {
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
       exchanges[socket] = Exchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
-      for name in names { out.post(.resolve(NameQuestion(name))) }
+      for name in names { out.post(.resolve(NameLookup(name))) }
       if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
     }
   }

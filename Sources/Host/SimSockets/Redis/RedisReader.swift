@@ -1,5 +1,5 @@
 /// A Redis protocol error. A server sends its message and then closes the connection.
-public struct RedisTrouble: Error, Hashable {
+public struct RedisProtocolError: Error, Hashable {
   /// The error message that a Redis server sends.
   public var sentence: String
   /// The invalid type byte, if that caused the error.
@@ -22,7 +22,7 @@ public struct RedisReader: Sendable {
 
   /// Parses more bytes and returns the values that they complete. Values that precede a protocol error are returned
   /// first, and the next call throws.
-  public mutating func take(_ bytes: [UInt8]) throws(RedisTrouble) -> [RedisReply] {
+  public mutating func parse(_ bytes: [UInt8]) throws(RedisProtocolError) -> [RedisReply] {
     if buffer.isEmpty { buffer = bytes } else { buffer += bytes }
     var replies: [RedisReply] = []
     var offset = 0
@@ -37,22 +37,22 @@ public struct RedisReader: Sendable {
       if replies.isEmpty { throw error }
     }
     if offset == buffer.count { buffer = [] } else if offset > 0 { buffer.removeFirst(offset) }
-    if buffer.count > 2 * RedisReader.longest { throw RedisTrouble("ERR Protocol error: too big mbulk count string") }
+    if buffer.count > 2 * RedisReader.longest { throw RedisProtocolError("ERR Protocol error: too big mbulk count string") }
     return replies
   }
 
   /// Parses the value at `offset` and advances past it. Returns nil if the value is incomplete.
-  private func value(_ offset: inout Int, depth: Int) throws(RedisTrouble) -> RedisReply? {
+  private func value(_ offset: inout Int, depth: Int) throws(RedisProtocolError) -> RedisReply? {
     guard let end = buffer[offset...].firstIndex(of: 10) else {
-      if buffer.count - offset > 64 << 10 { throw RedisTrouble("ERR Protocol error: too big inline request") }
+      if buffer.count - offset > 64 << 10 { throw RedisProtocolError("ERR Protocol error: too big inline request") }
       return nil
     }
     let line = buffer[offset..<(end > offset && buffer[end - 1] == 13 ? end - 1 : end)]
     let mark = line.first ?? 0
     if takesInline, depth == 0, mark != UInt8(ascii: "*") {
       offset = end + 1
-      guard let words = RedisWords.split(line) else {
-        throw RedisTrouble("ERR Protocol error: unbalanced quotes in request")
+      guard let words = RedisArgumentSplitter.split(line) else {
+        throw RedisProtocolError("ERR Protocol error: unbalanced quotes in request")
       }
       return .list(words)
     }
@@ -64,7 +64,7 @@ public struct RedisReader: Sendable {
     case UInt8(ascii: ":"): return .integer(Int(String(decoding: rest, as: UTF8.self)) ?? 0)
     case UInt8(ascii: "$"):
       guard let count = RedisReader.number(rest), count >= -1, count <= RedisReader.longest else {
-        throw RedisTrouble("ERR Protocol error: invalid bulk length")
+        throw RedisProtocolError("ERR Protocol error: invalid bulk length")
       }
       if count < 0 { return .null }
       if buffer.count < offset + count + 2 { return nil }
@@ -72,7 +72,7 @@ public struct RedisReader: Sendable {
       return .bulk(Array(buffer[offset..<offset + count]))
     case UInt8(ascii: "*"):
       guard let count = RedisReader.number(rest), count <= 1 << 20, depth < 8 else {
-        throw RedisTrouble("ERR Protocol error: invalid multibulk length")
+        throw RedisProtocolError("ERR Protocol error: invalid multibulk length")
       }
       if count < 0 { return takesInline ? .array([]) : .nullArray }
       var values: [RedisReply] = []
@@ -80,13 +80,13 @@ public struct RedisReader: Sendable {
         if offset >= buffer.count { return nil }
         if takesInline, buffer[offset] != UInt8(ascii: "$") {
           let got = String(decoding: [buffer[offset]], as: UTF8.self)
-          throw RedisTrouble("ERR Protocol error: expected '$', got '\(got)'")
+          throw RedisProtocolError("ERR Protocol error: expected '$', got '\(got)'")
         }
         guard let value = try value(&offset, depth: depth + 1) else { return nil }
         values.append(value)
       }
       return .array(values)
-    default: throw RedisTrouble("ERR Protocol error", mark: mark)
+    default: throw RedisProtocolError("ERR Protocol error", mark: mark)
     }
   }
 

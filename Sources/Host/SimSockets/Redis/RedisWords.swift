@@ -1,5 +1,5 @@
 /// Splits an inline command into arguments, as Redis and redis-cli do.
-public enum RedisWords {
+public enum RedisArgumentSplitter {
   /// Returns the arguments, or nil if quotes are unbalanced. Double quotes allow `\n`, `\r`, `\t`, `\xNN` and `\"`.
   ///
   /// Source: redis `src/sds.c` (`sdssplitargs`).
@@ -16,14 +16,14 @@ public enum RedisWords {
           word.append(byte)
           continue
         }
-        guard quoted(byte, &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else { return nil }
+        guard readQuoted(byte, &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else { return nil }
       }
       words.append(word)
     }
   }
 
   /// Reads a quoted string up to its closing quote. Returns false if there is none.
-  private static func quoted(_ quote: UInt8, _ rest: inout ArraySlice<UInt8>, into word: inout [UInt8]) -> Bool {
+  private static func readQuoted(_ quote: UInt8, _ rest: inout ArraySlice<UInt8>, into word: inout [UInt8]) -> Bool {
     while let byte = rest.popFirst() {
       if byte == quote { return true }
       guard byte == UInt8(ascii: "\\"), let next = rest.first, quote == UInt8(ascii: "\"") || next == quote else {

@@ -44,7 +44,7 @@ package struct ImagePlan: Sendable {
         continue
       }
       let isOwn = library.own.contains { $0.name == persona.name }
-      let builtInKind: StandIn.Kind = persona.answersPlainly ? .generic : .builtIn
+      let builtInKind: StandIn.Kind = persona.usesGenericServer ? .generic : .builtIn
       let kind: StandIn.Kind = isOwn ? .persona : builtInKind
       let names = [image, reference.familiarName, reference.lastComponent]
       unused.subtract(names)

@@ -67,7 +67,7 @@ struct Supplies: Sendable {
       let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
       let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
-        guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isKeptBySystem(path) else { continue }
+        guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isSystemManaged(path) else { continue }
         do throws(FileError) {
           try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
         } catch {

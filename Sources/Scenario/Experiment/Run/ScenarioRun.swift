@@ -164,7 +164,7 @@ final class ScenarioRun {
       busyUntil = max(busyUntil, observation.elapsed + (order.span ?? .zero))
       causes.note(order.fault, selectors: order.selectors, in: testbed.faultContext)
       switch order.fault {
-      case .task(let fault, _, _, _) where !fault.lasts: hadEffect = true
+      case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
       default: hasOnlyImmediateEffects = false
       }

@@ -33,7 +33,7 @@ struct SteadyState {
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
     (probes, gaps) = try usable(plan.probes, on: testbed)
     // The report has a section of its own on images.
-    gaps += testbed.unmodelled.filter { !$0.hasSuffix(Gap.standIn) }
+    gaps += testbed.unmodelled.filter { !$0.hasSuffix(SimulationGap.standIn) }
   }
 
   /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.

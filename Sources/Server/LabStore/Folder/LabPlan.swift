@@ -134,7 +134,7 @@ extension LabPlan {
           writer.object {
             $0.field("name", node.name)
             $0.field("address", node.address)
-            if !node.daemon.words.isEmpty { $0.field("dockerd", node.daemon.words) }
+            if !node.daemon.arguments.isEmpty { $0.field("dockerd", node.daemon.arguments) }
           }
         }
       }

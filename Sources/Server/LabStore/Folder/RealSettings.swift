@@ -14,13 +14,13 @@ public struct RealSettings: Sendable, Equatable {
   /// The real Docker engine's address: `unix://…` or `tcp://…`.
   public var host: String
   /// Selects the images whose containers run on the real engine.
-  public var choice: RealChoice
+  public var choice: RealContainerSelector
   /// The folders on the engine's host that containers may bind-mount.
   public var shared: [String]
   /// An ID that distinguishes this lab from labs of the same name that others run on the same engine.
   public var owner: String
 
-  public init(host: String, choice: RealChoice, shared: [String], owner: String) {
+  public init(host: String, choice: RealContainerSelector, shared: [String], owner: String) {
     (self.host, self.choice, self.shared, self.owner) = (host, choice, shared, owner)
   }
 
@@ -35,7 +35,7 @@ public struct RealSettings: Sendable, Equatable {
   public init?(_ json: JSON) {
     guard let host = json["engine"].string, let owner = json["owner"].string else { return nil }
     func texts(_ key: String) -> [String] { json[key].array?.compactMap(\.string) ?? [] }
-    self.init(host: host, choice: RealChoice(patterns: texts("images")), shared: texts("shared"), owner: owner)
+    self.init(host: host, choice: RealContainerSelector(patterns: texts("images")), shared: texts("shared"), owner: owner)
   }
 
   /// Writes the `real` object of `lab.json`.

@@ -4,7 +4,7 @@ import SimSockets
 /// A DNS query from a real program. Source: RFC 1035 §4.1.
 struct NameQuery {
   /// The question for the simulated resolver. Types other than A and PTR are treated as AAAA, which has no records.
-  let question: NameQuestion
+  let question: NameLookup
   /// The message up to the end of its question.
   private let asked: [UInt8]
 
@@ -21,8 +21,8 @@ struct NameQuery {
     let type = message.short(at: offset + 1)
     question =
       type == 12
-      ? NameQuestion(labels.prefix(4).reversed().joined(separator: "."), .pointer)
-      : NameQuestion(labels.joined(separator: "."), type == 1 ? .a : .aaaa)
+      ? NameLookup(labels.prefix(4).reversed().joined(separator: "."), .pointer)
+      : NameLookup(labels.joined(separator: "."), type == 1 ? .a : .aaaa)
   }
 
   /// Encodes the DNS response, or returns nil if the resolver does not respond.

@@ -32,7 +32,7 @@ final class PacketRouter {
   private let order: (NetOrder) -> Void
   private var connections: [SocketNumber: Connection] = [:]
   private var sockets: [Ends: SocketNumber] = [:]
-  private var questions: [NameQuestion: [(asker: [UInt8], query: NameQuery)]] = [:]
+  private var questions: [NameLookup: [(asker: [UInt8], query: NameQuery)]] = [:]
   private var pings: [Int: Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 
@@ -113,7 +113,7 @@ final class PacketRouter {
   }
 
   /// Opens an incoming connection to the container.
-  func accept(_ offer: RealOffer) {
+  func accept(_ offer: RealIncomingConnection) {
     let (socket, caller, port, transport) = (offer.socket, offer.caller, offer.port.number, offer.port.transport)
     guard let near = interfaces.first(where: { $0.subnet.contains(caller.ip) }) ?? interfaces.last else {
       return order(.reset(socket))

@@ -137,15 +137,15 @@ extension EndpointSettings {
     let fields = try JSONFields(json, "network.EndpointSettings")
     self.init()
     aliases = try fields.texts("Aliases")
-    speaksOfAliases = json.field("Aliases").array != nil
+    specifiesAliases = json.field("Aliases").array != nil
     links = try fields.texts("Links")
-    speaksOfOptions = json.field("DriverOpts").fields != nil
+    specifiesOptions = json.field("DriverOpts").fields != nil
     driverOptions = try fields.map("DriverOpts")
     gatewayPriority = Int(try fields.int("GwPriority", as: "int"))
     let mac = try fields.text("MacAddress")
     macAddress = mac.isEmpty ? nil : mac
     let ipam = try fields.object("IPAMConfig")
-    speaksOfAddresses = ipam != nil
+    specifiesAddresses = ipam != nil
     address6 = try ipam?.text("IPv6Address") ?? ""
     linkLocalAddresses = try ipam?.texts("LinkLocalIPs") ?? []
     let wanted = try ipam?.text("IPv4Address") ?? ""

@@ -28,7 +28,7 @@ extension EngineMount {
     }
     if kind == .volume, let options = try fields.object("VolumeOptions") {
       labels = try options.map("Labels")
-      isNotFilled = try options.flag("NoCopy")
+      isNoCopy = try options.flag("NoCopy")
       hasDriverConfig = try options.object("DriverConfig") != nil
       driver = try options.object("DriverConfig")?.text("Name") ?? ""
       self.options = try options.object("DriverConfig")?.map("Options") ?? [:]

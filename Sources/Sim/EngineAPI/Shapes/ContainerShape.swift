@@ -67,10 +67,10 @@ struct ContainerView {
   /// The container's endpoints, sorted by network name.
   var footholds: [Foothold] {
     let all = container.endpoints.map { endpoint in
-      let record = endpoint.wanted == nil ? engine.network(endpoint.network) : nil
+      let record = endpoint.pendingNetworkName == nil ? engine.network(endpoint.network) : nil
       let isKnown = endpoint.generation > 0 || container.task != nil
       return Foothold(
-        name: record?.name ?? endpoint.wanted ?? "", record: record, endpoint: endpoint,
+        name: record?.name ?? endpoint.pendingNetworkName ?? "", record: record, endpoint: endpoint,
         networkID: isKnown ? record?.id.description ?? "" : "")
     }
     return all.sorted { $0.name < $1.name }
@@ -79,7 +79,7 @@ struct ContainerView {
   /// Returns the container's DNS names on a network; nil on the predefined networks.
   func names(on foothold: Foothold) -> [String]? {
     let endpoint = foothold.endpoint
-    if foothold.record?.isPredefined ?? true || !endpoint.isNamed { return nil }
+    if foothold.record?.isPredefined ?? true || !endpoint.hasDNSNames { return nil }
     var names: [String] = []
     let hostname = container.config.value.hostname
     for name in [container.name] + (endpoint.settings?.value.aliases ?? []) + [container.id.short, hostname]
@@ -178,13 +178,13 @@ extension JSONWriter {
     // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
-    if !inList && (settings?.speaksOfAliases ?? false || !aliases.isEmpty) {
+    if !inList && (settings?.specifiesAliases ?? false || !aliases.isEmpty) {
       field("Aliases", aliases)
     } else {
       null("Aliases")
     }
     field("MacAddress", endpoint.macAddress(in: id, isOverlay: record?.driver == "overlay") ?? "")
-    if let settings, settings.speaksOfOptions || !settings.driverOptions.isEmpty {
+    if let settings, settings.specifiesOptions || !settings.driverOptions.isEmpty {
       field("DriverOpts", settings.driverOptions)
     } else {
       null("DriverOpts")
@@ -196,7 +196,7 @@ extension JSONWriter {
     field("Gateway", hasGateway ? record?.gateway?.description ?? "" : "")
     field("IPAddress", endpoint.address?.description ?? "")
     field("IPPrefixLen", endpoint.address == nil ? 0 : record?.subnet?.prefixLength ?? 0)
-    let block6 = endpoint.isUp ? record?.block6 : nil
+    let block6 = endpoint.isUp ? record?.ipv6Config : nil
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.address6(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)

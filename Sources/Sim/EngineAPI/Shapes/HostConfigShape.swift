@@ -169,9 +169,9 @@ extension JSONWriter {
       }
     }
     let hasDriver = mount.hasDriverConfig || !mount.driver.isEmpty || !mount.options.isEmpty
-    if mount.labels.isEmpty && !hasDriver && !mount.isNotFilled && details.subpath.isEmpty { return }
+    if mount.labels.isEmpty && !hasDriver && !mount.isNoCopy && details.subpath.isEmpty { return }
     object("VolumeOptions") { writer in
-      writer.ifTrue("NoCopy", mount.isNotFilled)
+      writer.ifTrue("NoCopy", mount.isNoCopy)
       writer.unlessEmpty("Labels", mount.labels)
       writer.unlessEmpty("Subpath", details.subpath)
       if !hasDriver { return }

@@ -39,7 +39,7 @@ enum ImageDocument {
       writer.object(mark) { writer in
         writer.field("persona", image.persona)
         if let tag = image.personaTag { writer.field("tag", tag) }
-        if !image.isOwn && !image.digest.isEmpty { writer.field("digest", image.digest) }
+        if !image.isLocallyCreated && !image.digest.isEmpty { writer.field("digest", image.digest) }
         // Layers from a registry keep the registry's digests and sizes.
         writer.list("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
           writer.field("digest", layer.digest)

@@ -131,7 +131,7 @@ extension JSONWriter {
     let config = view.image.config
     orNull("Cmd", config.command)
     orNull("Entrypoint", config.entrypoint)
-    orNull("Env", view.image.isOwn && config.env.isEmpty ? nil : config.env)
+    orNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
     exposedPorts(config.exposedPorts)
     if let check = config.healthCheck { object("Healthcheck") { $0.healthCheck(check) } }
     if view.labels.isEmpty { null("Labels") } else { field("Labels", view.labels) }

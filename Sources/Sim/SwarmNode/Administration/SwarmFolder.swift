@@ -92,7 +92,7 @@ extension SwarmNode {
   }
 
   /// Loads the edited swarm files as the node's state. Nothing changes if one of them is damaged.
-  mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.Fault) {
+  mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.ConfigurationError) {
     let (edited, files) = (editedPaths, engine.machineFiles)
     if edited.isEmpty { return }
     var fresh = disk
@@ -136,7 +136,7 @@ extension SwarmNode {
     disk.remove(Self.editsFile)
   }
 
-  private static func damage(in path: String) -> DaemonFlags.Fault {
+  private static func damage(in path: String) -> DaemonFlags.ConfigurationError {
     .init(
       text:
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")

@@ -8,7 +8,7 @@ import SimKernel
 extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
   public mutating func prepareStart(with flags: DaemonFlags, at now: Instant) -> Bool {
-    do throws(DaemonFlags.Fault) {
+    do throws(DaemonFlags.ConfigurationError) {
       let configured = try flags.configured(by: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardFolderEdits() }
@@ -26,7 +26,7 @@ extension SwarmNode {
 
   /// Reads `daemon.json` again, as on SIGHUP.
   public mutating func reload(with flags: DaemonFlags, at now: Instant) {
-    do throws(DaemonFlags.Fault) {
+    do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
       let fresh = try flags.configured(by: engine.machineFiles)
       hear(.reloaded(engine.config.daemon.reloading(fresh)), at: now)

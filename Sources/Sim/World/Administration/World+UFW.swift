@@ -105,7 +105,7 @@ extension World {
       [named($0.target), $0.action.uppercased(), named($0.source)]
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
-      let number = style != "numbered" ? "" : index < 2 ? "     " : "[\(String(index - 1).flushRight(2))] "
+      let number = style != "numbered" ? "" : index < 2 ? "     " : "[\(String(index - 1).rightAligned(2))] "
       return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
     }
     return head + (rows.isEmpty ? "" : "\n" + lines.joined())

@@ -43,7 +43,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   /// Whether the verb ends faults instead of injecting one.
   public var isRemedy: Bool { definition.isRemedy }
   /// Whether the verb's fault stays active until it is healed. Only such a verb accepts `--for`.
-  public var lasts: Bool { !isRemedy && ContainerFault(rawValue: rawValue)?.lasts != false }
+  public var lasts: Bool { !isRemedy && ContainerFault(rawValue: rawValue)?.isPersistent != false }
   /// Sample arguments, for the message of a usage error.
   var example: String { definition.example }
 

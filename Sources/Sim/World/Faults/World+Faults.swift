@@ -72,7 +72,7 @@ extension World {
       tellLaptop(of: host, isFrozen: false)
     case .task(let fault, let host, let container, _):
       if !self[host].engine.isAlive(container) || faults.contains(order.fault) { return }
-      if fault.lasts { begin(order) }
+      if fault.isPersistent { begin(order) }
       changeEngine(of: host) { $0.inject(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:

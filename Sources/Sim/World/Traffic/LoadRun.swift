@@ -48,7 +48,7 @@ struct LoadRun: NetProgram {
       if let known = IPv4Address(plan.host) {
         begin(at: known, now, &out)
       } else {
-        out.post(.resolve(NameQuestion(plan.host)))
+        out.post(.resolve(NameLookup(plan.host)))
       }
     case .resolved(_, .addresses(let found)) where !found.isEmpty: begin(at: found[0], now, &out)
     case .resolved:
@@ -97,7 +97,7 @@ struct LoadRun: NetProgram {
     guard case .own(let number) = socket, shots.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
     if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return end(socket, "200", at: now, &out) }
-    let answers = shots.update(number) { shot -> [WebMessage]? in try? shot.reader.take(bytes) } ?? nil
+    let answers = shots.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
     guard let answers else { return end(socket, "no HTTP", at: now, &out) }
     if let answer = answers.first { end(socket, answer.start, at: now, &out) }
   }

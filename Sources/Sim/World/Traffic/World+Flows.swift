@@ -115,7 +115,7 @@ extension World {
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realRun(of: container) {
-        let offer = RealOffer(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
+        let offer = RealIncomingConnection(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
         realOrders.append((listener.host, .offer(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {

@@ -153,7 +153,7 @@ extension World {
     case .program(let host, let program):
       if sites[host].isFrozen { return sites[host].stash.append(.news(program, event)) }
       touch(host, cause: cause) { site, now, _ in
-        site.node.changeEngine(at: now) { engine, out in engine.hear(event, for: program, at: now, into: &out) }
+        site.node.changeEngine(at: now) { engine, out in engine.handleNetworkEvent(event, for: program, at: now, into: &out) }
       }
     }
   }

@@ -8,7 +8,7 @@ import SwarmNode
 /// Simulates DNS resolution and ping.
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
-  mutating func resolve(_ question: NameQuestion, from origin: Origin) -> (NameAnswer, after: Duration) {
+  mutating func resolve(_ question: NameLookup, from origin: Origin) -> (NameAnswer, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.dice.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = standing(origin)
@@ -29,7 +29,7 @@ extension World {
       if case .addresses(let found) = answer { traffic.sightings.append(.named(question.name, found, by: host)) }
       return (answer, quick)
     }
-    guard self[host].engine.leadsOut(container) else { return (.failure, quick) }
+    guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
     return askOutside(question, from: origin, quick, isRefused: !networks.isEmpty)
   }
 
@@ -70,7 +70,7 @@ extension World {
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
   /// name that does not resolve gives a server failure instead of "unknown name".
   private mutating func askOutside(
-    _ question: NameQuestion, from origin: Origin, _ quick: Duration, isRefused: Bool
+    _ question: NameLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
   ) -> (NameAnswer, after: Duration) {
     guard let address = World.outsideAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, quick)
@@ -131,10 +131,10 @@ extension World {
         if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
           return (Way(), .zero)
         }
-        guard let place = picture.place(at: address), self[place.owner].isUp else { return nil }
+        guard let place = picture.endpoint(at: address), self[place.owner].isUp else { return nil }
         return (Way().tunnelling(from: host, to: place.owner, on: record.id), .zero)
       }
-      if !self[host].engine.leadsOut(container) { return nil }
+      if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }
     if let other = self.host(at: address) {
       if !isOn(other) { return nil }

@@ -15,7 +15,7 @@ extension World {
     let (endpoints, gossip) = (traffic.endpoints.revision, traffic.gossip.revision)
     if let known = traffic.pictures[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
     let view = NetworkView(of: network, from: node, traffic.endpoints, traffic.gossip, at: now)
-    if traffic.gossip.hasTold(traffic.endpoints, by: now) {
+    if traffic.gossip.hasConverged(traffic.endpoints, by: now) {
       traffic.pictures[key] = Picture(view: view, endpoints: endpoints, gossip: gossip)
     }
     return view
@@ -23,7 +23,7 @@ extension World {
 
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func takeEndpointNews(of host: HostID) {
-    for news in sites[host].node.drainEndpointNews() { traffic.endpoints.take(news, of: host, at: now) }
+    for news in sites[host].node.drainEndpointNews() { traffic.endpoints.apply(news, of: host, at: now) }
     occupyMeshPorts()
   }
 
@@ -47,7 +47,7 @@ extension World {
       let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
       guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
       let now = now
-      connected(host) { $0.node.changeEngine(at: now) { engine, _ in engine.waitsForGossipInVain = isBlocked } }
+      connected(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
     }
     var clusters = Table<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
@@ -60,7 +60,7 @@ extension World {
         network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
           && network.admits(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
       }
-      traffic.gossip.changed(members, at: now) { a, b in
+      traffic.gossip.updateConnectivity(members, at: now) { a, b in
         // A round trip longer than the probe's one-second timeout counts as unreachable.
         guard responsive.contains(a), responsive.contains(b), network.slowness(between: a, b) < .milliseconds(500)
         else {

@@ -32,7 +32,7 @@ extension World {
       let events = self[host].isUp ? UInt64(self[host].engine.eventEnd) + 1 : 0
       mark = mark &* 31 &+ events
     }
-    if !traffic.gossip.hasTold(traffic.endpoints, by: now) {
+    if !traffic.gossip.hasConverged(traffic.endpoints, by: now) {
       mark = mark &* 31 &+ UInt64(now.nanoseconds / 100_000_000)
     }
     return mark
@@ -75,7 +75,7 @@ public struct PortSurvey: Sendable {
   /// Starts a survey of the world's current state.
   public init(of world: World) {
     // An empty table has no recent updates, so this only checks that all nodes can gossip with each other.
-    isShared = world.traffic.gossip.hasTold(EndpointTable(), by: world.now)
+    isShared = world.traffic.gossip.hasConverged(EndpointTable(), by: world.now)
   }
 
   /// Returns a node's ports that lead to containers, sorted and without duplicates: those published on the routing mesh

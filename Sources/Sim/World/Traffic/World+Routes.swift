@@ -127,7 +127,7 @@ extension World {
       if record.name == Engine.gatewayBridge { return .silence }
       return reach(target, of: record, on: host, over: transport, from: address)
     }
-    guard self[host].engine.leadsOut(container) else { return .noRoute }
+    guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
     if target.ip == address(of: host) { return enter(host, at: target, over: transport, from: target.ip, Way()) }
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
       return enter(host, at: target, over: transport, from: own.first ?? target.ip, Way())
@@ -151,14 +151,14 @@ extension World {
       return carry(to: place, target.port, over: transport, from: source, on: host, Way().balanced)
     }
     if target.ip == self[host].balancerAddress(on: network) { return .refused(Way()) }
-    guard let place = picture.place(at: target.ip) else { return .noRoute }
+    guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
     return carry(to: place, target.port, over: transport, from: address, on: host, Way())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
   private mutating func deal(
-    _ rotation: Rotation, on network: EngineNetworkID, at host: HostID
-  ) -> NetworkView.Place? {
+    _ rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
+  ) -> NetworkView.KnownEndpoint? {
     if let before = traffic.dealtBefore, let place = rotation.places.first(where: { $0.record.container == before }) {
       return place
     }
@@ -169,7 +169,7 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func carry(
-    to place: NetworkView.Place, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
+    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
     _ way: Way
   ) -> Verdict {
     let way = way.tunnelling(from: host, to: place.owner, on: place.record.network)

@@ -51,7 +51,7 @@ struct NetworkBook: Sendable {
     let (ipam, pools) = try takePools(network)
     do {
       let text = network.driverState?.options?[VXLANSpace.option] ?? network.spec.driver?.options?[VXLANSpace.option]
-      entry.vxlans = try vxlans.take(ipam.configs.count, preferring: text)
+      entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
     } catch {
       free(pools, ipam.configs)
       let subnet = if case .refused(_, let index) = error { ipam.configs[index].subnet } else { "" }

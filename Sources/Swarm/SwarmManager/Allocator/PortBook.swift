@@ -63,9 +63,9 @@ struct PortBook: Sendable {
       if port.mode == .ingress {
         do {
           if port.publishedPort != 0 {
-            try spaces[port.space].take(port.publishedPort)
+            try spaces[port.space].reserve(port.publishedPort)
           } else {
-            port.publishedPort = try spaces[port.space].takeAny()
+            port.publishedPort = try spaces[port.space].allocate()
           }
         } catch {
           service.endpoint = endpoint

@@ -85,7 +85,7 @@ extension EngineAnswer {
     _ action: String, of name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) {
     let id = try asked { () throws(EngineError) in try node.engine.container(.typed(name)).id }
-    node.tellEngine(at: now) { $0.tell(action, of: id, at: now, into: &$1) }
+    node.tellEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
   private static func unpack(

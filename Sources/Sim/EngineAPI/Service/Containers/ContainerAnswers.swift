@@ -57,7 +57,7 @@ extension EngineAnswer {
     }
     let rows = try asked { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
     let columns = try ProcessColumn.columns(arguments)
-    node.tellEngine(at: now) { $0.tell("top", of: container.id, at: now, into: &$1) }
+    node.tellEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
     return .json { writer in
       writer.object { writer in
         writer.field("Processes") { writer in

@@ -57,7 +57,7 @@ extension ContainerCall {
       let container = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
       if !container.state.isRunning { throw APIError(.notRunning(container.id)) }
       let size = [("height", String(height)), ("width", String(width))]
-      node.tellEngine(at: now) { $0.tell("resize", of: container.id, attributes: size, at: now, into: &$1) }
+      node.tellEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
       return .answer(.empty())
     case .update(let name, let config): return .answer(try .updated(name, config, for: version, on: &node, at: now))
     case .exec(let name, let config):

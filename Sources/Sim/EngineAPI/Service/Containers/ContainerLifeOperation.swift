@@ -143,7 +143,7 @@ extension ContainerLifeOperation {
       node.hold(place)
       do throws(APIError) {
         try node.ask(at: turn.now) { engine, _ throws(EngineError) in
-          try engine.giveAddress(address, to: .id(place.container), on: place.network)
+          try engine.assignAddress(address, to: .id(place.container), on: place.network)
         }
         try startOrAttach(&turn, on: &node)
       } catch {

@@ -99,7 +99,7 @@ struct LogsOperation: EngineOperation {
     guard let container else { return }
     let piece = waiting.prefix(LogsOperation.piece)
     waiting = piece.upperBound..<waiting.upperBound
-    send(node.engine.log(of: container, in: piece).filter { selection.admits($0) }, &turn)
+    send(node.engine.log(of: container, in: piece).filter { selection.includes($0) }, &turn)
   }
 
   private func send(_ lines: [LogLine], _ turn: inout OperationTurn) {

@@ -22,7 +22,7 @@ struct WebSocket: Sendable {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
-    let accept = WebSocketReader.accepting(key)
+    let accept = WebSocketReader.acceptValue(key)
     return [
       HTTPHeader("Upgrade", "websocket"), HTTPHeader("Connection", "Upgrade"),
       HTTPHeader("Sec-WebSocket-Accept", accept),
@@ -36,17 +36,17 @@ struct WebSocket: Sendable {
   init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Encodes bytes as a data frame.
-  func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(isBinary ? 0x82 : 0x81, bytes) }
+  func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(isBinary ? 0x82 : 0x81, bytes) }
 
   /// Encodes the pong frame that answers a ping.
-  static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.bytes(0x8A, bytes) }
+  static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(0x8A, bytes) }
 
   /// The close frame, with status 1000 (normal closure).
-  static let close = WebSocketReader.bytes(0x88, [0x03, 0xE8])
+  static let close = WebSocketReader.encodeFrame(0x88, [0x03, 0xE8])
 
   /// Decodes bytes received from the client into events.
   mutating func take(_ bytes: [UInt8]) -> [Event] {
-    guard let frames = reader.take(bytes) else { return [.closed] }
+    guard let frames = reader.parse(bytes) else { return [.closed] }
     return frames.compactMap { frame in
       switch frame.kind {
       case 0...2: .bytes(frame.payload)

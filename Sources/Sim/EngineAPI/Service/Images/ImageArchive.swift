@@ -19,7 +19,7 @@ struct ImageArchive {
 
     /// The path of the image config. Clients derive the image ID from it, and a pulled image's ID is not its config's
     /// digest.
-    var documentPath: String { image.isOwn ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
+    var documentPath: String { image.isLocallyCreated ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
   private var entries: [Entry] = []
@@ -31,7 +31,7 @@ struct ImageArchive {
       let image = try ImageArchive.image(name, engine)
       let place = entries.firstIndex { $0.image.id == image.id } ?? entries.count
       if place == entries.count {
-        let base = engine.base(image)
+        let base = engine.withLayerContents(image)
         entries.append(Entry(image: base, document: base.document?.value ?? ImageDocument.bytes(of: base), names: []))
       }
       entries[place].names += ImageArchive.references(name, image, engine).filter {
@@ -43,7 +43,7 @@ struct ImageArchive {
   /// Returns the manifest digest of a locally built image; empty for an image whose digest comes from its registry.
   static func digest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
-    let entry = Entry(image: engine.base(image), document: document, names: [])
+    let entry = Entry(image: engine.withLayerContents(image), document: document, names: [])
     return "sha256:" + hexText(SHA256.digest(ociManifest(config: image.id.description, entry)))
   }
 
@@ -79,7 +79,7 @@ struct ImageArchive {
       archive.add(TarArchive.Item(path: name, kind: .file(bytes), mode: 0o644))
     }
     for (digest, bytes) in blobs { add("blobs/sha256/\(digest)", bytes) }
-    for entry in entries where !entry.image.isOwn { add(entry.documentPath, entry.document) }
+    for entry in entries where !entry.image.isLocallyCreated { add(entry.documentPath, entry.document) }
     add("index.json", index)
     add("manifest.json", manifest)
     add("oci-layout", Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))

@@ -105,7 +105,7 @@ extension EngineAnswer {
     var archive = try ImageArchive(names, of: node.engine)
     let images = archive.images
     node.tellEngine(at: now) { engine, out in
-      for image in images { engine.tell("save", ofImage: image, at: now, into: &out) }
+      for image in images { engine.emitEvent("save", ofImage: image, at: now, into: &out) }
     }
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
     return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.packed()))

@@ -60,18 +60,18 @@ public struct ImageCommit: Sendable {
     let made = try node.ask(at: now) { engine, out throws(EngineError) in
       let layer = try engine.layer(of: key, at: now)
       let parent = (try? engine.image(known.image.description)) ?? Image.scratch(at: now)
-      let image = engine.base(parent).child(
+      let image = engine.withLayerContents(parent).child(
         layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
         by: EngineBuild.version, at: now
       ).sealed()
-      engine.keep(image)
-      engine.tell("create", ofImage: image.id, at: now, into: &out)
+      engine.storeImage(image)
+      engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
       if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
       let attributes = [
         ("comment", comment), ("imageID", "sha256:\(image.id)"),
         ("imageRef", reference?.withDefaultTag.familiar ?? ""),
       ]
-      engine.tell("commit", of: known.id, attributes: attributes, at: now, into: &out)
+      engine.emitEvent("commit", of: known.id, attributes: attributes, at: now, into: &out)
       return image.id
     }
     if isRunning {
@@ -127,9 +127,9 @@ public struct ImageImport: Sendable {
       dockerVersion: EngineBuild.version, created: now
     ).sealed()
     try node.ask(at: now) { engine, out throws(EngineError) in
-      engine.keep(image)
+      engine.storeImage(image)
       if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
-      engine.tell("import", ofImage: image.id, at: now, into: &out)
+      engine.emitEvent("import", ofImage: image.id, at: now, into: &out)
     }
     return EngineAnswer(
       status: 200, headers: [HTTPHeader("Content-Type", "application/json")],
@@ -184,7 +184,7 @@ extension ImageConfig {
     (config.entrypoint, config.command, config.volumes) = (entrypoint, command, volumes)
     (config.workingDirectory, config.stopSignal, config.healthCheck) = (workingDirectory, stopSignal, healthCheck)
     config.labels = Table(labels.map { ($0.key, $0.value) })
-    var filled = ImageConfig(config.filled(from: container))
+    var filled = ImageConfig(config.merged(from: container))
     (filled.triggers, filled.shell) = (triggers, shell)
     return filled
   }

@@ -13,9 +13,9 @@ struct LoadOperation: EngineOperation {
     do throws(ImageLoading.Fault) {
       for (image, names) in try ImageLoading(archive, for: node.engine).images {
         node.tellEngine(at: now) { engine, out in
-          engine.keep(image)
-          for name in names { engine.name(image.id, name, at: now) }
-          engine.tell("load", ofImage: image.id, at: now, into: &out)
+          engine.storeImage(image)
+          for name in names { engine.assignTag(image.id, name, at: now) }
+          engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
         for name in names { turn.send(ProgressLine.said("Loaded image: \(name.familiar)\n")) }
         if names.isEmpty { turn.send(ProgressLine.said("Loaded image ID: sha256:\(image.id)\n")) }

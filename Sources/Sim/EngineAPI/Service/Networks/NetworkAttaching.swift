@@ -49,8 +49,8 @@ struct NetworkAttaching: Sendable {
     if container.task != nil || node.nodeID == nil || container.state.isRunning { return nil }
     for endpoint in container.endpoints {
       let settings = endpoint.settings?.value
-      let address = settings?.isAddressLent == true ? nil : settings?.address
-      if let wanted = endpoint.wanted { return (wanted, address) }
+      let address = settings?.isAddressSwarmAssigned == true ? nil : settings?.address
+      if let wanted = endpoint.pendingNetworkName { return (wanted, address) }
       if case .swarm = endpoint.network, !settled.contains(endpoint.network) {
         let known = node.engine.network(endpoint.network)?.name
         return (known ?? endpoint.network.description, address)

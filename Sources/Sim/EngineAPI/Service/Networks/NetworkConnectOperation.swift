@@ -37,7 +37,7 @@ struct NetworkConnectOperation: EngineOperation {
         }
         let settings = settings
         if let record {
-          try asked { () throws(EngineError) in try node.engine.check(settings, on: record, atCreate: false) }
+          try asked { () throws(EngineError) in try node.engine.validateEndpoint(settings, on: record, atCreate: false) }
         }
         attaching = NetworkAttaching(known.id, to: record?.name ?? term, asking: settings?.address, at: turn.now)
         attaching?.begin(turn.id, on: &node, at: turn.now)
@@ -59,7 +59,7 @@ struct NetworkConnectOperation: EngineOperation {
     case .failed(let error): turn.answer(.refusal(APIError(.system, error.message)))
     case .attached(let place, let address):
       if settings == nil { settings = EndpointSettings() }
-      if settings?.address == nil { settings?.isAddressLent = true }
+      if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
       node.hold(place)
       do throws(APIError) {

@@ -51,7 +51,7 @@ struct NetworkCreateOperation: EngineOperation {
       }
       let (spec, now) = (EngineNetworkSpec(creation), turn.now)
       if creation.isSwarmScoped {
-        try asked { () throws(EngineError) in try node.engine.check(spec) }
+        try asked { () throws(EngineError) in try node.engine.validateNetwork(spec) }
         try checkPlace(node)
         isBeingMade = true
         node.control(creation.control, for: turn.id, at: turn.now)

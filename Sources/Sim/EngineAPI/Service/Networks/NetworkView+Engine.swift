@@ -41,7 +41,7 @@ extension NetworkView {
       Endpoint(
         key: member.key, name: member.name, id: member.endpoint.description, macAddress: member.macAddress,
         ipv4: "\(member.address)/\(length)",
-        ipv6: member.address6.map { "\($0)/\(record.block6?.subnet.length ?? 0)" } ?? "")
+        ipv6: member.address6.map { "\($0)/\(record.ipv6Config?.subnet.length ?? 0)" } ?? "")
     }
     if let sandbox = node.sandbox(on: record.id) { endpoints.append(sandbox) }
     containers = endpoints.sorted { $0.key < $1.key }

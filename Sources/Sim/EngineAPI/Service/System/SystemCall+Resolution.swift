@@ -17,7 +17,7 @@ extension SystemCall {
       guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
         throw APIError(.notFound, "page not found")
       }
-      node.changeEngine(at: now) { engine, _ in engine.showFiles(archive, at: path, now) }
+      node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(archive, at: path, now) }
       return .answer(.empty())
     case .pruneBuilds(let filters): return .answer(try .prunedBuilds(filters, on: &node, at: now))
     }

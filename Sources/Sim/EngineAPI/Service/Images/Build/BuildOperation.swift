@@ -314,12 +314,12 @@ struct BuildOperation: EngineOperation {
     _ layer: Image.Layer?, _ words: [String], at now: Instant, on node: inout SwarmNode
   ) {
     let (config, author) = (change.config, change.author)
-    let base = node.engine.base(image ?? Image.scratch(at: now))
+    let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
     let made = base.child(layer, config: config, step: words, author: author, by: EngineBuild.version, at: now)
     let sealed = made.sealed()
     node.tellEngine(at: now) { engine, out in
-      engine.keep(sealed)
-      engine.tell("create", ofImage: sealed.id, at: now, into: &out)
+      engine.storeImage(sealed)
+      engine.emitEvent("create", ofImage: sealed.id, at: now, into: &out)
     }
     become(sealed)
   }

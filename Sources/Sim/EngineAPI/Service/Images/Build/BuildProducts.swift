@@ -10,7 +10,7 @@ struct BuildProducts {
 
   /// Returns nil for a locally built image whose history runs no compiler.
   init?(of image: Image) {
-    if !image.isOwn {
+    if !image.isLocallyCreated {
       isFolder = false
       return
     }

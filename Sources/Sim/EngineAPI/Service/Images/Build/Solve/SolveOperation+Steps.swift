@@ -114,7 +114,7 @@ extension SolveOperation {
     _ layer: Image.Layer, _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     let now = turn.now
-    node.tellEngine(at: now) { engine, _ in engine.buildCache.keep(.layer(layer), as: key, history, at: now) }
+    node.tellEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
     stage.add(layer, key: key, history, madeAt: now)
     turn.tell(.done())
   }

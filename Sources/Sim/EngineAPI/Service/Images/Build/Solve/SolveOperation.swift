@@ -229,13 +229,13 @@ struct SolveOperation: EngineOperation {
     let (image, now) = (stage.image, turn.now)
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.tellEngine(at: now) { engine, _ in engine.buildCache.keep(.image(image), as: id, "result \(id)", at: now) }
+      node.tellEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now) }
       return id
     }
     turn.tell(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
     node.tellEngine(at: now) { engine, out in
-      if (try? engine.image(id)) == nil { engine.keep(image) }
-      engine.tell("create", ofImage: image.id, at: now, into: &out)
+      if (try? engine.image(id)) == nil { engine.storeImage(image) }
+      engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
     }
     for name in written {
       do throws(APIError) {

@@ -91,7 +91,7 @@ struct SolveRun: Sendable {
       hostname: "buildkitsandbox")
     do throws(APIError) {
       let container = try node.ask(at: now) { engine, out throws(EngineError) in
-        engine.keep(image)
+        engine.storeImage(image)
         return try engine.createBuildStep(spec, at: now, into: &out)
       }
       self.container = container
@@ -133,7 +133,7 @@ struct SolveRun: Sendable {
       var kept = FileTree()
       _ = try? copy.copy(path, to: "/", into: &kept, at: now)
       node.tellEngine(at: now) { engine, _ in
-        engine.buildCache.keep(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
+        engine.buildCache.insert(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
       }
     }
     if mounts.isEmpty { return left.layer }

@@ -58,7 +58,7 @@ struct SolveSources: Sendable {
       throw SolveFault(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
-      if let image = try? engine.image(reference.familiar) { return SolveStage(on: engine.base(image)) }
+      if let image = try? engine.image(reference.familiar) { return SolveStage(on: engine.withLayerContents(image)) }
       throw SolveFault("No such image: \(reference.familiar)")
     case .result(let id):
       if case .image(let image)? = engine.buildCache.records[id]?.content { return SolveStage(on: image) }

@@ -31,7 +31,7 @@ struct SolveStage: Sendable {
   /// Returns the stage's files, with placeholder compiler outputs at `paths`.
   func files(with paths: [String]) -> FileTree {
     var files = files
-    BuildProducts(of: layers == base.layers && !base.isOwn && !hasRun ? base : image)?.add(
+    BuildProducts(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?.add(
       paths, to: &files, at: changedAt)
     return files
   }
