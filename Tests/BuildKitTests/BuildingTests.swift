@@ -84,7 +84,7 @@ import Testing
   }
 
   @Test("a build error points to all lines of the failing instruction") func lines() {
-    var order = BuildOrder(options: [:], names: nil)
+    var order = BuildKitRequest(options: [:], names: nil)
     order.dockerfile = "FROM busybox\nCOPY --from=7 \\\n a b\n"
     #expect(throws: SolveFault("invalid stage index 7", lines: [2, 3])) { try StageGraph(order) }
   }

@@ -73,7 +73,7 @@ import Testing
 
   @Test("an invalid Dockerfile is rejected with Docker's error message", arguments: refused)
   func refusals(_ one: (file: String, sentence: String)) {
-    #expect(throws: BuildPlan.Fault(sentence: one.sentence)) {
+    #expect(throws: BuildPlan.PlanError(sentence: one.sentence)) {
       try BuildPlan(one.file, named: "DX", target: "", labels: [])
     }
   }
@@ -82,7 +82,7 @@ import Testing
     let file = "ARG v=1\nFROM b:$v AS one\nRUN a\nFROM one\nRUN b\n"
     let plan = try BuildPlan(file, named: "D", target: "ONE", labels: [("z", "1"), ("a", "2")])
     #expect(plan.steps.map(\.text) == ["ARG v=1", "FROM b:$v AS one", "RUN a", "LABEL a=2", "LABEL z=1"])
-    #expect(throws: BuildPlan.Fault(sentence: "target stage \"foo\" could not be found")) {
+    #expect(throws: BuildPlan.PlanError(sentence: "target stage \"foo\" could not be found")) {
       try BuildPlan(file, named: "D", target: "foo", labels: [])
     }
   }
@@ -110,7 +110,7 @@ import Testing
     let file =
       "FROM --platform=linux/amd64 b\nCOPY --link --exclude=x --exclude=y a /b\nRUN --mount=type=cache,target=/x a\n"
     let instructions = try Dockerfile(file).instructions
-    #expect(instructions.map(\.modernFlag) == [nil, nil, "mount"])
+    #expect(instructions.map(\.buildKitOnlyFlag) == [nil, nil, "mount"])
     #expect(instructions[0].kind == .from(image: "b", stage: nil, platform: "linux/amd64"))
   }
 
@@ -152,7 +152,7 @@ import Testing
       ("'a", "unexpected end of statement while looking for matching single-quote"),
     ])
   func meaningless(_ word: String, _ reason: String) {
-    let fault = #expect(throws: WordExpansion.Fault.self) {
+    let fault = #expect(throws: WordExpansion.ExpansionError.self) {
       try WordExpansion.text(word, ["a": "1", "empty": ""], escape: "\\")
     }
     #expect(fault?.sentence == "failed to process \(word.goQuoted): \(reason)")

@@ -42,12 +42,12 @@ import Testing
       (["no*"], "/x", "no source files were specified"),
     ])
   func refusals(_ patterns: [String], _ target: String, _ reason: String) {
-    let fault = #expect(throws: FileCopy.Fault.self) { try Self.copied(patterns, to: target) }
+    let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(patterns, to: target) }
     #expect(fault?.sentence == "COPY failed: \(reason)")
   }
 
   @Test("copying several files requires a directory as the destination") func several() {
-    let fault = #expect(throws: FileCopy.Fault.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
+    let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
     #expect(fault?.sentence.hasSuffix("the destination must be a directory and end with a /") == true)
   }
 

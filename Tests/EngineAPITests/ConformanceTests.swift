@@ -39,15 +39,15 @@ import Testing
   }
 
   private func answer(to row: RecordedSwarm.Row) -> EngineAnswer {
-    let standing: SwarmStanding = row.node == 2 ? .worker : .manager
+    let standing: NodeSwarmStatus = row.node == 2 ? .worker : .manager
     switch EngineRouter.route(row.request).call {
     case .answered(let answer): return answer
     case .ping: return .ping(swarm: "active/manager", isHead: false)
     case .control(let request, let shape):
-      if let refusal = standing.managerRefusal { return .refusal(refusal) }
+      if let refusal = standing.notManagerError { return .refusal(refusal) }
       return EngineAnswer(ask(request), as: shape)
-    case .managerRefusal(let error): return .refusal(standing.managerRefusal ?? error)
-    case .swarm(.unlock): return .refusal(standing.unlockRefusal ?? .malformedUnlockKey)
+    case .managerRefusal(let error): return .refusal(standing.notManagerError ?? error)
+    case .swarm(.unlock): return .refusal(standing.unlockError ?? .malformedUnlockKey)
     case .swarm: return .refusal(.alreadyInSwarm)
     case .network(let call): return answer(to: call)
     default: preconditionFailure("\(row) is not for the swarm")
@@ -68,7 +68,7 @@ import Testing
 
   private func answer(to call: NetworkCall) -> EngineAnswer {
     let swarm = RecordedSwarm.whole
-    let resolution = NetworkResolution(local: swarm.local, swarm: swarm.store.networks.values)
+    let resolution = NetworkLookup(local: swarm.local, swarm: swarm.store.networks.values)
     do throws(APIError) {
       switch call {
       case .list(let filter):
@@ -79,7 +79,7 @@ import Testing
           return listed
         }
         return .networks(
-          (networks.map { NetworkView($0.value) } + mine).filter { filter.admits($0) })
+          (networks.map { NetworkView($0.value) } + mine).filter { filter.matches($0) })
       case .inspect(let term, let scope, _): return .network(try resolution.inspect(term, scope: scope))
       case .remove(let term):
         let network = try resolution.unique(term)

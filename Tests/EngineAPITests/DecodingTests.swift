@@ -195,7 +195,7 @@ import Testing
     #expect(request.dataPathPort == 4789 && request.subnetSize == 24 && request.availability == .drain)
     #expect(request.settings.autoLockManagers && request.settings.taskHistoryRetentionLimit == nil)
     #expect(request.defaultAddressPool == ["10.10.0.0/16"])
-    try request.checkNumbers()
+    try request.validatePoolsAndPort()
   }
 
   @Test(
@@ -227,7 +227,7 @@ import Testing
     ])
   func initNumbers(fields: String, message: String) throws {
     let request = try #require(initialized(#"{"ListenAddr":"0.0.0.0",\#(fields)}"#)).get()
-    #expect(throws: APIError(.system, message)) { try request.checkNumbers() }
+    #expect(throws: APIError(.system, message)) { try request.validatePoolsAndPort() }
   }
 
   @Test("a join request needs a manager's address, and default ports are filled in") func join() throws {

@@ -9,12 +9,12 @@ import Testing
 
 @Suite struct SwarmRefusalTests {
   @Test("each non-manager node state has its own error message, all with status 503") func gate() {
-    let standings: [SwarmStanding] = [.inactive, .worker, .managerStarting, .locked]
-    let refusals = standings.compactMap(\.managerRefusal)
+    let standings: [NodeSwarmStatus] = [.inactive, .worker, .managerStarting, .locked]
+    let refusals = standings.compactMap(\.notManagerError)
     #expect(refusals.count == standings.count && refusals.allSatisfy { $0.status == 503 })
     #expect(Set(refusals.map(\.message)).count == standings.count)
-    #expect(SwarmStanding.manager.managerRefusal == nil)
-    #expect(SwarmStanding.locked.unlockRefusal == nil && SwarmStanding.manager.unlockRefusal?.status == 409)
+    #expect(NodeSwarmStatus.manager.notManagerError == nil)
+    #expect(NodeSwarmStatus.locked.unlockError == nil && NodeSwarmStatus.manager.unlockError?.status == 409)
   }
 
   @Test("a manager that tries to leave is warned of the consequences") func leave() {
@@ -54,7 +54,7 @@ import Testing
 }
 
 @Suite struct ReplyTests {
-  private func body(_ reply: ControlReply, _ shape: ReplyShape) -> String {
+  private func body(_ reply: ControlReply, _ shape: ReplyEncoding) -> String {
     String(decoding: EngineAnswer(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
   }
 
@@ -124,16 +124,16 @@ import Testing
   @Test("a swarm network in use on this node is shown with the local engine's details") func engineFirst() throws {
     let there = swarm("net", 5)
     let here = local("net", there.value.id.description, scope: "swarm")
-    let both = NetworkResolution(local: [here], swarm: [there])
+    let both = NetworkLookup(local: [here], swarm: [there])
     #expect(try both.inspect("net", scope: "").containers == [])
     #expect(try both.inspect("net", scope: "swarm").containers == [])
-    #expect(try NetworkResolution(local: [], swarm: [there]).inspect("net", scope: "").containers == nil)
+    #expect(try NetworkLookup(local: [], swarm: [there]).inspect("net", scope: "").containers == nil)
   }
 
   @Test("a network name in both the local and swarm scopes is ambiguous unless a scope is given") func ambiguous()
     throws
   {
-    let both = NetworkResolution(local: [local("net", "abc")], swarm: [swarm("net", 5)])
+    let both = NetworkLookup(local: [local("net", "abc")], swarm: [swarm("net", 5)])
     #expect(throws: APIError(.invalidParameter, "2 matches found based on name: network net is ambiguous")) {
       try both.inspect("net", scope: "")
     }
@@ -145,7 +145,7 @@ import Testing
   }
 
   @Test("the swarm's copy of a predefined network is shown only in the swarm scope") func predefined() throws {
-    let networks = NetworkResolution(
+    let networks = NetworkLookup(
       local: [local("bridge", "abc")], swarm: [swarm("bridge", 5, isPredefined: true)])
     #expect(try networks.inspect("bridge", scope: "").id == "abc")
     #expect(try networks.unique("bridge").id == "abc")
@@ -234,6 +234,6 @@ import Testing
     let event = EventView(
       type: "container", action: "exec_start: sh", id: "e5",
       attributes: ["image": "busybox:1", "name": "c1", "a": "b"], at: .zero)
-    #expect(query.admits(event) == isAdmitted)
+    #expect(query.matches(event) == isAdmitted)
   }
 }

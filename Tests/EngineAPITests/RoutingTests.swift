@@ -131,11 +131,11 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
         HTTPHeader("Server", "Docker/28.5.2 (linux)"),
       ])
     var info = EngineSwarmInfo()
-    #expect(info.pingWord == "inactive")
+    #expect(info.pingHeaderValue == "inactive")
     info.state = .active
-    #expect(info.pingWord == "active/worker")
+    #expect(info.pingHeaderValue == "active/worker")
     info.isManager = true
-    let ping = EngineAnswer.ping(swarm: info.pingWord, isHead: true)
+    let ping = EngineAnswer.ping(swarm: info.pingHeaderValue, isHead: true)
     #expect(ping.header("Swarm") == "active/manager" && ping.body.isEmpty)
     #expect(ping.header("Cache-Control") == "no-cache, no-store, must-revalidate")
     #expect(ping.headers.map(\.name) == ping.headers.map(\.name).sorted())
@@ -356,7 +356,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       view.scope = "swarm"
       view.labels = ["tier": "front"]
       change(&view)
-      return filter.admits(view)
+      return filter.matches(view)
     }
     #expect(admits(#"{"name":["ont"]}"#) && !admits(#"{"name":["back"]}"#))
     #expect(admits(#"{"driver":["overlay"],"scope":["swarm"]}"#) && !admits(#"{"scope":["local"]}"#))

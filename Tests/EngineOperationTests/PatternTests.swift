@@ -12,7 +12,7 @@ import Testing
       ("a**", "a**b", true), ("x{2}", "xx", true),
     ])
   func patterns(pattern: String, text: String, isFound: Bool) {
-    #expect(Pattern(pattern).isFound(in: text) == isFound)
+    #expect(FilterPattern(pattern).isFound(in: text) == isFound)
   }
 
   @Test(

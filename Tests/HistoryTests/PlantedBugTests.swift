@@ -115,9 +115,9 @@ import Testing
 
 extension Storm {
   /// Modifies the leader's control-plane components.
-  fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderParts) -> Void) {
-    guard var parts = lab.world.sites[leader].node.swarm?.manager?.value.parts?.value else { return }
+  fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderComponents) -> Void) {
+    guard var parts = lab.world.sites[leader].node.swarm?.manager?.value.components?.value else { return }
     body(&parts)
-    lab.world.sites[leader].node.swarm?.manager?.value.parts?.value = parts
+    lab.world.sites[leader].node.swarm?.manager?.value.components?.value = parts
   }
 }

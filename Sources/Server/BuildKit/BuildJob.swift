@@ -96,8 +96,8 @@ final class BuildJob {
     }
   }
 
-  private func send(_ order: BuildOrder, _ wish: BuildRequest) {
-    hangUp = server.engine.ask(EngineRequest("POST", BuildOrder.route, body: order.bytes)) { [self] lines in
+  private func send(_ order: BuildKitRequest, _ wish: BuildRequest) {
+    hangUp = server.engine.ask(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
       for news in JSON.parseStream(lines).compactMap(BuildNews.init) { hear(news, wish) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.

@@ -15,7 +15,7 @@ import SwiftProtobuf
 /// Source: moby/buildkit `frontend/dockerui/config.go`; docker/buildx `build/opt.go`, `build/build.go`.
 struct BuildRequest {
   /// The build's options and image names. The files are added later.
-  let order: BuildOrder
+  let order: BuildKitRequest
   /// The ID of the session that provides the files.
   let session: String
   /// The Dockerfile's name.
@@ -56,7 +56,7 @@ struct BuildRequest {
       else { continue }
       kept[key] = String(decoding: id, as: UTF8.self)
     }
-    order = BuildOrder(options: kept, names: try BuildRequest.names(in: request))
+    order = BuildKitRequest(options: kept, names: try BuildRequest.names(in: request))
     session = request.session
     filename = options["filename"] ?? "Dockerfile"
   }

@@ -8,7 +8,7 @@ import SimBase
 /// Source: moby/buildkit `frontend/dockerui/config.go` (`ReadEntrypoint`, `MainContext`).
 final class ContextFetcher {
   let session: Session
-  private(set) var order: BuildOrder
+  private(set) var order: BuildKitRequest
   private let wish: BuildRequest
   private let progress: BuildProgress
   /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
@@ -20,11 +20,11 @@ final class ContextFetcher {
     (self.wish, self.session, self.progress, self.wantsAll, order) = (wish, session, progress, wantsAll, wish.order)
   }
 
-  func begin(then done: @escaping (BuildOrder) -> Void) {
+  func begin(then done: @escaping (BuildKitRequest) -> Void) {
     if let path = wish.upload {
       progress.tell(.step("[internal] load remote build context"))
       return session.upload(path) { [self] files in
-        order.folders[BuildOrder.context] = files
+        order.folders[BuildKitRequest.context] = files
         read(files.file(wish.filename), then: done)
       }
     }
@@ -37,7 +37,7 @@ final class ContextFetcher {
     }
   }
 
-  private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildOrder) -> Void) {
+  private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
     progress.tell(.done())
     guard let dockerfile else {
       return session.fail(SolveFault("failed to read dockerfile: open \(wish.filename): no such file or directory"))
@@ -47,7 +47,7 @@ final class ContextFetcher {
     do throws(SolveFault) {
       let graph = try StageGraph(order)
       var paths = graph.paths
-      if wantsAll { paths[BuildOrder.context] = ["."] }
+      if wantsAll { paths[BuildKitRequest.context] = ["."] }
       fetch(paths, graph.secrets[...], then: done)
     } catch {
       session.fail(error)
@@ -55,7 +55,7 @@ final class ContextFetcher {
   }
 
   private func fetch(
-    _ paths: Table<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildOrder) -> Void
+    _ paths: Table<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildKitRequest) -> Void
   ) {
     if let (name, wanted) = paths.first(where: { !order.folders.contains($0.key) }) {
       return fetch(wanted, of: name) { [self] in fetch(paths, secrets, then: done) }
@@ -76,7 +76,7 @@ final class ContextFetcher {
     let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
     }
     session.folder(folder, only: [".dockerignore"]) { [self] files in
-      let isContext = folder == BuildOrder.context
+      let isContext = folder == BuildKitRequest.context
       let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.file(".dockerignore") ?? []
       if isContext { order.ignoreFileBytes = ignoreFile.count }
       session.folder(folder, only: isAll ? [] : paths, without: ContextFetcher.patterns(in: ignoreFile)) {

@@ -56,7 +56,7 @@ final class Session {
   func upload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
-    let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildOrder.context) { [self] in
+    let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)

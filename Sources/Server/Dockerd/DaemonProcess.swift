@@ -24,7 +24,7 @@ public enum DaemonProcess {
       if given.has("help") {
         say(DaemonOption.usage, to: 1)
       } else if given.has("version") {
-        say("Docker version \(EngineBuild.version), build \(EngineBuild.commit)", to: 1)
+        say("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
         let folder = Files.absolute(".")
         try serve { () throws(LabError) in

@@ -21,7 +21,7 @@ final class DataRoot {
   private let path: String
   private var lock: FileLock?
   /// The open state files, to which changes are appended. A half that has no open file is written in full.
-  private var files: [KeptNode.Half: StateFile] = [:]
+  private var files: [KeptNode.Part: StateFile] = [:]
   private var credentials: NodeCredentials?
 
   /// Returns the error for a second daemon that uses the same data root.
@@ -40,7 +40,7 @@ final class DataRoot {
     if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUse(path) }
     lock = try FileLock(waitingFor: path + "/swarmlab/lock")
     engineID = try DataRoot.identity(at: path + "/engine-id")
-    for half in KeptNode.Half.allCases { try read(half) }
+    for half in KeptNode.Part.allCases { try read(half) }
   }
 
   /// Whether the data root has been deleted.
@@ -51,7 +51,7 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.kept
     do {
-      for half in KeptNode.Half.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
+      for half in KeptNode.Part.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
     } catch {
       files = [:]
       throw error
@@ -83,9 +83,9 @@ final class DataRoot {
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }
 
-  private func folder(of half: KeptNode.Half) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
+  private func folder(of half: KeptNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
 
-  private func read(_ half: KeptNode.Half) throws(LabError) {
+  private func read(_ half: KeptNode.Part) throws(LabError) {
     let (file, bodies) = (folder(of: half) + "/disk", Bodies(folder(of: half) + "/blobs"))
     if !Files.exists(file) { return }
     let content: StateFile.Content?
@@ -93,7 +93,7 @@ final class DataRoot {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, content.lost.isEmpty, disk.take(content.changes, as: half) else {
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.restore(content.changes, as: half) else {
       throw .refused(
         "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
           + "what it holds.")
@@ -101,7 +101,7 @@ final class DataRoot {
     if content.repaired.isEmpty { bodies.removeUnused() }
   }
 
-  private func write(_ half: KeptNode.Half, of fresh: KeptNode) throws(LabError) {
+  private func write(_ half: KeptNode.Part, of fresh: KeptNode) throws(LabError) {
     if let file = files[half], !file.wantsWhole {
       return try file.add(ServerState(), fresh.changes(in: half, since: disk))
     }

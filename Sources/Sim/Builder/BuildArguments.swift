@@ -41,7 +41,7 @@ public struct BuildArguments: Sendable {
   }
 
   /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
-  public func counted(_ pairs: [Instruction.Pair]) -> [Instruction.Pair] {
+  public func affectingCache(_ pairs: [Instruction.Pair]) -> [Instruction.Pair] {
     pairs.filter { !BuildArguments.predeclared.contains($0.name) || used.contains($0.name) }
   }
 

@@ -26,7 +26,7 @@ public struct BuildPlan: Sendable {
   public let warnings: [String]
 
   /// A Dockerfile that cannot be turned into a build plan.
-  public struct Fault: Error, Hashable, Sendable {
+  public struct PlanError: Error, Hashable, Sendable {
     /// The error message.
     public var sentence: String
   }
@@ -34,26 +34,26 @@ public struct BuildPlan: Sendable {
   /// Parses a Dockerfile into a plan. `labels` are added to the last stage.
   public init(
     _ text: String, named file: String, target: String, labels: [(key: String, value: String)]
-  ) throws(Fault) {
-    if text.isEmpty { throw Fault(sentence: "the Dockerfile (\(file)) cannot be empty") }
+  ) throws(PlanError) {
+    if text.isEmpty { throw PlanError(sentence: "the Dockerfile (\(file)) cannot be empty") }
     let dockerfile: Dockerfile
     do throws(DockerfileFault) { dockerfile = try Dockerfile(text) } catch {
-      throw Fault(sentence: error.sentence(of: file))
+      throw PlanError(sentence: error.sentence(of: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
     if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
       let parseError = DockerfileFault("unknown flag: --parents", line: dockerfile.lines[place].number)
-      throw Fault(sentence: parseError.sentence(of: file))
+      throw PlanError(sentence: parseError.sentence(of: file))
     }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
     guard let first = steps.firstIndex(where: \.isStage), steps[..<first].allSatisfy(\.isArgument) else {
-      throw Fault(sentence: "no build stage in current context")
+      throw PlanError(sentence: "no build stage in current context")
     }
     if !target.isEmpty {
       let stages = steps.indices.filter { steps[$0].isStage }
       guard let wanted = stages.firstIndex(where: { steps[$0].stage == target.lowercased() }) else {
-        throw Fault(sentence: "target stage \(target.goQuoted) could not be found")
+        throw PlanError(sentence: "target stage \(target.goQuoted) could not be found")
       }
       if wanted + 1 < stages.count { steps.removeSubrange(stages[wanted + 1]...) }
     }

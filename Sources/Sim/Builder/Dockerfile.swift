@@ -44,7 +44,7 @@ public struct Dockerfile: Sendable {
       throw DockerfileFault("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
     }
     var directives = DockerfileDirectives()
-    let words = try read(text, &directives)
+    let words = try tokenize(text, &directives)
     syntax = directives.syntax
     for (line, words) in zip(lines, words) {
       do throws(DockerfileFault) { instructions.append(try Instruction(words)) } catch {
@@ -54,10 +54,10 @@ public struct Dockerfile: Sendable {
   }
 
   /// Splits the file into tokenised instructions. The whole file is tokenised before any instruction is validated.
-  private mutating func read(
+  private mutating func tokenize(
     _ text: String, _ directives: inout DockerfileDirectives
-  ) throws(DockerfileFault) -> [InstructionWords] {
-    var found: [InstructionWords] = []
+  ) throws(DockerfileFault) -> [TokenizedInstruction] {
+    var found: [TokenizedInstruction] = []
     var rest = SavedText.lines(of: text)[...]
     let count = rest.count
     var isTooLong = false
@@ -72,7 +72,7 @@ public struct Dockerfile: Sendable {
       let bare = String(first.drop(while: \.isWhitespace))
       try directives.read(bare)
       if bare.isEmpty || bare.hasPrefix("#") { continue }
-      var (whole, isContinued) = directives.continued(bare)
+      var (whole, isContinued) = directives.splitContinuation(bare)
       var hasEmptyContinuation = false
       while isContinued, let line = next() {
         let bare = line.drop(while: \.isWhitespace)
@@ -81,17 +81,17 @@ public struct Dockerfile: Sendable {
           hasEmptyContinuation = true
           continue
         }
-        let more = directives.continued(line)
+        let more = directives.splitContinuation(line)
         whole += more.text
         isContinued = more.isContinued
       }
       whole = whole.trimmed()
       if hasEmptyContinuation { warnings.append("[WARNING]: Empty continuation line found in: \(whole)\n") }
       if whole.isEmpty { continue }
-      var words = try InstructionWords(whole, escape: directives.escape)
+      var words = try TokenizedInstruction(whole, escape: directives.escape)
       for var document in words.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = next() { isOpen = document.take(line) }
+        while isOpen, let line = next() { isOpen = document.appendLine(line) }
         if isOpen { throw DockerfileFault("unterminated heredoc") }
         words.documents.append(document)
       }

@@ -38,7 +38,7 @@ struct DockerfileDirectives {
   }
 
   /// Strips a line continuation and reports whether there was one. Two trailing escapes are a literal escape.
-  func continued(_ line: String) -> (text: String, isContinued: Bool) {
+  func splitContinuation(_ line: String) -> (text: String, isContinued: Bool) {
     var end = line[...]
     while end.last == " " || end.last == "\t" { end.removeLast() }
     guard end.last == escape, end.dropLast().last != escape else { return (line, false) }

@@ -8,7 +8,7 @@ import SimBase
 /// Source: moby/moby `daemon/builder/dockerfile/copy.go`.
 public struct FileCopy: Sendable {
   /// A failed `COPY` or `ADD` in the classic builder.
-  public struct Fault: Error, Hashable, Sendable {
+  public struct CopyError: Error, Hashable, Sendable {
     /// The error message.
     public var sentence: String
 
@@ -40,12 +40,12 @@ public struct FileCopy: Sendable {
   /// Copies the files that match `patterns` to `target`. Returns a digest for the build cache: `file:…`, `dir:…`.
   public func copy(
     _ patterns: [String], to target: String, in directory: String, into tree: inout FileTree, at now: Instant
-  ) throws(Fault) -> String {
-    let paths = try found(patterns)
-    if paths.isEmpty { throw Fault("\(name) failed: no source files were specified") }
+  ) throws(CopyError) -> String {
+    let paths = try resolveSources(patterns)
+    if paths.isEmpty { throw CopyError("\(name) failed: no source files were specified") }
     let saysDirectory = target.hasSuffix("/") || target.hasSuffix("/.") || target == "."
     if paths.count > 1 && !saysDirectory {
-      throw Fault(
+      throw CopyError(
         "When using \(name) with more than one source file, the destination must be a directory and end with a /")
     }
     let place = FileTree.absolute(target, from: directory)
@@ -54,13 +54,13 @@ public struct FileCopy: Sendable {
       digests.append(digest(of: path))
       let archive: TarArchive?
       do { archive = try self.archive(at: path) } catch {
-        throw Fault("ADD failed: \(path.dropFirst()): \(error.message)")
+        throw CopyError("ADD failed: \(path.dropFirst()): \(error.message)")
       }
       do throws(FileError) {
-        try put(
+        try copyEntry(
           path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
       } catch {
-        throw Fault("\(name) failed: \(error.sentence.lowercased())")
+        throw CopyError("\(name) failed: \(error.sentence.lowercased())")
       }
     }
     return digests.count == 1 ? digests[0] : "multi:" + SHA256.hex(digests.joined(separator: ","))
@@ -77,7 +77,7 @@ public struct FileCopy: Sendable {
     let archive: TarArchive?
     do { archive = try self.archive(at: path) } catch { throw SolveFault("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
-      try put(
+      try copyEntry(
         path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
         now)
     } catch {
@@ -89,14 +89,14 @@ public struct FileCopy: Sendable {
   /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
   public func matches(of pattern: String) -> [String] {
     let path = FileTree.normalized("/" + pattern)
-    return PathPattern.isPattern(pattern) ? source.everything.filter(PathPattern(path).matches) : [path]
+    return PathPattern.isPattern(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
   }
 
-  private func found(_ patterns: [String]) throws(Fault) -> [String] {
+  private func resolveSources(_ patterns: [String]) throws(CopyError) -> [String] {
     var paths: [String] = []
     for pattern in patterns {
-      if FileCopy.leadsOut(pattern), isFromContext {
-        throw Fault("\(name) failed: forbidden path outside the build context: \(pattern) ()")
+      if FileCopy.escapesRoot(pattern), isFromContext {
+        throw CopyError("\(name) failed: forbidden path outside the build context: \(pattern) ()")
       }
       let path = FileTree.normalized("/" + pattern)
       if PathPattern.isPattern(pattern) {
@@ -105,14 +105,14 @@ public struct FileCopy: Sendable {
         paths.append(path)
       } else {
         let hint = isFromContext ? "file not found in build context or excluded by .dockerignore: " : ""
-        throw Fault("\(name) failed: \(hint)stat \(path.dropFirst()): file does not exist")
+        throw CopyError("\(name) failed: \(hint)stat \(path.dropFirst()): file does not exist")
       }
     }
     return paths
   }
 
   /// Returns whether a relative path escapes its base directory through `..`.
-  public static func leadsOut(_ path: String) -> Bool {
+  public static func escapesRoot(_ path: String) -> Bool {
     var depth = 0
     for part in path.split(separator: "/") where part != "." {
       depth += part == ".." ? -1 : 1
@@ -121,7 +121,7 @@ public struct FileCopy: Sendable {
     return false
   }
 
-  private func put(
+  private func copyEntry(
     _ path: String, unpacking archive: TarArchive?, at place: String, isDirectory: Bool, into tree: inout FileTree,
     _ now: Instant
   ) throws(FileError) {
@@ -130,15 +130,15 @@ public struct FileCopy: Sendable {
     switch entry.content {
     case .directory:
       // The directory's contents are copied, not the directory itself.
-      if !tree.isDirectory(place) { try make(place, &tree, now) }
-      for below in source.everything where below.hasPrefix(real == "/" ? "/" : real + "/") {
+      if !tree.isDirectory(place) { try makeDirectories(place, &tree, now) }
+      for below in source.allPaths where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
         try write(source.linkEntry(below), at: FileTree.normalized(place + rest), &tree, now)
       }
     case .file:
       if let archive {
-        if !tree.isDirectory(place) { try make(place, &tree, now) }
+        if !tree.isDirectory(place) { try makeDirectories(place, &tree, now) }
         var unpacking = self
         unpacking.keepsOwners = true
         for item in archive.items {
@@ -162,13 +162,13 @@ public struct FileCopy: Sendable {
   }
 
   /// Creates a directory and its parents. New directories belong to the copy's owner.
-  private func make(_ path: String, _ tree: inout FileTree, _ now: Instant) throws(FileError) {
+  private func makeDirectories(_ path: String, _ tree: inout FileTree, _ now: Instant) throws(FileError) {
     var above = ""
     for part in path.split(separator: "/") {
       above += "/" + part
       if tree.exists(above) { continue }
       try tree.makeDirectory(above, at: now)
-      try own(above, &tree)
+      try applyOwner(above, &tree)
     }
   }
 
@@ -178,7 +178,7 @@ public struct FileCopy: Sendable {
     guard var entry else { return }
     if let mode { entry.mode = FileEntry.mode(mode, from: entry.mode) ?? entry.mode }
     let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
-    if !tree.isDirectory(parent) { try make(parent, &tree, now) }
+    if !tree.isDirectory(parent) { try makeDirectories(parent, &tree, now) }
     switch entry.content {
     case .directory:
       if !tree.isDirectory(path) { try tree.makeDirectory(path, at: entry.modified) }
@@ -191,10 +191,10 @@ public struct FileCopy: Sendable {
       try tree.link(path, to: goal, at: entry.modified)
     }
     if keepsOwners, owner == nil { return try tree.setOwner(path, user: entry.user, group: entry.group) }
-    try own(path, &tree)
+    try applyOwner(path, &tree)
   }
 
-  private func own(_ path: String, _ tree: inout FileTree) throws(FileError) {
+  private func applyOwner(_ path: String, _ tree: inout FileTree) throws(FileError) {
     let (user, group) = (owner?.userID ?? 0, owner?.groupID ?? 0)
     try tree.setOwner(path, user: UInt32(clamping: user), group: UInt32(clamping: group))
   }
@@ -204,7 +204,7 @@ public struct FileCopy: Sendable {
     let real = source.realPath(path) ?? path
     let isDirectory = source.isDirectory(real)
     var sha = SHA256()
-    let below = isDirectory ? source.everything.filter { $0.hasPrefix(real == "/" ? "/" : real + "/") } : []
+    let below = isDirectory ? source.allPaths.filter { $0.hasPrefix(real == "/" ? "/" : real + "/") } : []
     for path in [real] + below {
       guard let entry = source.linkEntry(path) else { continue }
       sha.update("\(path.dropFirst(isDirectory ? real.count : 0)) \(entry.mode) ".utf8)
@@ -223,7 +223,7 @@ public struct FileCopy: Sendable {
 
 extension FileTree {
   /// All paths in the tree except the root, depth first.
-  fileprivate var everything: [String] {
+  fileprivate var allPaths: [String] {
     var found: [String] = []
     func walk(_ directory: String) {
       for name in (try? list(directory)) ?? [] {

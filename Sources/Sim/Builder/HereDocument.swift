@@ -31,19 +31,19 @@ public struct HereDocument: Sendable, Hashable {
   }
 
   /// Appends the next line. Returns false if the line is the delimiter, which ends the document.
-  mutating func take(_ line: String) -> Bool {
+  mutating func appendLine(_ line: String) -> Bool {
     let line = line.drop { isIndented && $0 == "\t" }
     if line != name { content += line + "\n" }
     return line != name
   }
 }
 
-extension InstructionWords {
+extension TokenizedInstruction {
   /// The here-documents that the instruction opens, in order.
   var announcedDocuments: [HereDocument] {
-    if name == "ONBUILD" { return (try? InstructionWords(rest, escape: escape))?.announcedDocuments ?? [] }
+    if name == "ONBUILD" { return (try? TokenizedInstruction(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }
-    let manner = WordExpansion.Manner(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
+    let manner = WordExpansion.Options(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
     let words = (try? WordExpansion.words(text, [:], escape: "\\", manner: manner)) ?? []
     return words.compactMap(HereDocument.init)
   }

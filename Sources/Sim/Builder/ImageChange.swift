@@ -7,9 +7,9 @@ import Workloads
 /// A build applies instructions one at a time; a commit or import applies them all at once.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/dispatchers.go`.
-public struct ImageChange: Sendable {
+public struct ImageConfigEditor: Sendable {
   /// An instruction that cannot be applied to the config.
-  public struct Fault: Error, Hashable, Sendable {
+  public struct InstructionError: Error, Hashable, Sendable {
     /// The error message.
     public var sentence: String
   }
@@ -42,38 +42,38 @@ public struct ImageChange: Sendable {
 
   /// Applies an instruction to the config and returns its history text. Returns nil for `FROM`, `RUN`, `COPY`, `ADD`
   /// and `ARG`, which are handled elsewhere.
-  public mutating func make(_ instruction: Instruction) throws(Fault) -> String? {
-    do throws(WordExpansion.Fault) {
+  public mutating func apply(_ instruction: Instruction) throws(InstructionError) -> String? {
+    do throws(WordExpansion.ExpansionError) {
       switch instruction.kind {
       case .from, .run, .copy, .arg: return nil
-      case .env(let pairs): return "ENV " + list(try set(pairs, instruction))
-      case .label(let pairs): return "LABEL " + list(try label(pairs, instruction))
+      case .env(let pairs): return "ENV " + list(try setEnvironment(pairs, instruction))
+      case .label(let pairs): return "LABEL " + list(try setLabels(pairs, instruction))
       case .expose(let words): return try expose(words, instruction)
       case .workdir(let path):
-        config.workingDirectory = directory(try text(path, instruction))
+        config.workingDirectory = absolutePath(try expandWord(path, instruction))
         return "WORKDIR \(config.workingDirectory)"
       case .user(let name):
-        config.user = try text(name, instruction)
+        config.user = try expandWord(name, instruction)
         return "USER \(config.user)"
       case .volume(let paths):
-        let paths = try texts(paths, instruction)
+        let paths = try expandWords(paths, instruction)
         for path in paths where !config.volumes.contains(path) { config.volumes.append(path) }
         return "VOLUME [\(paths.joined(separator: " "))]"
       case .stopSignal(let name):
-        let name = try text(name, instruction)
-        if Signal(name) == nil { throw fault("invalid signal: \(name)") }
+        let name = try expandWord(name, instruction)
+        if Signal(name) == nil { throw expansionError("invalid signal: \(name)") }
         config.stopSignal = name
         return "STOPSIGNAL \(name)"
       case .cmd(let command):
-        config.command = command.map { words(of: $0) } ?? []
+        config.command = command.map { commandArguments(of: $0) } ?? []
         hasCommand = true
         return "CMD \(quoted(config.command ?? []))"
       case .entrypoint(let command):
-        config.entrypoint = command.map { words(of: $0) } ?? []
+        config.entrypoint = command.map { commandArguments(of: $0) } ?? []
         // The base image's command was meant for its own entrypoint, so it is cleared.
         if !hasCommand { config.command = nil }
         return "ENTRYPOINT \(quoted(config.entrypoint ?? []))"
-      case .healthcheck(let check): return health(check)
+      case .healthcheck(let check): return setHealthCheck(check)
       case .shell(let words):
         config.shell = words
         return "SHELL [\(words.joined(separator: " "))]"
@@ -85,19 +85,19 @@ public struct ImageChange: Sendable {
         return "MAINTAINER \(name)"
       }
     } catch {
-      throw Fault(sentence: error.sentence)
+      throw InstructionError(sentence: error.sentence)
     }
   }
 
   /// Returns the argument list that runs a command, with the shell prepended for the shell form.
-  public func words(of command: Instruction.Command) -> [String] {
+  public func commandArguments(of command: Instruction.Command) -> [String] {
     command.isForShell ? shell + [command.words.joined(separator: " ")] : command.words
   }
 
   /// Resolves a path against the working directory.
-  public func directory(_ path: String) -> String {
-    if path.hasPrefix("/") { return ImageChange.clean(path) }
-    return ImageChange.clean((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
+  public func absolutePath(_ path: String) -> String {
+    if path.hasPrefix("/") { return ImageConfigEditor.clean(path) }
+    return ImageConfigEditor.clean((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
   }
 
   /// Normalises a path by removing repeated slashes, `.` and `..`.
@@ -110,39 +110,39 @@ public struct ImageChange: Sendable {
   }
 
   /// Applies a `LABEL` instruction without variable expansion, for labels that the client passes with `--label`.
-  public mutating func makeLiterally(_ instruction: Instruction) -> String? {
+  public mutating func applyWithoutExpansion(_ instruction: Instruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
-    return "LABEL " + list(pairs.map { label($0.name, $0.value ?? "") })
+    return "LABEL " + list(pairs.map { setLabel($0.name, $0.value ?? "") })
   }
 
   /// Expands the variables in a word of an instruction.
-  public func expansion(of word: String, _ instruction: Instruction) throws(Fault) -> String {
-    do throws(WordExpansion.Fault) { return try text(word, instruction) } catch {
-      throw Fault(sentence: error.sentence)
+  public func expansion(of word: String, _ instruction: Instruction) throws(InstructionError) -> String {
+    do throws(WordExpansion.ExpansionError) { return try expandWord(word, instruction) } catch {
+      throw InstructionError(sentence: error.sentence)
     }
   }
 
   /// Expands the variables in a word, throwing the underlying expansion error.
-  func text(_ word: String, _ instruction: Instruction) throws(WordExpansion.Fault) -> String {
+  func expandWord(_ word: String, _ instruction: Instruction) throws(WordExpansion.ExpansionError) -> String {
     try WordExpansion.text(word, variables, escape: instruction.escape)
   }
 
   /// Expands the variables in each of several words.
-  func texts(_ words: [String], _ instruction: Instruction) throws(WordExpansion.Fault) -> [String] {
+  func expandWords(_ words: [String], _ instruction: Instruction) throws(WordExpansion.ExpansionError) -> [String] {
     var texts: [String] = []
-    for word in words { texts.append(try text(word, instruction)) }
+    for word in words { texts.append(try expandWord(word, instruction)) }
     return texts
   }
 
-  private func fault(_ reason: String) -> WordExpansion.Fault { WordExpansion.Fault(reason: reason) }
+  private func expansionError(_ reason: String) -> WordExpansion.ExpansionError { WordExpansion.ExpansionError(reason: reason) }
 
-  private mutating func set(
+  private mutating func setEnvironment(
     _ pairs: [Instruction.Pair], _ instruction: Instruction
-  ) throws(WordExpansion.Fault) -> [String] {
+  ) throws(WordExpansion.ExpansionError) -> [String] {
     var set: [String] = []
     // All values of one instruction see the variables as they were before it.
     for pair in pairs {
-      set.append("\(try text(pair.name, instruction))=\(try text(pair.value ?? "", instruction))")
+      set.append("\(try expandWord(pair.name, instruction))=\(try expandWord(pair.value ?? "", instruction))")
     }
     for entry in set {
       let name = entry.prefix { $0 != "=" }
@@ -155,18 +155,18 @@ public struct ImageChange: Sendable {
     return set
   }
 
-  private mutating func label(
+  private mutating func setLabels(
     _ pairs: [Instruction.Pair], _ instruction: Instruction
-  ) throws(WordExpansion.Fault) -> [String] {
+  ) throws(WordExpansion.ExpansionError) -> [String] {
     var set: [String] = []
     for pair in pairs {
-      set.append(label(try text(pair.name, instruction), try text(pair.value ?? "", instruction)))
+      set.append(setLabel(try expandWord(pair.name, instruction), try expandWord(pair.value ?? "", instruction)))
     }
     return set
   }
 
   /// Sets a label and returns its `key=value` text for the history.
-  public mutating func label(_ key: String, _ value: String) -> String {
+  public mutating func setLabel(_ key: String, _ value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))
     config.labels.sort { $0.key < $1.key }
@@ -175,7 +175,7 @@ public struct ImageChange: Sendable {
 
   private mutating func expose(
     _ words: [String], _ instruction: Instruction
-  ) throws(WordExpansion.Fault) -> String {
+  ) throws(WordExpansion.ExpansionError) -> String {
     var named: [String] = []
     for word in words { named += try WordExpansion.words(word, variables, escape: instruction.escape) }
     var exposed = Set(config.exposedPorts)
@@ -184,9 +184,9 @@ public struct ImageChange: Sendable {
       let transport = String(text.dropFirst(text.prefix { $0 != "/" }.count + 1))
       guard let low = numbers.first.flatMap({ UInt16($0) }), let high = numbers.last.flatMap({ UInt16($0) }),
         numbers.count <= 2, low <= high
-      else { throw fault("Invalid containerPort: \(text.prefix { $0 != "/" })") }
+      else { throw expansionError("Invalid containerPort: \(text.prefix { $0 != "/" })") }
       guard let kind = transport.isEmpty ? .tcp : ContainerPort.Transport(name: transport) else {
-        throw fault("Invalid proto: \(transport)")
+        throw expansionError("Invalid proto: \(transport)")
       }
       for number in low...high { exposed.insert(ContainerPort(number, kind)) }
     }
@@ -194,7 +194,7 @@ public struct ImageChange: Sendable {
     return "EXPOSE \(named.sorted().joined(separator: " "))"
   }
 
-  private mutating func health(_ check: HealthCheck) -> String {
+  private mutating func setHealthCheck(_ check: HealthCheck) -> String {
     config.healthCheck = check
     let spans = [check.interval, check.timeout, check.startPeriod, check.startInterval]
     let figures = spans.map(\.description).joined(separator: " ")

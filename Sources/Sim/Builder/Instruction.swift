@@ -65,7 +65,7 @@ public struct Instruction: Sendable, Hashable {
   /// The instruction as written.
   public let text: String
   /// The first BuildKit-only flag, which the classic builder rejects.
-  public private(set) var modernFlag: String?
+  public private(set) var buildKitOnlyFlag: String?
   /// The Dockerfile's escape character.
   let escape: Character
   /// The here-documents that follow the instruction.
@@ -84,7 +84,7 @@ public struct Instruction: Sendable, Hashable {
   ]
 
   /// Parses a standalone instruction: a `--change` of a commit, or an `ONBUILD` trigger.
-  public init(_ text: String) throws(DockerfileFault) { try self.init(InstructionWords(text, escape: "\\")) }
+  public init(_ text: String) throws(DockerfileFault) { try self.init(TokenizedInstruction(text, escape: "\\")) }
 
   /// Creates the `LABEL` instruction for a label passed with `--label`.
   init(label name: String, _ value: String, _ text: String) {
@@ -93,7 +93,7 @@ public struct Instruction: Sendable, Hashable {
     kind = .label([Pair(name: name, value: value)])
   }
 
-  init(_ words: InstructionWords) throws(DockerfileFault) {
+  init(_ words: TokenizedInstruction) throws(DockerfileFault) {
     text = words.text
     escape = words.escape
     guard Instruction.names.contains(words.name) else {
@@ -101,14 +101,14 @@ public struct Instruction: Sendable, Hashable {
       throw DockerfileFault("unknown instruction: \(words.writtenName)\(hint)")
     }
     let flags = try InstructionFlags(words)
-    (modernFlag, self.flags, documents) = (flags.modern, flags.all, words.documents)
+    (buildKitOnlyFlag, self.flags, documents) = (flags.buildKitOnly, flags.all, words.documents)
     kind = try Instruction.kind(words, flags)
   }
 
-  private static func kind(_ line: InstructionWords, _ flags: InstructionFlags) throws(DockerfileFault) -> Kind {
+  private static func kind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileFault) -> Kind {
     let (name, words) = (line.name, line.words)
     switch name {
-    case "FROM": return try from(words, flags.platform)
+    case "FROM": return try parseFrom(words, flags.platform)
     case "ADD", "COPY":
       if words.isEmpty { throw DockerfileFault("\(name) requires at least two arguments, but none were provided") }
       guard words.count > 1 else {
@@ -129,61 +129,61 @@ public struct Instruction: Sendable, Hashable {
     case "ENV": return .env(try pairs(line))
     case "LABEL": return .label(try pairs(line))
     case "ARG":
-      try need(words, name)
+      try requireArguments(words, name)
       let pairs = words.map { word in
         let key = String(word.prefix { $0 != "=" })
         return Pair(name: key, value: key.count == word.count ? nil : String(word.dropFirst(key.count + 1)))
       }
-      return .arg(try named(pairs, name))
+      return .arg(try requireNames(pairs, name))
     case "EXPOSE":
-      try need(words, name)
+      try requireArguments(words, name)
       return .expose(words)
     case "VOLUME":
-      try need(words, name)
+      try requireArguments(words, name)
       if words.contains(where: { $0.trimmed().isEmpty }) {
         throw DockerfileFault("VOLUME specified can not be an empty string")
       }
       return .volume(words)
-    case "WORKDIR": return .workdir(try only(words, name))
-    case "USER": return .user(try only(words, name))
-    case "STOPSIGNAL": return .stopSignal(try only(words, name))
-    case "MAINTAINER": return .maintainer(try only(words, name))
+    case "WORKDIR": return .workdir(try singleArgument(words, name))
+    case "USER": return .user(try singleArgument(words, name))
+    case "STOPSIGNAL": return .stopSignal(try singleArgument(words, name))
+    case "MAINTAINER": return .maintainer(try singleArgument(words, name))
     case "SHELL":
       if words.isEmpty { throw DockerfileFault("SHELL requires at least one argument") }
       if !line.isList { throw DockerfileFault("SHELL requires the arguments to be in JSON form") }
       return .shell(words)
-    case "ONBUILD": return try onBuild(words, escape: line.escape)
-    default: return .healthcheck(try healthcheck(line, flags))
+    case "ONBUILD": return try parseOnBuild(words, escape: line.escape)
+    default: return .healthcheck(try parseHealthcheck(line, flags))
     }
   }
 
-  private static func need(_ words: [String], _ name: String) throws(DockerfileFault) {
+  private static func requireArguments(_ words: [String], _ name: String) throws(DockerfileFault) {
     if words.isEmpty { throw DockerfileFault("\(name) requires at least one argument") }
   }
 
-  private static func only(_ words: [String], _ name: String) throws(DockerfileFault) -> String {
+  private static func singleArgument(_ words: [String], _ name: String) throws(DockerfileFault) -> String {
     guard words.count == 1, let word = words.first else {
       throw DockerfileFault("\(name) requires exactly one argument")
     }
     return word
   }
 
-  private static func pairs(_ line: InstructionWords) throws(DockerfileFault) -> [Pair] {
-    try need(line.words, line.name)
+  private static func pairs(_ line: TokenizedInstruction) throws(DockerfileFault) -> [Pair] {
+    try requireArguments(line.words, line.name)
     let places = stride(from: 0, to: line.words.count, by: 2)
-    return try named(places.map { Pair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
+    return try requireNames(places.map { Pair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
   }
 
-  private static func named(_ pairs: [Pair], _ name: String) throws(DockerfileFault) -> [Pair] {
+  private static func requireNames(_ pairs: [Pair], _ name: String) throws(DockerfileFault) -> [Pair] {
     if pairs.contains(where: \.name.isEmpty) { throw DockerfileFault("\(name) names can not be blank") }
     return pairs
   }
 
-  private static func command(_ line: InstructionWords) -> Command? {
+  private static func command(_ line: TokenizedInstruction) -> Command? {
     line.words.isEmpty ? nil : Command(words: line.words, isForShell: !line.isList)
   }
 
-  private static func from(_ words: [String], _ platform: String?) throws(DockerfileFault) -> Kind {
+  private static func parseFrom(_ words: [String], _ platform: String?) throws(DockerfileFault) -> Kind {
     if words.count == 1 { return .from(image: words[0], stage: nil, platform: platform) }
     guard words.count == 3, words[1].lowercased() == "as" else {
       throw DockerfileFault("FROM requires either one or three arguments")
@@ -197,8 +197,8 @@ public struct Instruction: Sendable, Hashable {
     return .from(image: words[0], stage: name, platform: platform)
   }
 
-  private static func onBuild(_ words: [String], escape: Character) throws(DockerfileFault) -> Kind {
-    try need(words, "ONBUILD")
+  private static func parseOnBuild(_ words: [String], escape: Character) throws(DockerfileFault) -> Kind {
+    try requireArguments(words, "ONBUILD")
     let inner = words[0]
     switch inner.prefix(while: { $0 != " " && $0 != "\t" }).uppercased() {
     case "ONBUILD": throw DockerfileFault("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed")
@@ -208,8 +208,8 @@ public struct Instruction: Sendable, Hashable {
     }
   }
 
-  private static func healthcheck(
-    _ line: InstructionWords, _ flags: InstructionFlags
+  private static func parseHealthcheck(
+    _ line: TokenizedInstruction, _ flags: InstructionFlags
   ) throws(DockerfileFault) -> HealthCheck {
     guard let kind = line.words.first else { throw DockerfileFault("HEALTHCHECK requires at least one argument") }
     let command = Array(line.words.dropFirst())

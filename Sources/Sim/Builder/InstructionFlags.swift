@@ -13,14 +13,14 @@ struct InstructionFlags {
   private(set) var platform: String?
   private(set) var health = HealthCheck()
   /// The first flag that the classic builder rejects. It accepts and ignores others, such as `--link`.
-  private(set) var modern: String?
+  private(set) var buildKitOnly: String?
 
   /// The type of a flag's value.
-  private enum Form {
+  private enum ValueKind {
     case text, list, flag
   }
 
-  init(_ line: InstructionWords) throws(DockerfileFault) {
+  init(_ line: TokenizedInstruction) throws(DockerfileFault) {
     // These instructions ignore their flags.
     if ["ARG", "STOPSIGNAL"].contains(line.name) { return }
     if line.name == "HEALTHCHECK", line.words.first?.uppercased() == "NONE" { return }
@@ -44,19 +44,19 @@ struct InstructionFlags {
         throw DockerfileFault("expecting boolean value for flag \(written), not: \(value)")
       }
       all.append(Instruction.Pair(name: name, value: value ?? "true"))
-      try take(name, value ?? "true", of: line)
+      try applyFlag(name, value ?? "true", of: line)
     }
   }
 
-  private mutating func take(_ name: String, _ value: String, of line: InstructionWords) throws(DockerfileFault) {
+  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction) throws(DockerfileFault) {
     switch name {
     case "from": from = value
     case "chown": owner = value
     case "platform": platform = value
-    case "interval": health.interval = try span(value, name)
-    case "timeout": health.timeout = try span(value, name)
-    case "start-period": health.startPeriod = try span(value, name)
-    case "start-interval": health.startInterval = try span(value, name)
+    case "interval": health.interval = try parseDuration(value, name)
+    case "timeout": health.timeout = try parseDuration(value, name)
+    case "start-period": health.startPeriod = try parseDuration(value, name)
+    case "start-interval": health.startInterval = try parseDuration(value, name)
     case "retries":
       if value.isEmpty { return }
       guard let count = Int(value) else {
@@ -67,11 +67,11 @@ struct InstructionFlags {
       }
       if count < 0 { throw DockerfileFault("--retries cannot be negative (\(count))") }
       health.retries = count
-    default: if line.name == "RUN" || name == "chmod" && !value.isEmpty { modern = modern ?? name }
+    default: if line.name == "RUN" || name == "chmod" && !value.isEmpty { buildKitOnly = buildKitOnly ?? name }
     }
   }
 
-  private func span(_ text: String, _ name: String) throws(DockerfileFault) -> Duration {
+  private func parseDuration(_ text: String, _ name: String) throws(DockerfileFault) -> Duration {
     if text.isEmpty { return .zero }
     guard let span = Duration(go: text) else { throw DockerfileFault(Duration.goFault(of: text)) }
     if span != .zero, span < .milliseconds(1) {
@@ -80,7 +80,7 @@ struct InstructionFlags {
     return span
   }
 
-  private static let known: Table<String, Table<String, Form>> = [
+  private static let known: Table<String, Table<String, ValueKind>> = [
     "ADD": [
       "chown": .text, "chmod": .text, "link": .flag, "keep-git-dir": .flag, "checksum": .text, "unpack": .flag,
       "exclude": .list,

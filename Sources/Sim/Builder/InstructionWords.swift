@@ -4,7 +4,7 @@ import SimBase
 /// A Dockerfile instruction split into its name, flags and arguments, before they are interpreted.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/line_parsers.go`, `split_command.go`.
-struct InstructionWords: Hashable {
+struct TokenizedInstruction: Hashable {
   /// The instruction's name in capitals.
   let name: String
   /// The instruction's name as written.
@@ -30,18 +30,18 @@ struct InstructionWords: Hashable {
     writtenName = String(text.prefix { !$0.isDockerfileBlank })
     name = writtenName.uppercased()
     rest = text.dropFirst(writtenName.count).trimmed()
-    takeFlags()
+    parseFlags()
     switch name {
     case "ENV", "LABEL": words = try pairs()
     case "ARG": words = split(rest)
     case "USER", "WORKDIR", "STOPSIGNAL", "MAINTAINER": words = rest.isEmpty ? [] : [rest]
     case "RUN", "CMD", "ENTRYPOINT", "SHELL":
-      if try !takeList() { words = rest.isEmpty ? [] : [rest] }
-    case "COPY", "ADD", "VOLUME": if try !takeList() { words = plainWords }
+      if try !parseJSONArray() { words = rest.isEmpty ? [] : [rest] }
+    case "COPY", "ADD", "VOLUME": if try !parseJSONArray() { words = plainWords }
     case "HEALTHCHECK":
       let kind = String(rest.prefix { !$0.isWhitespace })
       rest = rest.dropFirst(kind.count).trimmed()
-      if try !takeList() { words = rest.isEmpty ? [] : [rest] }
+      if try !parseJSONArray() { words = rest.isEmpty ? [] : [rest] }
       if !kind.isEmpty { words.insert(kind, at: 0) }
     case "ONBUILD":
       words = rest.isEmpty ? [] : [rest]
@@ -49,7 +49,7 @@ struct InstructionWords: Hashable {
       if plainWords.prefix(while: { $0.uppercased() == "ONBUILD" || $0.hasPrefix("--") }).count > InputLimits.nesting {
         throw DockerfileFault("ONBUILD is \(InputLimits.tooDeep)")
       }
-      if !rest.isEmpty { _ = try InstructionWords(rest, escape: escape) }
+      if !rest.isEmpty { _ = try TokenizedInstruction(rest, escape: escape) }
     default: words = plainWords
     }
   }
@@ -57,7 +57,7 @@ struct InstructionWords: Hashable {
   private var plainWords: [String] { rest.split(whereSeparator: \.isDockerfileBlank).map(String.init) }
 
   /// Moves the leading `--` words into `flags`, whether or not the instruction accepts flags.
-  private mutating func takeFlags() {
+  private mutating func parseFlags() {
     var left = rest[...]
     while left.hasPrefix("--") {
       var flag = ""
@@ -84,7 +84,7 @@ struct InstructionWords: Hashable {
   }
 
   /// Parses the arguments as a JSON array. Returns false if they are not valid JSON, so that they are read as text.
-  private mutating func takeList() throws(DockerfileFault) -> Bool {
+  private mutating func parseJSONArray() throws(DockerfileFault) -> Bool {
     guard rest.hasPrefix("["), let list = try? JSON.parse(rest), let elements = list.array else { return false }
     let texts = elements.compactMap(\.string)
     if texts.count != elements.count {

@@ -8,7 +8,7 @@ import SimBase
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go` (`convertShellPatternToRegex`).
 struct ShellPattern {
   /// An invalid pattern.
-  struct Fault: Error, Hashable {
+  struct PatternError: Error, Hashable {
     /// The error message.
     let reason: String
   }
@@ -21,7 +21,7 @@ struct ShellPattern {
 
   private var pieces: [Piece] = []
 
-  init(_ text: String) throws(Fault) {
+  init(_ text: String) throws(PatternError) {
     var rest = Array(text.unicodeScalars)[...]
     while let next = rest.popFirst() {
       switch next {
@@ -30,9 +30,9 @@ struct ShellPattern {
       case "\\":
         // `}` and `/` are escaped only because of `${}`; the backslash is not part of the pattern.
         if rest.first == "}" || rest.first == "/" { continue }
-        guard let meant = rest.popFirst() else { throw Fault(reason: "invalid escape '\\\u{FFFD}'") }
+        guard let meant = rest.popFirst() else { throw PatternError(reason: "invalid escape '\\\u{FFFD}'") }
         guard meant == "*" || meant == "?" || meant == "\\" else {
-          throw Fault(reason: "invalid escape '\\\(meant)'")
+          throw PatternError(reason: "invalid escape '\\\(meant)'")
         }
         pieces.append(.exactly(meant))
       default: pieces.append(.exactly(next))
@@ -41,7 +41,7 @@ struct ShellPattern {
   }
 
   /// Returns, for each start index in `value`, the index at which the match ends; nil where nothing matches.
-  private func ends(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
+  private func matchEnds(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {
       var before: [Int?] = Array(repeating: nil, count: ends.count)
@@ -65,7 +65,7 @@ struct ShellPattern {
   /// Removes the matching prefix, for `${value#pattern}`.
   func cutPrefix(of value: String, isLongest: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    guard let end = ends(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = matchEnds(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...]))
   }
 
@@ -75,14 +75,14 @@ struct ShellPattern {
     var mirror = self
     mirror.pieces.reverse()
     let scalars = Array(value.unicodeScalars.reversed())
-    guard let end = mirror.ends(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = mirror.matchEnds(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...].reversed()))
   }
 
   /// Replaces the first match or all matches, for `${value/pattern/other}`.
   func replace(in value: String, with other: String, everywhere: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    let ends = ends(in: scalars, isLongest: true)
+    let ends = matchEnds(in: scalars, isLongest: true)
     var result = String.UnicodeScalarView()
     var place = 0
     var lastEnd = 0

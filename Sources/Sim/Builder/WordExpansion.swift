@@ -5,7 +5,7 @@ import SimBase
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go`.
 struct WordExpansion {
   /// A word that cannot be expanded.
-  struct Fault: Error, Hashable {
+  struct ExpansionError: Error, Hashable {
     /// The cause of the error.
     let reason: String
     /// The word that failed to expand.
@@ -16,7 +16,7 @@ struct WordExpansion {
   }
 
   /// Options that leave parts of the input unexpanded, for callers that only need word boundaries.
-  struct Manner {
+  struct Options {
     /// Whether quotes are kept in the result.
     var keepsQuotes = false
     /// Whether escape characters are kept in the result.
@@ -28,7 +28,7 @@ struct WordExpansion {
   }
 
   /// The expanded output, both as one string and split into words at unquoted whitespace.
-  private struct Reading {
+  private struct ExpandedText {
     var text = String.UnicodeScalarView()
     private(set) var words: [String] = []
     private var word = String.UnicodeScalarView()
@@ -51,13 +51,13 @@ struct WordExpansion {
 
   private let variables: Table<String, String>
   private let escape: Unicode.Scalar
-  private let manner: Manner
+  private let manner: Options
   private var depth: Int = 0
   /// The total size of the variable values expanded so far.
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
-  private init(_ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Manner) {
+  private init(_ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Options) {
     self.variables = variables
     self.escape = escape.unicodeScalars.first ?? "\\"
     self.manner = manner
@@ -66,38 +66,38 @@ struct WordExpansion {
 
   /// Expands a word to a single string.
   static func text(
-    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Manner = Manner()
-  ) throws(Fault) -> String {
-    String(try reading(word, variables, escape, manner).text)
+    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Options = Options()
+  ) throws(ExpansionError) -> String {
+    String(try expand(word, variables, escape, manner).text)
   }
 
   /// Expands a word and splits the result at whitespace, including whitespace from variable values.
   static func words(
-    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Manner = Manner()
-  ) throws(Fault) -> [String] {
-    try reading(word, variables, escape, manner).words
+    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Options = Options()
+  ) throws(ExpansionError) -> [String] {
+    try expand(word, variables, escape, manner).words
   }
 
-  private static func reading(
-    _ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Manner
-  ) throws(Fault) -> Reading {
+  private static func expand(
+    _ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Options
+  ) throws(ExpansionError) -> ExpandedText {
     var expansion = WordExpansion(word, variables, escape, manner)
-    do throws(Fault) { return try expansion.read(until: nil, keepsEscapes: manner.keepsEscapes) } catch {
-      throw Fault(reason: error.reason, word: word)
+    do throws(ExpansionError) { return try expansion.read(until: nil, keepsEscapes: manner.keepsEscapes) } catch {
+      throw ExpansionError(reason: error.reason, word: word)
     }
   }
 
-  private mutating func read(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(Fault) -> Reading {
-    var reading = Reading()
+  private mutating func read(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(ExpansionError) -> ExpandedText {
+    var reading = ExpandedText()
     while let next = rest.popFirst() {
       if next == end {
         reading.endWord()
         return reading
       }
       switch next {
-      case "'" where !manner.ignoresQuotes: reading.add(try single(), isLiteral: true)
-      case "\"" where !manner.ignoresQuotes: reading.add(try double(keepsEscapes), isLiteral: true)
-      case "$": reading.add(try variable(), isLiteral: false)
+      case "'" where !manner.ignoresQuotes: reading.add(try readSingleQuoted(), isLiteral: true)
+      case "\"" where !manner.ignoresQuotes: reading.add(try readDoubleQuoted(keepsEscapes), isLiteral: true)
+      case "$": reading.add(try readVariable(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
         rest = rest.dropFirst()
@@ -110,27 +110,27 @@ struct WordExpansion {
       default: reading.add(next, isLiteral: false)
       }
     }
-    if let end { throw Fault(reason: "unexpected end of statement while looking for matching \(end)") }
+    if let end { throw ExpansionError(reason: "unexpected end of statement while looking for matching \(end)") }
     reading.endWord()
     return reading
   }
 
-  private mutating func single() throws(Fault) -> String {
+  private mutating func readSingleQuoted() throws(ExpansionError) -> String {
     guard let end = rest.firstIndex(of: "'") else {
       rest = []
-      throw Fault(reason: "unexpected end of statement while looking for matching single-quote")
+      throw ExpansionError(reason: "unexpected end of statement while looking for matching single-quote")
     }
     let text = String(String.UnicodeScalarView(rest[..<end]))
     rest = rest[(end + 1)...]
     return manner.keepsQuotes ? "'\(text)'" : text
   }
 
-  private mutating func double(_ keepsEscapes: Bool) throws(Fault) -> String {
+  private mutating func readDoubleQuoted(_ keepsEscapes: Bool) throws(ExpansionError) -> String {
     var text = String.UnicodeScalarView()
     while let next = rest.popFirst() {
       switch next {
       case "\"": return manner.keepsQuotes ? "\"\(String(text))\"" : String(text)
-      case "$": text += try variable().unicodeScalars
+      case "$": text += try readVariable().unicodeScalars
       case escape:
         if keepsEscapes { text.append(next) }
         // Within double quotes, only `"`, `$` and the escape character itself can be escaped.
@@ -143,59 +143,59 @@ struct WordExpansion {
       default: text.append(next)
       }
     }
-    throw Fault(reason: "unexpected end of statement while looking for matching double-quote")
+    throw ExpansionError(reason: "unexpected end of statement while looking for matching double-quote")
   }
 
   // MARK: Variables
 
-  private mutating func variable() throws(Fault) -> String {
+  private mutating func readVariable() throws(ExpansionError) -> String {
     depth += 1
     defer { depth -= 1 }
-    if depth > InputLimits.nesting { throw Fault(reason: InputLimits.tooDeep) }
-    let value = try substitution()
+    if depth > InputLimits.nesting { throw ExpansionError(reason: InputLimits.tooDeep) }
+    let value = try readSubstitution()
     expandedBytes += value.utf8.count
-    if expandedBytes > InputLimits.expandedBytes { throw Fault(reason: InputLimits.tooLong) }
+    if expandedBytes > InputLimits.expandedBytes { throw ExpansionError(reason: InputLimits.tooLong) }
     return value
   }
 
-  private mutating func substitution() throws(Fault) -> String {
+  private mutating func readSubstitution() throws(ExpansionError) -> String {
     guard rest.first == "{" else {
-      let name = takeName()
+      let name = readName()
       if name.isEmpty { return "$" }
       return variables[name] ?? (manner.keepsUnset ? "$" + name : "")
     }
     rest = rest.dropFirst()
-    guard let first = rest.first else { throw Fault(reason: "syntax error: missing '}'") }
-    if first == "{" || first == "}" || first == ":" { throw Fault(reason: "syntax error: bad substitution") }
-    let name = takeName()
+    guard let first = rest.first else { throw ExpansionError(reason: "syntax error: missing '}'") }
+    if first == "{" || first == "}" || first == ":" { throw ExpansionError(reason: "syntax error: bad substitution") }
+    let name = readName()
     let modifier = rest.popFirst() ?? "\u{FFFD}"
     switch modifier {
     case "}": return variables[name] ?? (manner.keepsUnset ? "${\(name)}" : "")
     case ":":
       let second = rest.popFirst() ?? "\u{FFFD}"
-      if second == "#" || second == "%" { throw Fault(modifier: ":\(second)") }
-      return try choice(name, second, emptyIsUnset: true)
-    case "-", "+", "?": return try choice(name, modifier, emptyIsUnset: false)
-    case "#", "%": return try cut(name, modifier)
-    case "/": return try replacement(name)
-    default: throw Fault(modifier: "\(modifier)")
+      if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
+      return try expandConditional(name, second, emptyIsUnset: true)
+    case "-", "+", "?": return try expandConditional(name, modifier, emptyIsUnset: false)
+    case "#", "%": return try expandTrim(name, modifier)
+    case "/": return try expandReplacement(name)
+    default: throw ExpansionError(modifier: "\(modifier)")
     }
   }
 
   /// Reads the text within `${…}` up to `end`. If the word ends first, throws a syntax error with the `missing` text.
-  private mutating func inner(
+  private mutating func readUntilDelimiter(
     until end: Unicode.Scalar, keepsEscapes: Bool, _ missing: String = "missing '}'"
-  ) throws(Fault) -> String {
-    do throws(Fault) { return String(try read(until: end, keepsEscapes: keepsEscapes).text) } catch {
-      throw rest.isEmpty ? Fault(reason: "syntax error: \(missing)") : error
+  ) throws(ExpansionError) -> String {
+    do throws(ExpansionError) { return String(try read(until: end, keepsEscapes: keepsEscapes).text) } catch {
+      throw rest.isEmpty ? ExpansionError(reason: "syntax error: \(missing)") : error
     }
   }
 
   /// Expands the `-`, `+` and `?` modifiers, whose result depends on whether the variable is set.
-  private mutating func choice(
+  private mutating func expandConditional(
     _ name: String, _ modifier: Unicode.Scalar, emptyIsUnset: Bool
-  ) throws(Fault) -> String {
-    let other = try inner(until: "}", keepsEscapes: false)
+  ) throws(ExpansionError) -> String {
+    let other = try readUntilDelimiter(until: "}", keepsEscapes: false)
     let value = variables[name]
     if value == nil, manner.keepsUnset { return "${\(name)\(emptyIsUnset ? ":" : "")\(modifier)\(other)}" }
     let counted = emptyIsUnset && value == "" ? nil : value
@@ -205,14 +205,14 @@ struct WordExpansion {
     case "?":
       if let counted { return counted }
       let usual = "is not allowed to be \(value == nil ? "unset" : "empty")"
-      throw Fault(reason: "\(name): \(other.isEmpty ? usual : other)")
-    default: throw Fault(modifier: ":\(modifier)")
+      throw ExpansionError(reason: "\(name): \(other.isEmpty ? usual : other)")
+    default: throw ExpansionError(modifier: ":\(modifier)")
     }
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func cut(_ name: String, _ modifier: Unicode.Scalar) throws(Fault) -> String {
-    var pattern = try inner(until: "}", keepsEscapes: true)
+  private mutating func expandTrim(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String {
+    var pattern = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, manner.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
     let isLongest = pattern.unicodeScalars.first == modifier
     if isLongest { pattern.unicodeScalars.removeFirst() }
@@ -223,22 +223,22 @@ struct WordExpansion {
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
-  private mutating func replacement(_ name: String) throws(Fault) -> String {
+  private mutating func expandReplacement(_ name: String) throws(ExpansionError) -> String {
     let everywhere = rest.first == "/"
     if everywhere { rest = rest.dropFirst() }
-    let pattern = try inner(until: "/", keepsEscapes: true, "missing '/' in ${}")
-    let other = try inner(until: "}", keepsEscapes: true)
+    let pattern = try readUntilDelimiter(until: "/", keepsEscapes: true, "missing '/' in ${}")
+    let other = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, manner.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
     return try self.pattern(pattern).replace(in: variables[name] ?? "", with: other, everywhere: everywhere)
   }
 
-  private func pattern(_ text: String) throws(Fault) -> ShellPattern {
-    do throws(ShellPattern.Fault) { return try ShellPattern(text) } catch {
-      throw Fault(reason: "invalid pattern (\(text)) in substitution: \(error.reason)")
+  private func pattern(_ text: String) throws(ExpansionError) -> ShellPattern {
+    do throws(ShellPattern.PatternError) { return try ShellPattern(text) } catch {
+      throw ExpansionError(reason: "invalid pattern (\(text)) in substitution: \(error.reason)")
     }
   }
 
-  private mutating func takeName() -> String {
+  private mutating func readName() -> String {
     guard let first = rest.first else { return "" }
     // A name that starts with a digit is all digits, and a special shell parameter is a single character.
     let length =
@@ -255,7 +255,7 @@ struct WordExpansion {
   }
 }
 
-extension WordExpansion.Fault {
+extension WordExpansion.ExpansionError {
   fileprivate init(modifier: String) {
     self.init(reason: "unsupported modifier (\(modifier)) in substitution")
   }

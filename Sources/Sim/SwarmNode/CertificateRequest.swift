@@ -98,11 +98,11 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  mutating func answered(_ reply: CAReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  mutating func handleReply(_ reply: CAReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
       fail(APIError(error), at: now, into: &out)
-    case (.refused, .status): pauseStatus(at: now, dice: &dice)
+    case (.refused, .status): backOffStatusPoll(at: now, dice: &dice)
     case (.root(let root), .root):
       if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
@@ -113,7 +113,7 @@ struct CertificateRequest: Sendable {
       issue(at: now, into: &out)
     case (.issued(let id), .issuing):
       node = id
-      askStatus(at: now, into: &out)
+      requestStatus(at: now, into: &out)
     case (.status(let certificate, let trust), .status):
       // Only the certificate for this signing request counts; an older one is ignored.
       if certificate.state == .issued && certificate.csr == csr {
@@ -121,7 +121,7 @@ struct CertificateRequest: Sendable {
         nextDeadline = nil
         out.post(.obtained(certificate.issued, key: key, trust))
       } else {
-        pauseStatus(at: now, dice: &dice)
+        backOffStatusPoll(at: now, dice: &dice)
       }
     default: break
     }
@@ -133,8 +133,8 @@ struct CertificateRequest: Sendable {
     switch phase {
     case .done: break
     case .pausing: start(at: now, into: &out)
-    case .betweenStatus: askStatus(at: now, into: &out)
-    case .status: pauseStatus(at: now, dice: &dice)
+    case .betweenStatus: requestStatus(at: now, into: &out)
+    case .status: backOffStatusPoll(at: now, dice: &dice)
     case .connecting, .root, .issuing:
       fail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
     }
@@ -142,7 +142,7 @@ struct CertificateRequest: Sendable {
 
   private mutating func issue(at now: Instant, into out: inout Outbox<Order>) {
     if node != nil {
-      askStatus(at: now, into: &out)
+      requestStatus(at: now, into: &out)
       return
     }
     phase = .issuing
@@ -154,7 +154,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  private mutating func askStatus(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func requestStatus(at now: Instant, into out: inout Outbox<Order>) {
     guard let node else { return }
     phase = .status
     nextDeadline = now + CertificateRequest.callTimeout
@@ -162,7 +162,7 @@ struct CertificateRequest: Sendable {
   }
 
   /// Waits before polling the status again, for a random time below a growing bound: 2 s, 3 s, 5 s … 30 s.
-  private mutating func pauseStatus(at now: Instant, dice: inout Dice) {
+  private mutating func backOffStatusPoll(at now: Instant, dice: inout Dice) {
     statusFailures += 1
     let bound = min(
       CertificateRequest.maxStatusPause, .seconds(1) + .seconds(1) * (Int64(1) << min(statusFailures - 1, 6)))

@@ -35,7 +35,7 @@ public struct KeptNode: Sendable {
 /// The disk has two parts, stored separately as in Docker's data root. Either can be removed or restored from a copy.
 extension KeptNode {
   /// One of the two separately stored parts of a node's disk.
-  public enum Half: CaseIterable, Sendable {
+  public enum Part: CaseIterable, Sendable {
     /// Images, containers, volumes and networks.
     case engine
     /// The node's swarm membership and Raft state.
@@ -49,19 +49,19 @@ extension KeptNode {
   public var isInSwarm: Bool { files.count(SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to one part since the copy `old` was made.
-  public func isUntouched(_ half: Half, since old: KeptNode) -> Bool {
+  public func isUntouched(_ half: Part, since old: KeptNode) -> Bool {
     half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
   /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
-  public func changes(in half: Half, since old: KeptNode) -> [[UInt8]] {
+  public func changes(in half: Part, since old: KeptNode) -> [[UInt8]] {
     var (a, disk) = (Archive(), self)
     disk.archive(half, &a, since: old)
     return a.exactPieces
   }
 
   /// Restores one part of a new disk by applying changes to an empty one. Returns false if they are corrupt.
-  public mutating func take(_ changes: [[[UInt8]]], as half: Half) -> Bool {
+  public mutating func restore(_ changes: [[[UInt8]]], as half: Part) -> Bool {
     if half == .engine { engine = .blank }
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
@@ -70,7 +70,7 @@ extension KeptNode {
     }
   }
 
-  private mutating func archive(_ half: Half, _ a: inout Archive, since old: KeptNode) {
+  private mutating func archive(_ half: Part, _ a: inout Archive, since old: KeptNode) {
     switch half {
     case .engine: engine.archiveChanges(&a, since: old.engine)
     case .swarm: files.archiveChanges(&a, since: old.files)

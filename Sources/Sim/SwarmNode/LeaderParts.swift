@@ -6,7 +6,7 @@ import SwarmStore
 /// The leader-only components of the control plane, in the order in which they start and run.
 ///
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
-struct LeaderParts: Sendable {
+struct LeaderComponents: Sendable {
   var keys = KeyManager()
   var dispatcher: Dispatcher
   var ca = CAServer()
@@ -32,12 +32,12 @@ struct LeaderParts: Sendable {
   }
 
   /// Applies a visitor to each component, in order.
-  mutating func visitAll(_ visitor: inout some PartVisitor) {
-    for place in 0..<LeaderParts.count { visit(place, &visitor) }
+  mutating func visitAll(_ visitor: inout some ComponentVisitor) {
+    for place in 0..<LeaderComponents.count { visit(place, &visitor) }
   }
 
   /// Applies a visitor to the component at one index.
-  mutating func visit(_ place: Int, _ visitor: inout some PartVisitor) {
+  mutating func visit(_ place: Int, _ visitor: inout some ComponentVisitor) {
     switch place {
     case 0: visitor.visit(&keys, place)
     case 1: visitor.visit(&dispatcher, place)
@@ -91,12 +91,12 @@ struct LeaderParts: Sendable {
 }
 
 /// An action applied to each leader component, whatever its type.
-protocol PartVisitor {
+protocol ComponentVisitor {
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int)
 }
 
 /// Starts a new leader's components, each of which scans the whole store.
-struct StartVisitor: PartVisitor {
+struct StartVisitor: ComponentVisitor {
   let store: Store
   let now: Instant
   var dice: Dice
@@ -105,7 +105,7 @@ struct StartVisitor: PartVisitor {
 
 /// Delivers a commit to each component: the write confirmation if it was the writer, each change, then the commit's
 /// end.
-struct CommitVisitor: PartVisitor {
+struct CommitVisitor: ComponentVisitor {
   let store: Store
   let events: [StoreEvent]
   let writer: Int?
@@ -119,7 +119,7 @@ struct CommitVisitor: PartVisitor {
 }
 
 /// Wakes the components whose deadline has passed.
-struct WakeVisitor: PartVisitor {
+struct WakeVisitor: ComponentVisitor {
   let store: Store
   let now: Instant
   var dice: Dice
@@ -129,7 +129,7 @@ struct WakeVisitor: PartVisitor {
 }
 
 /// Lets a component write its pending changes to a transaction.
-struct WriteVisitor: PartVisitor {
+struct WriteVisitor: ComponentVisitor {
   var transaction: Transaction
   var dice: Dice
   var hasWritten = false

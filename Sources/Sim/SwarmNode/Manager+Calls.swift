@@ -24,7 +24,7 @@ struct PendingCall: Sendable {
   }
 
   var origin: Origin
-  var call: Call
+  var call: ManagerCall
   var caller: Caller
   /// When the call times out. It matters only while the call waits for a leader.
   var deadline: Instant
@@ -42,7 +42,7 @@ extension Manager {
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocal(
-    _ call: Call, from caller: Caller, as local: LocalCall, at now: Instant, dice: inout Dice,
+    _ call: ManagerCall, from caller: Caller, as local: LocalCall, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
   ) {
     serve(call, from: caller, origin: .local(local), at: now, dice: &dice, into: &out)
@@ -50,7 +50,7 @@ extension Manager {
 
   /// Handles a message received from another node.
   public mutating func received(
-    _ wire: Wire, on connection: ConnectionID, from ip: String, at now: Instant, dice: inout Dice,
+    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
   ) {
     if isRemoved { return }
@@ -65,12 +65,12 @@ extension Manager {
     case .cancel(let number):
       if let ref = remoteCalls[RemoteCall(connection: connection, number: number)] { cancel(ref, into: &out) }
     }
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   /// Cancels the calls of an inbound connection that has closed.
   public mutating func callerLost(_ connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
-    for (member, known) in strangers where known == connection { strangers[member] = nil }
+    for (member, known) in unknownMemberConnections where known == connection { unknownMemberConnections[member] = nil }
     let first = RemoteCall(connection: connection, number: 0)
     let lost = remoteCalls.from(first).prefix { $0.key.connection == connection }
     for (_, ref) in lost { cancel(ref, into: &out) }
@@ -84,7 +84,7 @@ extension Manager {
   }
 
   private mutating func serve(
-    _ call: Call, from caller: Caller, origin: PendingCall.Origin, at now: Instant, dice: inout Dice,
+    _ call: ManagerCall, from caller: Caller, origin: PendingCall.Origin, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
   ) {
     lastNumber += 1
@@ -97,7 +97,7 @@ extension Manager {
     calls[ref] = PendingCall(origin: origin, call: call, caller: caller, deadline: now + patience)
     if case .remote(let remote) = origin { remoteCalls[remote] = ref }
     dispatch(ref, at: now, dice: &dice, into: &out)
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   /// Serves a call, forwards it, queues it until there is a leader, or rejects it.
@@ -107,13 +107,13 @@ extension Manager {
     _ ref: CallRef, isWaiting: Bool = false, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
     guard let pending = calls[ref] else { return }
-    if parts != nil {
+    if components != nil {
       serveHere(ref, pending, at: now, dice: &dice, into: &out)
       return
     }
     if pending.caller.isForwarded {
       let text = "more than one redirect to leader from: [\(pending.caller.ip)]"
-      answer(ref, .refused(ControlError(.resourceExhausted, text)), into: &out)
+      sendReply(ref, .refused(ControlError(.resourceExhausted, text)), into: &out)
       return
     }
     if let leader = raft.status.leader, let connection = peers[leader]?.openConnection {
@@ -128,7 +128,7 @@ extension Manager {
     }
     if let leader = raft.status.leader { dialIfNeeded(leader, at: now, into: &out) }
     if raft.hasLostQuorum && !isWaiting {
-      answer(ref, .refused(.noLeader), into: &out)
+      sendReply(ref, .refused(.noLeader), into: &out)
       return
     }
     waitingForLeader.append(ref)
@@ -140,27 +140,27 @@ extension Manager {
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
-      answer(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
+      sendReply(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
       return
     }
     switch pending.call {
     case .dispatcher(let call):
       guard let node = pending.caller.node else {
         let text = "Permission denied: no peer info"
-        answer(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
+        sendReply(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
         return
       }
       if serveLogs(call, from: node, ref: ref, into: &out) { break }
-      parts?.value.dispatcher.serve(
+      components?.value.dispatcher.serve(
         call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, dice: &dice)
-    case .ca(let call): parts?.value.ca.serve(call, ref: ref, in: store)
-    case .logs(let selector): parts?.value.logs.subscribe(selector, ref: ref, in: store)
+    case .ca(let call): components?.value.ca.serve(call, ref: ref, in: store)
+    case .logs(let selector): components?.value.logs.subscribe(selector, ref: ref, in: store)
     case .join(let node, let addr): startJoin(ref, node: node, addr: addr, at: now, dice: &dice, into: &out)
     case .control(let request):
       let view = view
-      parts?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, dice: &dice)
+      components?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, dice: &dice)
     }
-    flushParts(at: now, dice: &dice, into: &out)
+    flushComponentOutput(at: now, dice: &dice, into: &out)
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
@@ -172,15 +172,15 @@ extension Manager {
     case .listen(let id), .publish(let id, _, _, _): session = id
     case .session, .heartbeat, .assignments, .updateStatus: return false
     }
-    if parts?.value.dispatcher.isValid(session, of: node) != true {
-      answer(ref, .dispatcher(.refused(.sessionInvalid)), into: &out)
+    if components?.value.dispatcher.isValid(session, of: node) != true {
+      sendReply(ref, .dispatcher(.refused(.sessionInvalid)), into: &out)
       return true
     }
     if case .publish(_, let subscription, let lines, let isDone) = call {
-      parts?.value.logs.publish(lines, isDone: isDone, for: subscription, from: node)
-      answer(ref, .dispatcher(.taken), into: &out)
+      components?.value.logs.publish(lines, isDone: isDone, for: subscription, from: node)
+      sendReply(ref, .dispatcher(.taken), into: &out)
     } else {
-      parts?.value.logs.listen(node, ref: ref)
+      components?.value.logs.listen(node, ref: ref)
     }
     return true
   }
@@ -193,7 +193,7 @@ extension Manager {
     for ref in waiting {
       guard let call = calls[ref] else { continue }
       if call.deadline <= now {
-        answer(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+        sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
         dispatch(ref, isWaiting: true, at: now, dice: &dice, into: &out)
       }
@@ -210,12 +210,12 @@ extension Manager {
         continue
       }
       out.post(.send(connection, .cancel(number)))
-      answer(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+      sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
     }
   }
 
   /// Sends a reply to a call's origin.
-  mutating func answer(_ ref: CallRef, _ reply: Reply, into out: inout Outbox<ManagerOrder>) {
+  mutating func sendReply(_ ref: CallRef, _ reply: ManagerReply, into out: inout Outbox<ManagerOrder>) {
     guard let pending = calls[ref] else { return }
     switch pending.origin {
     case .remote(let remote):
@@ -229,8 +229,8 @@ extension Manager {
     }
   }
 
-  private mutating func relay(_ reply: Reply, _ number: UInt64, into out: inout Outbox<ManagerOrder>) {
-    if let ref = forwards[number] { answer(ref, reply, into: &out) }
+  private mutating func relay(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerOrder>) {
+    if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
   }
 
   private mutating func cancel(_ ref: CallRef, into out: inout Outbox<ManagerOrder>) {
@@ -240,11 +240,11 @@ extension Manager {
     if let (connection, number) = pending.forwardedAs {
       forwards[number] = nil
       out.post(.send(connection, .cancel(number)))
-    } else if parts != nil {
+    } else if components != nil {
       switch pending.call {
-      case .dispatcher(.listen), .logs: parts?.value.logs.hangUp(ref)
-      case .dispatcher: parts?.value.dispatcher.hangUp(ref)
-      case .ca: parts?.value.ca.hangUp(ref)
+      case .dispatcher(.listen), .logs: components?.value.logs.hangUp(ref)
+      case .dispatcher: components?.value.dispatcher.hangUp(ref)
+      case .ca: components?.value.ca.hangUp(ref)
       case .join, .control: break
       }
     }
@@ -253,14 +253,14 @@ extension Manager {
   /// Fails the calls that were forwarded to the leader over a connection that has closed.
   mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
-      answer(ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
+      sendReply(ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
     }
   }
 }
 
-extension Call {
+extension ManagerCall {
   /// The error returned for this call if the leader loses leadership while serving it.
-  var refusalOnLostLeadership: ControlError {
+  var lostLeadershipError: ControlError {
     switch self {
     case .dispatcher: ControlError(.aborted, "node must disconnect")
     case .ca: ControlError(.aborted, "CA signer is stopped")

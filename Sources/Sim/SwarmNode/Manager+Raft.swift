@@ -7,7 +7,7 @@ import SwarmModel
 import SwarmStore
 
 /// Another Raft member, and this manager's outbound connection to it.
-struct Peer: Sendable {
+struct RaftPeer: Sendable {
   var node: NodeID?
   var addr: String
   /// The connection, whether established or still being dialled.
@@ -21,7 +21,7 @@ struct Peer: Sendable {
   /// The time of the leader's first message that the peer has not answered.
   var unansweredSince: Instant?
   /// The messages queued until the connection is established.
-  var held: [Wire] = []
+  var held: [NodeMessage] = []
   /// This peer's vote requests, which are processed only once it proves reachable.
   var heldVotes: [RaftMessage<ManagerEntry>] = []
 
@@ -39,8 +39,8 @@ extension Manager {
   static let longLogBytes: Int = 64 << 10
 
   /// Processes Raft's `Ready` batches, and lets leader components write, until idle or waiting for the disk.
-  mutating func turn(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
-    flushParts(at: now, dice: &dice, into: &out)
+  mutating func runReadyLoop(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+    flushComponentOutput(at: now, dice: &dice, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
         let records = ready.records
@@ -57,7 +57,7 @@ extension Manager {
         finish(ready, at: now, dice: &dice, into: &out)
         continue
       }
-      pump(at: now, dice: &dice, into: &out)
+      proposeNextWrite(at: now, dice: &dice, into: &out)
       if !raft.hasReady { return }
     }
   }
@@ -67,7 +67,7 @@ extension Manager {
     guard let ready = unpersisted else { return }
     unpersisted = nil
     finish(ready, at: now, dice: &dice, into: &out)
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   private mutating func finish(
@@ -80,7 +80,7 @@ extension Manager {
       // The entries that the snapshot replaces may have enabled autolock or changed the unlock key.
       if store.cluster?.value != old?.value { out.post(.changed(.cluster(old: old, new: store.cluster))) }
     }
-    if let soft = ready.softState, soft.role != .leader { stopParts(at: now, into: &out) }
+    if let soft = ready.softState, soft.role != .leader { stopLeaderComponents(at: now, into: &out) }
     for entry in ready.committed { apply(entry, at: now, dice: &dice, into: &out) }
     raft.advance(dice: &dice)
     if ready.removesSelf {
@@ -95,31 +95,31 @@ extension Manager {
     _ entry: RaftEntry<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
     if case .change = entry.kind {
-      settleJoin(entry, into: &out)
+      completeJoin(entry, into: &out)
       return
     }
     guard case .changes(let changes)? = entry.payload?.value.body else { return }
     let events = changes.compactMap { store.apply($0) }
     for event in events { out.post(.changed(event)) }
-    let isOurs = flight?.index == entry.index && flight?.term == entry.term
-    let writer = isOurs ? flight?.part : nil
-    if isOurs { flight = nil }
-    if parts != nil {
-      showMembers(events)
+    let isOurs = pendingProposal?.index == entry.index && pendingProposal?.term == entry.term
+    let writer = isOurs ? pendingProposal?.part : nil
+    if isOurs { pendingProposal = nil }
+    if components != nil {
+      updateRoleManagerView(events)
       var visitor = CommitVisitor(store: store, events: events, writer: writer, now: now, dice: dice)
-      parts?.value.visitAll(&visitor)
+      components?.value.visitAll(&visitor)
       dice = visitor.dice
-      flushParts(at: now, dice: &dice, into: &out)
+      flushComponentOutput(at: now, dice: &dice, into: &out)
     } else if isOurs && isBootstrapping {
-      startParts(at: now, dice: &dice, into: &out)
+      startLeaderComponents(at: now, dice: &dice, into: &out)
     }
   }
 
   /// Updates the role manager's view of the Raft members if a node has changed, which is when it reads that view.
-  private mutating func showMembers(_ events: [StoreEvent]) {
+  private mutating func updateRoleManagerView(_ events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
-    parts?.value.roles.view = view
+    components?.value.roles.view = view
   }
 
   /// Replaces the store with a snapshot's contents.
@@ -147,8 +147,8 @@ extension Manager {
   mutating func leaveRaft(into out: inout Outbox<ManagerOrder>) {
     if isRemoved { return }
     isRemoved = true
-    for call in calls.keys { answer(call, .refused(.plain("raft: member was removed from the cluster")), into: &out) }
-    parts = nil
+    for call in calls.keys { sendReply(call, .refused(.plain("raft: member was removed from the cluster")), into: &out) }
+    components = nil
     out.post(.removed)
   }
 
@@ -158,7 +158,7 @@ extension Manager {
     _ message: RaftMessage<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
     guard let peer = peers[message.to] else {
-      if let connection = strangers[message.to] { out.post(.send(connection, .raft(message))) }
+      if let connection = unknownMemberConnections[message.to] { out.post(.send(connection, .raft(message))) }
       return
     }
     if raft.isLeader && peer.unansweredSince == nil {
@@ -205,7 +205,7 @@ extension Manager {
     for wire in peer.held { out.post(.send(connection, wire)) }
     for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, dice: &dice) }
     retryWaiting(at: now, dice: &dice, into: &out)
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   /// Handles a peer connection that failed or broke.
@@ -224,7 +224,7 @@ extension Manager {
       }
       _ = raft.step(.unreachable(id), at: now, dice: &dice)
     }
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   mutating func receive(
@@ -235,7 +235,7 @@ extension Manager {
       peer.unansweredSince = nil
       if peer.isConnected { peer.isActive = true }
     }
-    if isKnown == nil { strangers[message.from] = connection }
+    if isKnown == nil { unknownMemberConnections[message.from] = connection }
     switch raft.reception(of: message) {
     case .step:
       if case .heartbeat(let commit) = message.kind, message.term >= raft.status.term, commit > raft.status.lastIndex {
@@ -260,7 +260,7 @@ extension Manager {
   }
 
   /// Marks a peer unreachable after 2 s of unanswered messages. It becomes reachable again when it sends a message.
-  mutating func noticeSilentPeers(at now: Instant) {
+  mutating func markSilentPeersUnreachable(at now: Instant) {
     for (id, peer) in peers {
       guard let since = peer.unansweredSince else { continue }
       if !raft.isLeader {
@@ -277,10 +277,10 @@ extension Manager {
     for member in raft.members.members where member.id != raft.id {
       guard let info = member.payload?.value.member else { continue }
       present[member.id] = true
-      strangers[member.id] = nil
+      unknownMemberConnections[member.id] = nil
       if peers[member.id]?.addr == info.addr { continue }
       if let connection = peers[member.id]?.connection { out.post(.close(connection)) }
-      peers[member.id] = Peer(node: info.node, addr: info.addr)
+      peers[member.id] = RaftPeer(node: info.node, addr: info.addr)
       dialIfNeeded(member.id, at: now, into: &out)
     }
     for (id, peer) in peers where !present.contains(id) {
@@ -293,7 +293,7 @@ extension Manager {
       peers[id] = nil
     }
     let managers = members
-    parts?.value.dispatcher.managersChanged(managers, at: now)
+    components?.value.dispatcher.managersChanged(managers, at: now)
   }
 
   // MARK: Joining
@@ -309,12 +309,12 @@ extension Manager {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
         _ = raft.step(.proposeChange(RaftChange(.remove, known), nil, size: 16), at: now, dice: &dice)
-        answer(ref, .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
-        turn(at: now, dice: &dice, into: &out)
+        sendReply(ref, .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
+        runReadyLoop(at: now, dice: &dice, into: &out)
         return
       }
       if raft.members[known]?.payload?.value.member?.addr == addr {
-        answer(ref, .joined(known, members: raft.members.members), into: &out)
+        sendReply(ref, .joined(known, members: raft.members.members), into: &out)
       } else {
         proposeMember(ref, RaftChange(.update, known), node, addr, at: now, dice: &dice, into: &out)
       }
@@ -325,19 +325,19 @@ extension Manager {
   }
 
   /// Handles the result of probing a joining node. `refusal` is nil if the node was reachable.
-  public mutating func probed(
+  public mutating func handleProbeResult(
     _ ref: CallRef, refusal: APIError?, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
   ) {
     guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
     if let refusal {
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      answer(ref, .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
+      sendReply(ref, .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
       return
     }
     var id = RaftID(drawnFrom: &dice)
     while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &dice) }
     proposeMember(ref, RaftChange(.add, id), node, addr, at: now, dice: &dice, into: &out)
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   private mutating func proposeMember(
@@ -349,24 +349,24 @@ extension Manager {
     case .appended(let index, _): joinsInFlight[index] = ref
     case .replaced:
       // Another change is not applied yet; the joiner tries again.
-      answer(ref, .refused(.plain("raft: propose configuration change refused")), into: &out)
+      sendReply(ref, .refused(.plain("raft: propose configuration change refused")), into: &out)
     case .dropped, .noted:
-      answer(ref, .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
+      sendReply(ref, .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
     }
   }
 
-  private mutating func settleJoin(_ entry: RaftEntry<ManagerEntry>, into out: inout Outbox<ManagerOrder>) {
+  private mutating func completeJoin(_ entry: RaftEntry<ManagerEntry>, into out: inout Outbox<ManagerOrder>) {
     guard case .change(let change) = entry.kind, let ref = joinsInFlight.removeValue(entry.index) else { return }
     var members = raft.members.members.filter { $0.id != change.member }
     members.append(RaftMember(id: change.member, payload: entry.payload))
-    answer(ref, .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
+    sendReply(ref, .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
   }
 
   mutating func expireProbes(at now: Instant, into out: inout Outbox<ManagerOrder>) {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      answer(ref, .refused(.plain(text + "context deadline exceeded")), into: &out)
+      sendReply(ref, .refused(.plain(text + "context deadline exceeded")), into: &out)
     }
   }
 }

@@ -30,18 +30,18 @@ public struct Manager: Sendable {
   var durable: RaftDurable<ManagerEntry>
   /// A `Ready` whose records are being written to disk.
   var unpersisted: RaftReady<ManagerEntry>?
-  var parts: Aside<LeaderParts>?
+  var components: Aside<LeaderComponents>?
   /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
   var isBootstrapping = false
   var bootstrap: Bootstrap
-  var flight: Flight?
-  var lastPart = LeaderParts.count - 1
+  var pendingProposal: PendingProposal?
+  var lastPart = LeaderComponents.count - 1
   /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
   public internal(set) var refusedMoves: [RefusedMove] = []
-  var peers = Table<RaftID, Peer>()
+  var peers = Table<RaftID, RaftPeer>()
   var peerConnections = Table<ConnectionID, RaftID>()
   /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
-  var strangers = Table<RaftID, ConnectionID>()
+  var unknownMemberConnections = Table<RaftID, ConnectionID>()
   var calls = Table<CallRef, PendingCall>()
   /// The pending calls that arrived over connections.
   var remoteCalls = Table<RemoteCall, CallRef>()
@@ -67,7 +67,7 @@ public struct Manager: Sendable {
   static let refusedMovesLimit = 100
 
   /// A Raft proposal that has not been committed yet.
-  struct Flight: Sendable {
+  struct PendingProposal: Sendable {
     var index: UInt64
     var term: UInt64
     /// The index of the leader component that made the proposal; nil for the bootstrap.
@@ -120,7 +120,7 @@ public struct Manager: Sendable {
   /// This member's Raft term, role, leader and log position.
   public var raftStatus: RaftStatus { raft.status }
   /// Whether this manager is the leader and its leader components are running.
-  public var isLeading: Bool { parts != nil }
+  public var isLeading: Bool { components != nil }
   /// The Raft members and their addresses.
   public var members: [ManagerPeer] { raft.members.members.compactMap { $0.payload?.value.member } }
   /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
@@ -167,7 +167,7 @@ public struct Manager: Sendable {
   /// would copy them on every event.
   public mutating func findDeadline() -> Instant? {
     if isRemoved { return nil }
-    let next = earliest(raft.nextDeadline, parts?.value.findDeadline())
+    let next = earliest(raft.nextDeadline, components?.value.findDeadline())
     return earliest(next, earliest(leaderPoll, forwardDeadline))
   }
 
@@ -176,7 +176,7 @@ public struct Manager: Sendable {
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
   public mutating func begin(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     syncPeers(at: now, into: &out)
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   /// Handles the timers that are due.
@@ -184,40 +184,40 @@ public struct Manager: Sendable {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
       _ = raft.step(.wake, at: now, dice: &dice)
-      noticeSilentPeers(at: now)
+      markSilentPeersUnreachable(at: now)
       expireProbes(at: now, into: &out)
     }
     if let due = forwardDeadline, due <= now { expireForwards(at: now, into: &out) }
     if let due = leaderPoll, due <= now { retryWaiting(at: now, dice: &dice, into: &out) }
-    if let due = parts?.value.findDeadline(), due <= now {
-      if let due = parts?.value.roles.nextDeadline, due <= now {
+    if let due = components?.value.findDeadline(), due <= now {
+      if let due = components?.value.roles.nextDeadline, due <= now {
         let view = view
-        parts?.value.roles.view = view
+        components?.value.roles.view = view
       }
       var visitor = WakeVisitor(store: store, now: now, dice: dice)
-      parts?.value.visitAll(&visitor)
+      components?.value.visitAll(&visitor)
       dice = visitor.dice
     }
-    turn(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   // MARK: Writing
 
   /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
-  mutating func pump(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
-    guard flight == nil, raft.isReadyForProposals else { return }
-    if parts == nil {
+  mutating func proposeNextWrite(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+    guard pendingProposal == nil, raft.isReadyForProposals else { return }
+    if components == nil {
       if !isBootstrapping { proposeBootstrap(at: now, dice: &dice, into: &out) }
       return
     }
-    for step in 1...LeaderParts.count {
-      let place = (lastPart + step) % LeaderParts.count
-      guard parts?.value.wantsToWrite(place) == true else { continue }
+    for step in 1...LeaderComponents.count {
+      let place = (lastPart + step) % LeaderComponents.count
+      guard components?.value.wantsToWrite(place) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
       var visitor = WriteVisitor(transaction: transaction, dice: dice)
-      parts?.value.visit(place, &visitor)
+      components?.value.visit(place, &visitor)
       dice = visitor.dice
-      for error in parts?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
+      for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && refusedMoves.count < Manager.refusedMovesLimit {
         refusedMoves += visitor.transaction.refused
       }
@@ -226,7 +226,7 @@ public struct Manager: Sendable {
       propose(visitor.transaction.changes, by: place, at: now, dice: &dice)
       break
     }
-    flushParts(at: now, dice: &dice, into: &out)
+    flushComponentOutput(at: now, dice: &dice, into: &out)
   }
 
   private mutating func proposeBootstrap(
@@ -236,7 +236,7 @@ public struct Manager: Sendable {
     var transaction = Transaction(store, version: raft.status.committed, at: now)
     bootstrap.write(node: node, &transaction, dice: &dice)
     if transaction.changes.isEmpty {
-      startParts(at: now, dice: &dice, into: &out)
+      startLeaderComponents(at: now, dice: &dice, into: &out)
     } else {
       propose(transaction.changes, by: nil, at: now, dice: &dice)
     }
@@ -247,12 +247,12 @@ public struct Manager: Sendable {
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, dice: &dice)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
-    flight = Flight(index: index, term: term, part: part)
+    pendingProposal = PendingProposal(index: index, term: term, part: part)
   }
 
-  mutating func startParts(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  mutating func startLeaderComponents(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
     isBootstrapping = false
-    var fresh = LeaderParts(leader: node, updating: updateManner)
+    var fresh = LeaderComponents(leader: node, updating: updateManner)
     fresh.roles.view = view
     fresh.control.showsInbuiltPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
@@ -260,37 +260,37 @@ public struct Manager: Sendable {
     var visitor = StartVisitor(store: store, now: now, dice: dice)
     fresh.visitAll(&visitor)
     dice = visitor.dice
-    parts = Aside(fresh)
+    components = Aside(fresh)
     out.post(.leadershipChanged(isLeading: true))
     retryWaiting(at: now, dice: &dice, into: &out)
-    pump(at: now, dice: &dice, into: &out)
+    proposeNextWrite(at: now, dice: &dice, into: &out)
   }
 
   /// Stops the leader components after leadership is lost, and fails the calls that they were serving.
-  mutating func stopParts(at now: Instant, into out: inout Outbox<ManagerOrder>) {
-    let wasLeading = parts != nil || isBootstrapping
-    parts = nil
-    flight = nil
+  mutating func stopLeaderComponents(at now: Instant, into out: inout Outbox<ManagerOrder>) {
+    let wasLeading = components != nil || isBootstrapping
+    components = nil
+    pendingProposal = nil
     isBootstrapping = false
     joinsInFlight.removeAll()
     if !wasLeading { return }
     out.post(.leadershipChanged(isLeading: false))
     for (ref, call) in calls where !waitingForLeader.contains(ref) && call.forwardedAs == nil {
-      answer(ref, .refused(call.call.refusalOnLostLeadership), into: &out)
+      sendReply(ref, .refused(call.call.lostLeadershipError), into: &out)
     }
   }
 
   /// Sends the leader components' pending replies and performs their membership changes.
-  mutating func flushParts(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
-    guard parts != nil else { return }
-    for (ref, reply) in parts?.value.dispatcher.drainReplies() ?? [] { answer(ref, .dispatcher(reply), into: &out) }
-    for (ref, reply) in parts?.value.ca.drainReplies() ?? [] { answer(ref, .ca(reply), into: &out) }
-    for (ref, reply) in parts?.value.logs.drainAgentReplies() ?? [] { answer(ref, .dispatcher(reply), into: &out) }
-    for (ref, reply) in parts?.value.logs.drainClientReplies() ?? [] { answer(ref, .logs(reply), into: &out) }
-    for reply in parts?.value.control.takeAnswers() ?? [] {
-      answer(CallRef(reply.id.raw), .control(reply.result), into: &out)
+  mutating func flushComponentOutput(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+    guard components != nil else { return }
+    for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
+    for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(ref, .ca(reply), into: &out) }
+    for (ref, reply) in components?.value.logs.drainAgentReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
+    for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(ref, .logs(reply), into: &out) }
+    for reply in components?.value.control.takeAnswers() ?? [] {
+      sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
     }
-    for order in parts?.value.roles.drainOrders() ?? [] { obey(order, at: now, dice: &dice) }
+    for order in components?.value.roles.drainOrders() ?? [] { obey(order, at: now, dice: &dice) }
   }
 
   private mutating func obey(_ order: RoleManager.Order, at now: Instant, dice: inout Dice) {
@@ -310,7 +310,7 @@ public struct Manager: Sendable {
 /// An action that a manager asks its node to perform.
 public enum ManagerOrder: Sendable {
   /// Send a message on a connection.
-  case send(ConnectionID, Wire)
+  case send(ConnectionID, NodeMessage)
   /// Connect to another manager for Raft traffic and call forwarding; `peerConnected` or `peerLost` follows.
   case dialPeer(RaftID, addr: String)
   /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
@@ -324,7 +324,7 @@ public enum ManagerOrder: Sendable {
   /// Replace the log on disk with these bytes.
   case rewrite([UInt8])
   /// Deliver a reply to a call from this node.
-  indirect case answer(LocalCall, Reply)
+  indirect case answer(LocalCall, ManagerReply)
   /// The store has changed: the engine's event stream may show it.
   case changed(StoreEvent)
   /// This manager has gained or lost leadership.

@@ -34,7 +34,7 @@ struct NodeIdentity: Sendable, Archivable {
 }
 
 /// A node's swarm state, as `docker info` shows it.
-public enum LocalState: Sendable, Equatable {
+public enum LocalNodeState: Sendable, Equatable {
   /// The node is not in a swarm.
   case inactive
   /// The node is joining or rejoining a swarm.

@@ -64,10 +64,10 @@ struct NodeSecrets: Sendable, Archivable {
   }
 
   /// Encrypts a Raft log record for the disk, if there is a data key.
-  func kept(_ record: [UInt8]) -> [UInt8] { dataKey.isEmpty ? record : SealedBox.seal(record, key: dataKey) }
+  func encryptRecord(_ record: [UInt8]) -> [UInt8] { dataKey.isEmpty ? record : SealedBox.seal(record, key: dataKey) }
 
   /// Decrypts a Raft log record from the disk; nil if it is damaged.
-  func read(_ record: [UInt8]) -> [UInt8]? { dataKey.isEmpty ? record : SealedBox.open(record, key: dataKey) }
+  func decryptRecord(_ record: [UInt8]) -> [UInt8]? { dataKey.isEmpty ? record : SealedBox.open(record, key: dataKey) }
 }
 
 /// Reads and writes the node's swarm files: identity, secrets and Raft log.
@@ -98,13 +98,13 @@ extension SwarmNode {
     let secrets = swarm?.secrets ?? NodeSecrets()
     if secrets.dataKey == member.secrets.dataKey || records.isEmpty { return }
     // The record count is preserved, so that a sync in progress still covers the right records.
-    disk.replace(SwarmNode.walFile, with: records.map(secrets.kept))
+    disk.replace(SwarmNode.walFile, with: records.map(secrets.encryptRecord))
     disk.sync(SwarmNode.walFile)
   }
 
   private func readLog() -> [[UInt8]] {
     let secrets = swarm?.secrets ?? NodeSecrets()
-    return disk.records(SwarmNode.walFile).compactMap(secrets.read)
+    return disk.records(SwarmNode.walFile).compactMap(secrets.decryptRecord)
   }
 
   mutating func startWAL() {
@@ -115,11 +115,11 @@ extension SwarmNode {
 
   /// Replaces the whole Raft log on disk.
   mutating func writeWAL(_ bytes: [UInt8]) {
-    disk.replace(SwarmNode.walFile, with: [kept(bytes)])
+    disk.replace(SwarmNode.walFile, with: [encryptRecord(bytes)])
     disk.sync(SwarmNode.walFile)
   }
 
-  func kept(_ record: [UInt8]) -> [UInt8] { swarm?.secrets.kept(record) ?? record }
+  func encryptRecord(_ record: [UInt8]) -> [UInt8] { swarm?.secrets.encryptRecord(record) ?? record }
 
   func readWAL() -> RaftDurable<ManagerEntry>? {
     let bytes = readLog().flatMap { $0 }

@@ -26,20 +26,20 @@ struct SwarmMember: Sendable {
     /// When to retry, or when the current attempt times out.
     var deadline: Instant?
     /// The messages that other managers sent before Raft started; they are delivered once it has.
-    var early: [(connection: ConnectionID, wire: Wire)] = []
+    var early: [(connection: ConnectionID, wire: NodeMessage)] = []
   }
 
   static let forcedRenewalDelay = Duration.milliseconds(500)
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
-  static let joinPatience = Duration.seconds(20)
+  static let joinTimeout = Duration.seconds(20)
   /// How long after a new swarm's first node becomes active its engine still ignores store events.
-  static let foundingPatience = Duration.milliseconds(1)
-  static let raftJoinPatience = Duration.seconds(25)
+  static let foundingEventDelay = Duration.milliseconds(1)
+  static let raftJoinTimeout = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
-  static let demotionPatience = Duration.seconds(16)
+  static let demotionTimeout = Duration.seconds(16)
 
-  var state = LocalState.pending
+  var state = LocalNodeState.pending
   var identity: NodeIdentity?
   var remotes = Remotes()
   var agent: Agent?
@@ -53,7 +53,7 @@ struct SwarmMember: Sendable {
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
   /// Whether the agent tries another manager after getting no local session at startup; the node may have been demoted.
-  var asksAround = false
+  var triesOtherManager = false
   var agentCalls = Table<UInt64, AgentSession.Activity>()
   /// The agent's status report that is being sent, and the next one.
   var statusReports: [DispatcherCall] = []
@@ -76,12 +76,12 @@ struct SwarmMember: Sendable {
 
   /// The time until which the engine of a new swarm's first node ignores store events. Docker starts watching the store
   /// only once the node is active.
-  var unseenUntil: Instant?
+  var ignoresStoreEventsUntil: Instant?
 
   /// The time until which a restarted engine waits for its swarm before serving requests; nil afterwards.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Start`), `cmd/dockerd/daemon.go` (`createAndStartCluster`).
-  var startsUntil: Instant?
+  var startupDeadline: Instant?
 
   /// The request that waits for `init`, `join` or `unlock` to finish. It times out at `waitDeadline`.
   var waiting: RequestID?
@@ -99,7 +99,7 @@ struct SwarmMember: Sendable {
   var lockKey: UnlockKey?
   var knownManagers: [ManagerPeer] = []
   /// The attachments of standalone containers to swarm networks.
-  var places: [NetworkPlace] = []
+  var standaloneAttachments: [StandaloneAttachment] = []
 
   /// Whether the node accepts connections as a manager.
   var isServing: Bool { manager != nil || raftJoin != nil }
@@ -108,6 +108,6 @@ struct SwarmMember: Sendable {
   mutating func findDeadline() -> Instant? {
     var next = earliest(agent?.nextDeadline, manager?.value.findDeadline())
     next = earliest(next, earliest(certificate?.nextDeadline, raftJoin?.deadline))
-    return earliest(next, earliest(earliest(demotionDeadline, startsUntil), earliest(renewAt, waitDeadline)))
+    return earliest(next, earliest(earliest(demotionDeadline, startupDeadline), earliest(renewAt, waitDeadline)))
   }
 }

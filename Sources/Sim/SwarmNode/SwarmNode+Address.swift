@@ -28,9 +28,9 @@ extension SwarmNode {
     (ip, engine.config.address) = (address.description, address)
     saveAddress()
     if swarm?.isServing == true { listen() }
-    for connection in uses.keys {
+    for connection in connectionPurposes.keys {
       uplink.close(connection)
-      lost(connection, because: nil, at: now)
+      connectionLost(connection, because: nil, at: now)
     }
   }
 

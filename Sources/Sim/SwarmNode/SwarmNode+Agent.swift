@@ -22,7 +22,7 @@ extension SwarmNode {
   }
 
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
-  mutating func redescribe(at now: Instant) {
+  mutating func updateDescription(at now: Instant) {
     let description = describe()
     var orders = Outbox<AgentOrder>()
     swarm?.agent?.describe(description, at: now, dice: &dice, into: &orders)
@@ -40,14 +40,14 @@ extension SwarmNode {
   ) {
     switch order {
     case .connect: connectAgent(at: now, into: &orders)
-    case .call(.status, let call): report(call, at: now)
+    case .call(.status, let call): sendStatusReport(call, at: now)
     case .call(let activity, let call): callDispatcher(activity, call, at: now)
     case .disconnect:
       logFailedSession(at: now)
       disconnectAgent(at: now)
     case .log(let error): journal.add(error, at: now)
     case .registered: becomeActiveIfReady(at: now)
-    case .message(let message): heard(message, at: now)
+    case .message(let message): handleSessionMessage(message, at: now)
     case .record(let bytes):
       disk.append(bytes, to: SwarmNode.tasksFile)
       disk.sync(SwarmNode.tasksFile)
@@ -64,7 +64,7 @@ extension SwarmNode {
     swarm?.agentAttempts += 1
     let asksAround =
       isStarting && swarm?.manager != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
-    swarm?.asksAround = asksAround
+    swarm?.triesOtherManager = asksAround
     let own = swarm?.identity?.advertiseAddr
     let other = asksAround ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
     if swarm?.manager != nil, other == nil {
@@ -79,13 +79,13 @@ extension SwarmNode {
       return
     }
     let connection = uplink.dial(to: address)
-    uses[connection] = .agent(peer)
+    connectionPurposes[connection] = .agent(peer)
     swarm?.agentChannel = .remote(connection, peer)
   }
 
   /// Sends a task status report. A local manager replies immediately, which triggers the next report, so reports are
   /// queued and sent in a loop: recursion would overflow the stack with a few hundred tasks.
-  private mutating func report(_ call: DispatcherCall, at now: Instant) {
+  private mutating func sendStatusReport(_ call: DispatcherCall, at now: Instant) {
     swarm?.statusReports.append(call)
     guard swarm?.statusReports.count == 1 else { return }
     while let next = swarm?.statusReports.first {
@@ -123,7 +123,7 @@ extension SwarmNode {
     switch swarm?.agentChannel {
     case .remote(let connection, let peer):
       swarm?.remotes.failed(peer)
-      uses[connection] = nil
+      connectionPurposes[connection] = nil
       uplink.close(connection)
     case .local:
       var out = Outbox<ManagerOrder>()
@@ -136,8 +136,8 @@ extension SwarmNode {
     failRequestCalls()
   }
 
-  mutating func toAgent(_ reply: Reply, _ number: UInt64, at now: Instant) {
-    guard let activity = swarm?.agentCalls[number] else { return toRequest(reply, number) }
+  mutating func deliverAgentReply(_ reply: ManagerReply, _ number: UInt64, at now: Instant) {
+    guard let activity = swarm?.agentCalls[number] else { return deliverRequestReply(reply, number) }
     if reply.isLast { swarm?.agentCalls[number] = nil }
     var news = Outbox<AgentSession.Order>()
     switch reply {
@@ -156,7 +156,7 @@ extension SwarmNode {
   }
 
   /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
-  private mutating func heard(_ message: SessionMessage, at now: Instant) {
+  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
     for peer in message.managers { swarm?.remotes.listed(peer) }
     swarm?.remotes.keepOnly(message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
@@ -167,7 +167,7 @@ extension SwarmNode {
     if !message.trustRoot.isEmpty, swarm?.identity?.trust.trustRoot != message.trustRoot {
       swarm?.identity?.trust.trustRoot = message.trustRoot
       saveIdentity()
-      redescribe(at: now)
+      updateDescription(at: now)
     }
     if swarm?.identity?.remotes != swarm?.remotes {
       let remotes = swarm?.remotes ?? Remotes()
@@ -187,22 +187,22 @@ extension SwarmNode {
     else { return }
     if member.identity?.certificate.role == .manager && member.manager == nil { return }
     swarm?.state = .active
-    swarm?.startsUntil = nil
+    swarm?.startupDeadline = nil
     engine.isInSwarm = true
     swarm?.joinAddr = nil
     swarm?.waitDeadline = nil
-    if member.unseenUntil != nil, let object = member.manager?.value.store.nodes[node] {
+    if member.ignoresStoreEventsUntil != nil, let object = member.manager?.value.store.nodes[node] {
       // A real engine starts watching just before its node becomes ready, so that is the only founding event it sees.
       var before = object.value
       before.status.state = .unknown
       storeEvents.append(.node(old: Shared(before), new: object))
-      swarm?.unseenUntil = now + SwarmMember.foundingPatience
+      swarm?.ignoresStoreEventsUntil = now + SwarmMember.foundingEventDelay
     }
     if let waiting = member.waiting {
       swarm?.waiting = nil
       completions.append((waiting, .swarm(.success(node))))
     }
-    releaseLeftPlaces(at: now)
+    releaseStaleAttachments(at: now)
   }
 
   mutating func wakeSwarm(at now: Instant) {
@@ -228,15 +228,15 @@ extension SwarmNode {
     }
     if let due = swarm?.raftJoin?.deadline, due <= now {
       if let connection = swarm?.raftJoin?.connection {
-        uses[connection] = nil
+        connectionPurposes[connection] = nil
         uplink.close(connection)
       }
       swarm?.raftJoin?.connection = nil
       startRaftJoin(at: now)
     }
     if let due = swarm?.renewAt, due <= now { renewCertificate(at: now) }
-    if let due = swarm?.demotionDeadline, due <= now { demotionOverdue(at: now) }
-    if let due = swarm?.startsUntil, due <= now { swarm?.startsUntil = nil }
+    if let due = swarm?.demotionDeadline, due <= now { handleDemotionTimeout(at: now) }
+    if let due = swarm?.startupDeadline, due <= now { swarm?.startupDeadline = nil }
     if let due = swarm?.waitDeadline, due <= now {
       swarm?.waitDeadline = nil
       if let waiting = swarm?.waiting {

@@ -59,7 +59,7 @@ extension SwarmNode {
       }
     case .disconnect: disconnectCertificate(at: now)
     case .obtained(let certificate, let key, let trust):
-      obtained(certificate, key, trust, at: now)
+      installCertificate(certificate, key, trust, at: now)
     case .failed(let refusal): certificateFailed(refusal, at: now)
     }
   }
@@ -70,7 +70,7 @@ extension SwarmNode {
     disconnectCertificate(at: now)
     // If this manager's agent had to connect to another manager, the certificate request goes there too.
     let other: String? =
-      if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.asksAround == true { peer.addr } else { nil }
+      if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.triesOtherManager == true { peer.addr } else { nil }
     if swarm?.manager != nil, other == nil {
       swarm?.certificateChannel = .local
       swarm?.certificate?.connected(at: now, into: &orders)
@@ -82,28 +82,28 @@ extension SwarmNode {
       return
     }
     let connection = uplink.dial(to: address)
-    uses[connection] = .certificate(addr)
+    connectionPurposes[connection] = .certificate(addr)
     swarm?.certificateChannel = .remote(connection)
   }
 
   private mutating func disconnectCertificate(at now: Instant) {
     if case .remote(let connection)? = swarm?.certificateChannel {
-      uses[connection] = nil
+      connectionPurposes[connection] = nil
       uplink.close(connection)
     }
     swarm?.certificateChannel = nil
   }
 
-  mutating func toCertificate(_ reply: Reply, at now: Instant) {
+  mutating func deliverCertificateReply(_ reply: ManagerReply, at now: Instant) {
     var orders = Outbox<CertificateRequest.Order>()
     switch reply {
     case .ca(.root) where isRootInvalid(at: now):
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
       disconnectCertificate(at: now)
       return certificateFailed(APIError(.system, text), at: now)
-    case .ca(let answer): swarm?.certificate?.answered(answer, at: now, dice: &dice, into: &orders)
+    case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, dice: &dice, into: &orders)
     case .refused(let error):
-      swarm?.certificate?.answered(.refused(error), at: now, dice: &dice, into: &orders)
+      swarm?.certificate?.handleReply(.refused(error), at: now, dice: &dice, into: &orders)
     case .dispatcher, .joined, .control, .logs: break
     }
     obey(&orders, at: now)
@@ -117,7 +117,7 @@ extension SwarmNode {
     return skew != .zero && !(Duration.minutes(-5)...Duration.seconds(630_720_000)).contains(now + skew - .zero)
   }
 
-  private mutating func obtained(
+  private mutating func installCertificate(
     _ certificate: Certificate, _ key: [UInt8], _ trust: TrustInfo, at now: Instant
   ) {
     disconnectCertificate(at: now)
@@ -140,7 +140,7 @@ extension SwarmNode {
     saveSecrets()
     // A worker stores nothing that needs autolock.
     if certificate.role == .worker { lock(with: nil) }
-    redescribe(at: now)
+    updateDescription(at: now)
     scheduleRenewal(at: now)
     let hasManager = swarm?.manager != nil || swarm?.raftJoin != nil
     if certificate.role == .worker { swarm?.demotionDeadline = nil }
@@ -156,10 +156,10 @@ extension SwarmNode {
   }
 
   /// Handles a manager removed from Raft without a worker certificate: first requests one, and next time rejoins Raft.
-  mutating func demotionOverdue(at now: Instant) {
+  mutating func handleDemotionTimeout(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true
-      swarm?.demotionDeadline = now + SwarmMember.demotionPatience
+      swarm?.demotionDeadline = now + SwarmMember.demotionTimeout
       if swarm?.certificate == nil { renewCertificate(at: now) }
       return
     }

@@ -23,27 +23,27 @@ extension SwarmNode {
 
   /// Closes all connections without notifying the node's components.
   mutating func closeConnections() {
-    for connection in uses.keys { uplink.close(connection) }
-    uses.removeAll()
+    for connection in connectionPurposes.keys { uplink.close(connection) }
+    connectionPurposes.removeAll()
   }
 
   mutating func connected(_ connection: ConnectionID, at now: Instant) {
     if hasExpired(at: now) || distrustsPeers(at: now) {
       // The TLS handshake fails if a certificate is outside its validity period.
       uplink.close(connection)
-      lost(connection, because: nil, at: now)
+      connectionLost(connection, because: nil, at: now)
       return
     }
-    switch uses[connection] {
+    switch connectionPurposes[connection] {
     case nil, .inbound: break
     case .peer:
       var out = Outbox<ManagerOrder>()
       swarm?.manager?.value.peerConnected(connection, at: now, dice: &dice, into: &out)
       obey(&out, at: now)
     case .probe(let ref, _):
-      uses[connection] = nil
+      connectionPurposes[connection] = nil
       uplink.close(connection)
-      probed(ref, refusal: nil, at: now)
+      reportProbeResult(ref, refusal: nil, at: now)
     case .agent:
       var orders = Outbox<AgentOrder>()
       swarm?.agent?.connected(at: now, into: &orders)
@@ -57,10 +57,10 @@ extension SwarmNode {
   }
 
   /// Handles a connection that has closed, or that could not be made for the reason in `failure`.
-  mutating func lost(
+  mutating func connectionLost(
     _ connection: ConnectionID, because failure: DialFailure?, at now: Instant
   ) {
-    guard let use = uses.removeValue(connection) else { return }
+    guard let use = connectionPurposes.removeValue(connection) else { return }
     switch use {
     case .inbound:
       var out = Outbox<ManagerOrder>()
@@ -70,9 +70,9 @@ extension SwarmNode {
       var out = Outbox<ManagerOrder>()
       swarm?.manager?.value.peerLost(connection, at: now, dice: &dice, into: &out)
       obey(&out, at: now)
-    case .probe(let ref, let addr): probed(ref, refusal: dialRefusal(addr, failure), at: now)
+    case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
     case .agent(let peer):
-      let refusal = dialRefusal(peer.addr, failure)
+      let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
       var orders = Outbox<AgentOrder>()
       swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
@@ -80,60 +80,60 @@ extension SwarmNode {
     case .certificate(let addr):
       swarm?.certificateChannel = nil
       var orders = Outbox<CertificateRequest.Order>()
-      let refusal = dialRefusal(addr, failure)
+      let refusal = dialError(addr, failure)
       swarm?.certificate?.disconnected(refusal, at: now, into: &orders)
       obey(&orders, at: now)
-    case .raftJoin(let addr): raftJoinFailed(dialRefusal(addr, failure), at: now)
+    case .raftJoin(let addr): raftJoinFailed(dialError(addr, failure), at: now)
     }
   }
 
   mutating func received(
-    _ wire: Wire, on connection: ConnectionID, at now: Instant
+    _ wire: NodeMessage, on connection: ConnectionID, at now: Instant
   ) {
-    switch uses[connection] {
+    switch connectionPurposes[connection] {
     case nil, .probe: break
     case .inbound(let ip):
       if hasExpired(at: now) {
         uplink.close(connection)
-        lost(connection, because: nil, at: now)
+        connectionLost(connection, because: nil, at: now)
         return
       }
       if swarm?.manager == nil {
         swarm?.raftJoin?.early.append((connection, wire))
         return
       }
-      toManager(wire, on: connection, from: ip, at: now)
-    case .peer: toManager(wire, on: connection, from: ip, at: now)
+      deliverToManager(wire, on: connection, from: ip, at: now)
+    case .peer: deliverToManager(wire, on: connection, from: ip, at: now)
     case .agent:
       guard case .reply(let number, let reply) = wire else { return }
-      toAgent(reply, number, at: now)
+      deliverAgentReply(reply, number, at: now)
     case .certificate:
       guard case .reply(_, let reply) = wire else { return }
-      toCertificate(reply, at: now)
+      deliverCertificateReply(reply, at: now)
     case .raftJoin:
       guard case .reply(_, let reply) = wire else { return }
-      raftJoinAnswered(reply, on: connection, at: now)
+      handleRaftJoinReply(reply, on: connection, at: now)
     }
   }
 
-  private mutating func toManager(
-    _ wire: Wire, on connection: ConnectionID, from ip: String, at now: Instant
+  private mutating func deliverToManager(
+    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
     var out = Outbox<ManagerOrder>()
     swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, dice: &dice, into: &out)
     obey(&out, at: now)
   }
 
-  private mutating func probed(
+  private mutating func reportProbeResult(
     _ ref: CallRef, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerOrder>()
-    swarm?.manager?.value.probed(ref, refusal: refusal, at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, dice: &dice, into: &out)
     obey(&out, at: now)
   }
 
   /// Returns the error for a failed or closed connection. Source: Go `net.OpError`, as gRPC wraps it.
-  private func dialRefusal(_ addr: String, _ failure: DialFailure?) -> APIError {
+  private func dialError(_ addr: String, _ failure: DialFailure?) -> APIError {
     let dialled = "connection error: desc = \"transport: Error while dialing: dial tcp \(addr): "
     return switch failure {
     case .refused: APIError(ControlError(.unavailable, dialled + "connect: connection refused\""))

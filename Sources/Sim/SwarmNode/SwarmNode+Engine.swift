@@ -18,7 +18,7 @@ extension SwarmNode {
     _ change: (inout Engine, inout Outbox<EngineNotice>) throws(Refusal) -> Result
   ) throws(Refusal) -> Result {
     var out = Outbox<EngineNotice>()
-    defer { take(&out, at: now) }
+    defer { deliverEngineNotices(&out, at: now) }
     // The error for a missing network depends on whether the engine is in a swarm.
     engine.isInSwarm = swarm != nil
     return try change(&engine, &out)
@@ -34,11 +34,11 @@ extension SwarmNode {
   /// connection. The reply arrives as a completion.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
-  public mutating func askAsNode(
+  public mutating func sendNodeRequest(
     _ request: ControlRequest, for id: RequestID, at now: Instant
   ) {
     if swarm?.manager != nil {
-      control(request, for: id, at: now)
+      sendControlRequest(request, for: id, at: now)
       return
     }
     guard case .remote(let connection, _)? = swarm?.agentChannel else {
@@ -52,7 +52,7 @@ extension SwarmNode {
     uplink.send(.call(number, .control(request), caller), on: connection)
   }
 
-  mutating func toRequest(_ reply: Reply, _ number: UInt64) {
+  mutating func deliverRequestReply(_ reply: ManagerReply, _ number: UInt64) {
     guard let id = swarm?.requestCalls.removeValue(number) else { return }
     switch reply {
     case .control(let result): completions.append((id, .control(result)))

@@ -6,7 +6,7 @@ import SwarmManager
 import SwarmModel
 
 /// An event from the host, for a node that runs as a `dockerd` process on the user's machine.
-public enum MachineWord: Sendable {
+public enum HostedDaemonEvent: Sendable {
   /// The daemon has read its configuration again.
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
@@ -51,7 +51,7 @@ extension SwarmNode {
   }
 
   /// Handles an event from the host machine.
-  public mutating func hear(_ word: MachineWord, at now: Instant) {
+  public mutating func handleHostEvent(_ word: HostedDaemonEvent, at now: Instant) {
     if !isUp { return }
     switch word {
     case .reloaded(let flags):
@@ -61,15 +61,15 @@ extension SwarmNode {
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
       changeEngine(at: now) { engine, out in engine.post(event, into: &out) }
-      redescribe(at: now)
-    case .cannotListen(let reason): giveUpListening(reason, at: now)
+      updateDescription(at: now)
+    case .cannotListen(let reason): handleListenFailure(reason, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
       changeEngine(at: now) { engine, out in engine.signal(name, process: pid, at: now, into: &out) }
     case .found(let plugin):
       if engine.plugins.contains(plugin) { return }
       engine.plugins.append(plugin)
-      redescribe(at: now)
+      updateDescription(at: now)
     }
   }
 
@@ -78,12 +78,12 @@ extension SwarmNode {
   /// **Differs from Docker:** the node does not retry by itself.
   ///
   /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`, `Join`), `daemon/cluster/noderunner.go` (`handleNodeExit`).
-  private mutating func giveUpListening(_ reason: String, at now: Instant) {
+  private mutating func handleListenFailure(_ reason: String, at now: Instant) {
     guard let address = managerAddress, let member = swarm, let identity = member.identity else { return }
     let refusal = APIError.cannotListen(on: address, reason)
     if let waiting = member.waiting {
       completions.append((waiting, .swarm(.failure(refusal))))
-      if !member.isFromDisk { return endSwarm(Departure(request: nil, node: identity.node), at: now) }
+      if !member.isFromDisk { return endSwarm(PendingLeave(request: nil, node: identity.node), at: now) }
     }
     closeConnections()
     uplink.unlisten(at: address)

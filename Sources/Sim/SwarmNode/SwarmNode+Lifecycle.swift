@@ -46,9 +46,9 @@ extension SwarmNode {
     var member = SwarmMember()
     member.identity = identity
     member.advertisedIP = advertise.ip
-    member.unseenUntil = .distantFuture
+    member.ignoresStoreEventsUntil = .distantFuture
     member.waiting = id
-    member.waitDeadline = now + SwarmMember.joinPatience
+    member.waitDeadline = now + SwarmMember.joinTimeout
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
     var bootstrap = Bootstrap()
     bootstrap.cluster = cluster
@@ -92,7 +92,7 @@ extension SwarmNode {
     member.joinListen = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     member.advertisedIP = advertise.ip
     member.waiting = id
-    member.waitDeadline = now + SwarmMember.joinPatience
+    member.waitDeadline = now + SwarmMember.joinTimeout
     member.knownManagers = [ManagerPeer(node: nil, addr: request.remote.description)]
     member.certificate = CertificateRequest(
       .join(token, text: request.token, availability: request.availability), dice: &dice)
@@ -104,7 +104,7 @@ extension SwarmNode {
 
   /// Unlocks a locked manager with the unlock key.
   public mutating func unlock(_ key: String, for id: RequestID, at now: Instant) {
-    if let refusal = standing.unlockRefusal {
+    if let refusal = swarmStatus.unlockError {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
@@ -121,7 +121,7 @@ extension SwarmNode {
     swarm?.secrets = secrets
     swarm?.lockKey = key
     swarm?.waiting = id
-    swarm?.waitDeadline = now + SwarmMember.joinPatience
+    swarm?.waitDeadline = now + SwarmMember.joinTimeout
     startMember(at: now)
   }
 
@@ -131,24 +131,24 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.notInSwarm))))
       return
     }
-    if !force, let refusal = objectionToLeaving(member) {
+    if !force, let refusal = leaveError(member) {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
     let node = member.identity?.node ?? NodeID(raw: 0)
     if let waiting = member.waiting { completions.append((waiting, .swarm(.failure(.joinTimeout)))) }
-    endSwarm(Departure(request: id, node: node), at: now)
+    endSwarm(PendingLeave(request: id, node: node), at: now)
   }
 
   /// Completes a pending leave once the last task container has been removed.
-  mutating func departIfEmpty() {
+  mutating func finishLeavingIfDrained() {
     guard let left = departure, !engine.containers.contains(where: { $0.task != nil }) else { return }
     departure = nil
     for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
     if let request = left.request { completions.append((request, .swarm(.success(left.node)))) }
   }
 
-  private func objectionToLeaving(_ member: SwarmMember) -> APIError? {
+  private func leaveError(_ member: SwarmMember) -> APIError? {
     if member.state == .locked { return .leaveLocked }
     guard let manager = member.manager?.value else { return nil }
     let view = manager.view
@@ -159,7 +159,7 @@ extension SwarmNode {
   }
 
   /// Tears down the node's swarm membership: connections, task containers and files.
-  mutating func endSwarm(_ left: Departure, at now: Instant) {
+  mutating func endSwarm(_ left: PendingLeave, at now: Instant) {
     closeConnections()
     unlisten()
     failRequests(.inactive)
@@ -178,12 +178,12 @@ extension SwarmNode {
     }
     notices += out.drain()
     let files = [
-      SwarmNode.identityFile, SwarmNode.secretsFile, SwarmNode.walFile, SwarmNode.tasksFile, SwarmNode.placesFile,
+      SwarmNode.identityFile, SwarmNode.secretsFile, SwarmNode.walFile, SwarmNode.tasksFile, SwarmNode.attachmentsFile,
     ]
     for file in files { disk.remove(file) }
     discardFolderEdits()
     departure = left
-    departIfEmpty()
+    finishLeavingIfDrained()
   }
 
   /// Keeps the cluster's data, with this node as its only manager.
@@ -191,7 +191,7 @@ extension SwarmNode {
     _ request: InitRequest, for id: RequestID, at now: Instant
   ) {
     guard let identity = swarm?.identity, swarm?.manager != nil else {
-      completions.append((id, .swarm(.failure(SwarmStanding.worker.managerRefusal ?? .notInSwarm))))
+      completions.append((id, .swarm(.failure(NodeSwarmStatus.worker.notManagerError ?? .notInSwarm))))
       return
     }
     closeConnections()
@@ -214,7 +214,7 @@ extension SwarmNode {
       .restarting(
         node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, dice: &dice))
     swarm = member
-    readPlaces()
+    loadAttachments()
     scheduleRenewal(at: now)
     beginManager(at: now)
     startAgent(at: now)
@@ -232,7 +232,7 @@ extension SwarmNode {
     member.knownManagers = identity.remotes.peers
     member.advertisedIP = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort)?.ip ?? ip
     swarm = member
-    readPlaces()
+    loadAttachments()
     // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
     switch disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.read) {
@@ -242,9 +242,9 @@ extension SwarmNode {
       return
     case nil: break
     }
-    swarm?.startsUntil = now + SwarmMember.joinPatience
+    swarm?.startupDeadline = now + SwarmMember.joinTimeout
     startMember(at: now)
-    if case .error? = swarm?.state { swarm?.startsUntil = nil }
+    if case .error? = swarm?.state { swarm?.startupDeadline = nil }
   }
 
   /// Starts the manager and the agent, at boot or after an unlock.
@@ -252,7 +252,7 @@ extension SwarmNode {
     guard let identity = swarm?.identity else { return }
     if hasExpired(at: now) || distrustsPeers(at: now) {
       // An invalid certificate cannot be renewed, so the node stays out until it leaves and joins again.
-      let text = expiredText(identity.certificate, at: now + engine.condition.clockSkew)
+      let text = invalidCertificateMessage(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
       journal.add(LoggedError("cluster exited with error", cause: text), at: now)
       if let waiting = swarm?.waiting {
@@ -281,7 +281,7 @@ extension SwarmNode {
   /// Returns the error message of a node whose stored certificate is expired or not yet valid.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`ValidateCertChain`), `node/node.go` (`loadSecurityConfig`).
-  private func expiredText(_ certificate: Certificate, at now: Instant) -> String {
+  private func invalidCertificateMessage(_ certificate: Certificate, at now: Instant) -> String {
     let (side, bound) =
       now < certificate.notBefore ? ("before", certificate.notBefore) : ("after", certificate.notAfter)
     let (end, today) = (Epoch.fixed.date(bound), Epoch.fixed.date(now))

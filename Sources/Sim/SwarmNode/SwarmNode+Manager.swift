@@ -11,10 +11,10 @@ import SwarmWorker
 /// Drives the manager: performs its disk and network actions, and delivers its replies to callers on this node.
 extension SwarmNode {
   /// Sends a control API request for an Engine API request. The reply arrives as a completion.
-  public mutating func control(
+  public mutating func sendControlRequest(
     _ request: ControlRequest, for id: RequestID, at now: Instant
   ) {
-    if let refusal = standing.managerRefusal {
+    if let refusal = swarmStatus.notManagerError {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
@@ -26,7 +26,7 @@ extension SwarmNode {
   }
 
   /// Subscribes an Engine API request to service or task logs. The lines arrive as completions.
-  public mutating func logs(
+  public mutating func subscribeToLogs(
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {
     var out = Outbox<ManagerOrder>()
@@ -46,7 +46,7 @@ extension SwarmNode {
   }
 
   /// The node's swarm status, which decides whether its API accepts manager requests.
-  public var standing: SwarmStanding {
+  public var swarmStatus: NodeSwarmStatus {
     guard let member = swarm else { return .inactive }
     if member.state == .locked { return .locked }
     if member.manager != nil { return .manager }
@@ -79,24 +79,24 @@ extension SwarmNode {
     case .dialPeer(let id, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       let connection = uplink.dial(to: address)
-      uses[connection] = .peer
+      connectionPurposes[connection] = .peer
       swarm?.manager?.value.peerDialled(id, on: connection)
     case .probe(let ref, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
-      uses[uplink.dial(to: address)] = .probe(ref, addr: addr)
+      connectionPurposes[uplink.dial(to: address)] = .probe(ref, addr: addr)
     case .close(let connection):
-      uses[connection] = nil
+      connectionPurposes[connection] = nil
       uplink.close(connection)
     case .persist(let pieces):
       if engine.condition.isDiskFull { raftReserve -= pieces.reduce(0) { $0 + $1.count } }
       if raftReserve < 0 { return stopRaft(because: Self.fullDiskError, at: now) }
-      for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
+      for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
       swarm?.wantsSync = true
-    case .note(let pieces): for piece in pieces { disk.append(kept(piece), to: SwarmNode.walFile) }
+    case .note(let pieces): for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
     case .rewrite(let bytes): writeWAL(bytes)
-    case .answer(let local, let reply): answer(local, reply, at: now)
+    case .answer(let local, let reply): deliverLocalReply(local, reply, at: now)
     case .changed(let event):
-      if now >= swarm?.unseenUntil ?? now { storeEvents.append(event) }
+      if now >= swarm?.ignoresStoreEventsUntil ?? now { storeEvents.append(event) }
       if case .cluster(_, let new?) = event {
         // A manager encrypts its data with the cluster's unlock key as soon as it learns the key.
         lock(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
@@ -106,17 +106,17 @@ extension SwarmNode {
     case .leadershipChanged: break
     case .removed:
       stopManager(at: now)
-      swarm?.demotionDeadline = now + SwarmMember.demotionPatience
+      swarm?.demotionDeadline = now + SwarmMember.demotionTimeout
       swarm?.hasAskedForDemotion = false
     }
   }
 
-  private mutating func answer(
-    _ local: LocalCall, _ reply: Reply, at now: Instant
+  private mutating func deliverLocalReply(
+    _ local: LocalCall, _ reply: ManagerReply, at now: Instant
   ) {
     switch local {
-    case .agent(let number): toAgent(reply, number, at: now)
-    case .certificate: toCertificate(reply, at: now)
+    case .agent(let number): deliverAgentReply(reply, number, at: now)
+    case .certificate: deliverCertificateReply(reply, at: now)
     case .request(let id):
       switch reply {
       case .control(let result): completions.append((id, .control(result)))
@@ -142,10 +142,10 @@ extension SwarmNode {
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
     if !keepingLog { failRequests(.worker) }
-    for (connection, use) in uses {
+    for (connection, use) in connectionPurposes {
       switch use {
       case .inbound, .peer, .probe, .raftJoin:
-        uses[connection] = nil
+        connectionPurposes[connection] = nil
         uplink.close(connection)
       case .agent, .certificate: break
       }
@@ -169,8 +169,8 @@ extension SwarmNode {
   }
 
   /// Fails the pending requests of this node's manager, with the error for the given status.
-  mutating func failRequests(_ standing: SwarmStanding) {
-    guard let refusal = standing.managerRefusal else { return }
+  mutating func failRequests(_ standing: NodeSwarmStatus) {
+    guard let refusal = standing.notManagerError else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .swarm(.failure(refusal))))
     }
@@ -189,14 +189,14 @@ extension SwarmNode {
       return
     }
     let connection = uplink.dial(to: address)
-    uses[connection] = .raftJoin(addr: addr)
+    connectionPurposes[connection] = .raftJoin(addr: addr)
     swarm?.raftJoin?.connection = connection
-    swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPatience
+    swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinTimeout
   }
 
   mutating func askToJoinRaft(on connection: ConnectionID, at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    let call = Call.join(node: identity.node, addr: identity.advertiseAddr)
+    let call = ManagerCall.join(node: identity.node, addr: identity.advertiseAddr)
     uplink.send(
       .call(0, call, Caller(node: identity.node, ip: advertisedIP)), on: connection)
   }
@@ -209,17 +209,17 @@ extension SwarmNode {
       let text = "manager stopped: can't initialize raft node: \(refusal.message)"
       completions.append((waiting, .swarm(.failure(APIError(.system, text)))))
       swarm?.waiting = nil
-      endSwarm(Departure(request: nil, node: nodeID ?? NodeID(raw: 0)), at: now)
+      endSwarm(PendingLeave(request: nil, node: nodeID ?? NodeID(raw: 0)), at: now)
       return
     }
     swarm?.raftJoin?.connection = nil
     swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
   }
 
-  mutating func raftJoinAnswered(
-    _ reply: Reply, on connection: ConnectionID, at now: Instant
+  mutating func handleRaftJoinReply(
+    _ reply: ManagerReply, on connection: ConnectionID, at now: Instant
   ) {
-    uses[connection] = nil
+    connectionPurposes[connection] = nil
     uplink.close(connection)
     guard case .joined(let id, let members) = reply, let identity = swarm?.identity else {
       guard case .refused(let error) = reply, error.code == .unavailable else {
@@ -240,7 +240,7 @@ extension SwarmNode {
     startWAL()
     beginManager(at: now)
     for (source, wire) in early {
-      guard case .inbound = uses[source] else { continue }
+      guard case .inbound = connectionPurposes[source] else { continue }
       received(wire, on: source, at: now)
     }
     becomeActiveIfReady(at: now)

@@ -6,7 +6,7 @@ import SwarmManager
 import SwarmModel
 
 /// The attachment of a standalone container to a swarm network.
-public struct NetworkPlace: Sendable, Equatable {
+public struct StandaloneAttachment: Sendable, Equatable {
   /// The attached container.
   public private(set) var container = ContainerID()
   /// The swarm network.
@@ -20,7 +20,7 @@ public struct NetworkPlace: Sendable, Equatable {
   }
 }
 
-extension NetworkPlace: Archivable {
+extension StandaloneAttachment: Archivable {
   /// Creates an empty value to decode into.
   public init() {}
   /// Archives the container, network and task IDs.
@@ -40,33 +40,33 @@ extension NetworkPlace: Archivable {
 /// Source: moby/moby `daemon/cluster/networks.go` (`WaitForDetachment`).
 extension SwarmNode {
   /// The request ID used for releases, whose replies are ignored.
-  private static let nobody = RequestID(.max)
+  private static let releaseRequestID = RequestID(.max)
 
   /// Records a container's attachment, which is released when the container stops.
-  public mutating func hold(_ place: NetworkPlace) {
-    swarm?.places.append(place)
-    savePlaces()
+  public mutating func addAttachment(_ place: StandaloneAttachment) {
+    swarm?.standaloneAttachments.append(place)
+    saveAttachments()
   }
 
   /// Releases a container's attachment to one network, or to all networks if `network` is nil.
-  public mutating func releasePlaces(
+  public mutating func releaseAttachments(
     of container: ContainerID, on network: EngineNetworkID? = nil, at now: Instant
   ) {
-    release(places.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
+    release(standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
   }
 
-  mutating func releasePlaces(after notice: EngineNotice, at now: Instant) {
+  mutating func releaseAttachments(after notice: EngineNotice, at now: Instant) {
     switch notice {
     case .died(let id, _):
-      if engine.container(id)?.state.status != .restarting { releasePlaces(of: id, at: now) }
-    case .removed(let id): releasePlaces(of: id, at: now)
+      if engine.container(id)?.state.status != .restarting { releaseAttachments(of: id, at: now) }
+    case .removed(let id): releaseAttachments(of: id, at: now)
     default: break
     }
   }
 
   /// Releases the attachments of containers that stopped before the node became active.
-  mutating func releaseLeftPlaces(at now: Instant) {
-    let left = places.filter { place in
+  mutating func releaseStaleAttachments(at now: Instant) {
+    let left = standaloneAttachments.filter { place in
       guard let container = engine.container(place.container) else { return true }
       let isUp = container.endpoints.contains { $0.network == place.network && $0.isUp }
       return !isUp && container.state.status != .restarting
@@ -74,31 +74,31 @@ extension SwarmNode {
     release(left, at: now)
   }
 
-  private mutating func release(_ gone: [NetworkPlace], at now: Instant) {
+  private mutating func release(_ gone: [StandaloneAttachment], at now: Instant) {
     guard !gone.isEmpty, localState == .active, let own = nodeID else { return }
-    swarm?.places.removeAll(where: gone.contains)
-    savePlaces()
+    swarm?.standaloneAttachments.removeAll(where: gone.contains)
+    saveAttachments()
     for place in gone {
-      askAsNode(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.nobody, at: now)
+      sendNodeRequest(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in
         container.endpoints.contains { $0.network == place.network && (container.task != nil || $0.isUp) }
       }
-      let isAwaited = places.contains { $0.network == place.network }
+      let isAwaited = standaloneAttachments.contains { $0.network == place.network }
       if !isUsed && !isAwaited { engine.removeSwarmNetwork(place.network) }
     }
   }
 
-  private var places: [NetworkPlace] { swarm?.places ?? [] }
+  private var standaloneAttachments: [StandaloneAttachment] { swarm?.standaloneAttachments ?? [] }
 
   // MARK: Disk
 
-  mutating func readPlaces() {
-    swarm?.places = disk.records(SwarmNode.placesFile).compactMap { NetworkPlace(archived: $0) }
+  mutating func loadAttachments() {
+    swarm?.standaloneAttachments = disk.records(SwarmNode.attachmentsFile).compactMap { StandaloneAttachment(archived: $0) }
   }
 
-  private mutating func savePlaces() {
-    disk.replace(SwarmNode.placesFile, with: places.map { $0.archived() })
-    disk.sync(SwarmNode.placesFile)
+  private mutating func saveAttachments() {
+    disk.replace(SwarmNode.attachmentsFile, with: standaloneAttachments.map { $0.archived() })
+    disk.sync(SwarmNode.attachmentsFile)
   }
 }

@@ -20,7 +20,7 @@ import Workloads
 /// Source: moby/moby `daemon/cluster`; moby/swarmkit `node/node.go`.
 public struct SwarmNode: Sendable {
   /// The purpose of one of this node's connections.
-  enum Use: Sendable {
+  enum ConnectionPurpose: Sendable {
     /// Another node has connected to this manager from this address.
     case inbound(ip: String)
     /// This manager's connection to another Raft member.
@@ -51,13 +51,13 @@ public struct SwarmNode: Sendable {
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
   /// The node's pending network operations, which the world performs.
-  public var uplink = Uplink<Wire>()
+  public var uplink = Uplink<NodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
   var swarm: SwarmMember?
   /// A leave that is waiting for the last task container to be removed.
-  var departure: Departure?
-  var uses = Table<ConnectionID, Use>()
+  var departure: PendingLeave?
+  var connectionPurposes = Table<ConnectionID, ConnectionPurpose>()
   var dice: Dice
   /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize
@@ -69,7 +69,7 @@ public struct SwarmNode: Sendable {
   public internal(set) var storeEvents: [StoreEvent] = []
 
   /// A pending leave: the node's former ID, and the request to answer once its last task container is gone.
-  struct Departure: Sendable {
+  struct PendingLeave: Sendable {
     var request: RequestID?
     var node: NodeID
   }
@@ -78,7 +78,7 @@ public struct SwarmNode: Sendable {
   static let identityFile = "swarm"
   static let secretsFile = "swarm-node.key"
   static let tasksFile = "tasks"
-  static let placesFile = "places"
+  static let attachmentsFile = "places"
   /// Source: etcd-io/etcd `server/storage/wal/wal.go` (`SegmentSizeBytes`).
   static let raftSegmentSize: Int = 64_000_000
   /// The default port on which managers listen.
@@ -124,7 +124,7 @@ public struct SwarmNode: Sendable {
     _modify { yield &docker.value }
   }
   /// The node's swarm state, as `docker info` shows it.
-  public var localState: LocalState { swarm?.state ?? .inactive }
+  public var localState: LocalNodeState { swarm?.state ?? .inactive }
   /// The node's swarm ID; nil outside a swarm or before one is assigned.
   public var nodeID: NodeID? { swarm?.identity?.node }
   /// The node's manager; nil on a worker.
@@ -196,20 +196,20 @@ public struct SwarmNode: Sendable {
 
   /// Handles a network event for this node.
   public mutating func handle(
-    _ notice: NetworkNotice<Wire>, at now: Instant, ips: (HostID) -> String
+    _ notice: NetworkNotice<NodeMessage>, at now: Instant, ips: (HostID) -> String
   ) {
     if !isUp { return }
     switch notice {
     case .accepted(let connection, let from):
       if swarm?.isServing == true, !distrustsPeers(at: now) {
-        uses[connection] = .inbound(ip: hosted == nil ? ips(from) : ip)
+        connectionPurposes[connection] = .inbound(ip: hosted == nil ? ips(from) : ip)
       } else {
         uplink.close(connection)
       }
     case .connected(let connection): connected(connection, at: now)
     case .failed(let connection, let failure):
-      lost(connection, because: failure, at: now)
-    case .closed(let connection): lost(connection, because: nil, at: now)
+      connectionLost(connection, because: failure, at: now)
+    case .closed(let connection): connectionLost(connection, because: nil, at: now)
     case .received(let connection, let wire): received(wire, on: connection, at: now)
     }
     advanceEngine(at: now)
@@ -235,7 +235,7 @@ public struct SwarmNode: Sendable {
   // MARK: Events
 
   /// Whether completions, engine events or store changes are pending for this node's Engine API.
-  public var hasNews: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
+  public var hasPendingEvents: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
   /// Removes and returns the pending completions, oldest first.
   public mutating func drainCompletions() -> [(request: RequestID, completion: Completion)] {
@@ -250,7 +250,7 @@ public struct SwarmNode: Sendable {
   }
 
   /// Whether the restarted engine is still waiting for its swarm, during which it serves no requests.
-  public var isStarting: Bool { swarm?.startsUntil != nil }
+  public var isStarting: Bool { swarm?.startupDeadline != nil }
 
   /// Removes and returns the pending cluster store changes, oldest first.
   public mutating func drainStoreEvents() -> [StoreEvent] {
@@ -269,7 +269,7 @@ public struct SwarmNode: Sendable {
     if losingPower { disk.losePower() }
     swarm = nil
     departure = nil
-    uses.removeAll()
+    connectionPurposes.removeAll()
     completions = []
     engine.crash()
     uplink.crash(silently: losingPower)
@@ -282,11 +282,11 @@ public struct SwarmNode: Sendable {
   public mutating func shutDown(at now: Instant) {
     if !isUp { return }
     (swarm, departure) = (nil, nil)
-    uses.removeAll()
+    connectionPurposes.removeAll()
     uplink.crash(silently: false)
     var out = Outbox<EngineNotice>()
     engine.shutDown(at: now, into: &out)
-    take(&out, at: now)
+    deliverEngineNotices(&out, at: now)
   }
 
   /// Removes the node's task containers, as the agent does when the engine stops gracefully.
@@ -328,11 +328,11 @@ public struct SwarmNode: Sendable {
     guard let due = engine.nextDeadline, due <= now else { return }
     var out = Outbox<EngineNotice>()
     engine.advance(to: now, into: &out)
-    take(&out, at: now)
+    deliverEngineNotices(&out, at: now)
   }
 
   /// Delivers engine events to the agent, and queues them for the Engine API.
-  mutating func take(_ out: inout Outbox<EngineNotice>, at now: Instant) {
+  mutating func deliverEngineNotices(_ out: inout Outbox<EngineNotice>, at now: Instant) {
     let fresh = out.drain()
     if fresh.isEmpty { return }
     notices += fresh
@@ -341,8 +341,8 @@ public struct SwarmNode: Sendable {
       swarm?.agent?.noticed(notice, at: now, engine: &docker.value, dice: &dice, into: &orders)
     }
     obey(&orders, at: now)
-    if swarm?.places.isEmpty == false { for notice in fresh { releasePlaces(after: notice, at: now) } }
-    departIfEmpty()
-    if !out.isEmpty { take(&out, at: now) }
+    if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }
+    finishLeavingIfDrained()
+    if !out.isEmpty { deliverEngineNotices(&out, at: now) }
   }
 }

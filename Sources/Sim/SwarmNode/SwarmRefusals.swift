@@ -4,7 +4,7 @@ import SwarmManager
 import SwarmModel
 
 /// A node's swarm status, which decides whether its API accepts manager requests.
-public enum SwarmStanding: Sendable, Equatable {
+public enum NodeSwarmStatus: Sendable, Equatable {
   /// The node is not in a swarm, or its swarm component is not running.
   case inactive
   /// The node is a worker.
@@ -19,7 +19,7 @@ public enum SwarmStanding: Sendable, Equatable {
   /// The error for a control API request on a node with this status; nil for a serving manager.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`errNoManager`), `daemon/cluster/errors.go`.
-  public var managerRefusal: APIError? {
+  public var notManagerError: APIError? {
     let notManager = "This node is not a swarm manager. "
     switch self {
     case .inactive:
@@ -45,11 +45,11 @@ public enum SwarmStanding: Sendable, Equatable {
   }
 
   /// The error for an unlock request on a node with this status; nil if the node is locked.
-  public var unlockRefusal: APIError? {
+  public var unlockError: APIError? {
     switch self {
     case .locked: nil
     case .manager: APIError(.conflict, "swarm is not locked")
-    case .inactive, .worker, .managerStarting: managerRefusal
+    case .inactive, .worker, .managerStarting: notManagerError
     }
   }
 }

@@ -7,15 +7,15 @@ import SwarmModel
 /// A message on a connection between two nodes.
 ///
 /// Calls and replies are `indirect` because they are ten times as large as Raft messages, which are far more frequent.
-public enum Wire: Sendable {
+public enum NodeMessage: Sendable {
   /// A Raft message between managers.
   case raft(RaftMessage<ManagerEntry>)
   /// The reply to a Raft message from a removed member, which must then stop permanently.
   case removedFromRaft
   /// A call, with the number that the caller gave it.
-  indirect case call(UInt64, Call, Caller)
+  indirect case call(UInt64, ManagerCall, Caller)
   /// A reply to a call. A streaming call has several.
-  indirect case reply(UInt64, Reply)
+  indirect case reply(UInt64, ManagerReply)
   /// The cancellation of a call by its caller.
   case cancel(UInt64)
 }
@@ -37,7 +37,7 @@ public struct Caller: Sendable {
 }
 
 /// A remote procedure call to a manager.
-public enum Call: Sendable {
+public enum ManagerCall: Sendable {
   /// An agent's call to the dispatcher.
   case dispatcher(DispatcherCall)
   /// A node's call to the certificate authority.
@@ -51,7 +51,7 @@ public enum Call: Sendable {
 }
 
 /// A manager's reply to a `ManagerCall`.
-public enum Reply: Sendable {
+public enum ManagerReply: Sendable {
   /// The dispatcher's reply to an agent.
   case dispatcher(DispatcherReply)
   /// The certificate authority's reply to a node.

@@ -9,7 +9,7 @@ import World
 struct Pulse: Sendable, Equatable {
   let isUp: Bool
   let isFrozen: Bool
-  let state: LocalState
+  let state: LocalNodeState
   let member: NodeID?
   let raft: RaftStatus?
   private let reachableManagers: Int

@@ -9,7 +9,7 @@ public enum DaemonEvent: Sendable {
   /// The daemon starts from this disk, either as a new machine or under its previous host ID.
   case started(hostname: String, DaemonFlags, KeptNode)
   /// The daemon receives a notification from the real machine.
-  case told(MachineWord)
+  case told(HostedDaemonEvent)
   /// The daemon begins a graceful shutdown.
   case stopping
   /// The daemon's process has exited, and its disk leaves the world with it.
@@ -39,7 +39,7 @@ extension World {
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
       changeFleet { $0.start(node, as: host, from: disk) }
-    case .told(let word): touch(host, cause: 0) { site, now, _ in site.node.hear(word, at: now) }
+    case .told(let word): touch(host, cause: 0) { site, now, _ in site.node.handleHostEvent(word, at: now) }
     case .stopping:
       noteClusters()
       beginShutDown(of: host)

@@ -34,7 +34,7 @@ public struct World: Sendable {
 
   /// An event that is queued for a frozen node.
   enum Stashed: Sendable {
-    case notice(NetworkNotice<Wire>)
+    case notice(NetworkNotice<NodeMessage>)
     case synced(records: UInt32, boot: UInt32)
     case input(Input)
     case news(ProgramID, NetEvent)
@@ -134,7 +134,7 @@ public struct World: Sendable {
   /// How many of the healed faults had an effect.
   public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<Event>()
-  var network: SimNetwork<Wire>
+  var network: SimNetwork<NodeMessage>
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
   var traffic: Traffic
@@ -424,7 +424,7 @@ public struct World: Sendable {
     }
   }
 
-  mutating func tell(_ host: HostID, _ notice: NetworkNotice<Wire>, cause: UInt64) {
+  mutating func tell(_ host: HostID, _ notice: NetworkNotice<NodeMessage>, cause: UInt64) {
     if sites[host].isFrozen {
       sites[host].stash.append(.notice(notice))
       return scheduleNetwork(cause: cause)
@@ -530,7 +530,7 @@ public struct World: Sendable {
 extension World.Site {
   /// Resumes open API requests until neither they nor the node have more work for each other.
   mutating func resume(at now: Instant, into out: inout Outbox<EngineOutput>) {
-    while node.hasNews || service.isDueToServe(node) {
+    while node.hasPendingEvents || service.canServeQueuedRequests(node) {
       service.resume(on: &node, at: now, into: &out)
     }
   }

@@ -5,7 +5,7 @@ import SimBase
 /// A BuildKit client's build request, together with all files and secrets fetched from the client for it.
 ///
 /// It is a single request, and so a single input in a lab's history. The response is a stream of ``BuildEvent``.
-public struct BuildOrder: Sendable {
+public struct BuildKitRequest: Sendable {
   /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
   public var options: Table<String, String>
   /// The names to give the image; nil if no image is to be exported.

@@ -4,16 +4,16 @@ import SimBase
 //
 // Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`, `processCmdEnv`).
 
-extension ImageChange {
+extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
-  public func meaning(of word: String, _ instruction: Instruction) throws(SolveFault) -> String {
-    do throws(Fault) { return try expansion(of: word, instruction) } catch { throw SolveFault(error.sentence) }
+  public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveFault) -> String {
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveFault(error.sentence) }
   }
 
   /// Returns the file content that a `COPY` here-document produces.
   public func content(of document: HereDocument) throws(SolveFault) -> String {
     if document.isLiteral { return document.content }
-    do throws(WordExpansion.Fault) {
+    do throws(WordExpansion.ExpansionError) {
       return try WordExpansion.text(document.content, variables, escape: "\\", manner: .init(ignoresQuotes: true))
     } catch {
       throw SolveFault(error.sentence)
@@ -22,7 +22,7 @@ extension ImageChange {
 
   /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
   public func title(of instruction: Instruction) -> String {
-    var (text, manner) = (instruction.text, WordExpansion.Manner())
+    var (text, manner) = (instruction.text, WordExpansion.Options())
     if case .run = instruction.kind { manner = .init(keepsQuotes: true, keepsUnset: true) }
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
@@ -33,14 +33,14 @@ extension ImageChange {
   }
 
   /// Returns the command line of a `RUN` with its here-documents, and the script file if one starts with `#!`.
-  public func launch(
+  public func runCommand(
     _ command: Instruction.Command, of instruction: Instruction
   ) -> (words: [String], file: (path: String, text: String)?) {
     if let script = instruction.script {
       let path = "/dev/pipes/" + script.name
       return script.content.hasPrefix("#!") ? (shell + [path], (path, script.content)) : (shell + [script.content], nil)
     }
-    var words = words(of: command)
+    var words = commandArguments(of: command)
     for document in instruction.documents { words[words.count - 1] += "\n" + document.content + document.name }
     return (words, nil)
   }

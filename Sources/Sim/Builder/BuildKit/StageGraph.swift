@@ -57,12 +57,12 @@ public struct StageGraph: Sendable {
   public static let platform = "linux/amd64"
 
   /// Parses a request's Dockerfile and finds what its target needs.
-  public init(_ order: BuildOrder) throws(SolveFault) {
+  public init(_ order: BuildKitRequest) throws(SolveFault) {
     arguments = BuildArguments(order.options("build-arg"))
     contexts = order.options("context")
     let target = order.options["target"] ?? ""
-    declare("BUILD", StageGraph.platform)
-    declare("TARGET", order.options["platform"] ?? StageGraph.platform)
+    declarePlatformArguments("BUILD", StageGraph.platform)
+    declarePlatformArguments("TARGET", order.options["platform"] ?? StageGraph.platform)
     arguments.declare("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
     for step in try StageGraph.steps(of: order.dockerfile) {
       do throws(SolveFault) { try add(step) } catch { throw SolveFault(error.sentence, lines: step.lines) }
@@ -76,9 +76,9 @@ public struct StageGraph: Sendable {
     needed = [last]
     // A stage can depend only on earlier stages.
     for number in (0...last).reversed() where needed.contains(number) {
-      need(stages[number].base, ["."], stages[number].lines)
+      addDependency(stages[number].base, ["."], stages[number].lines)
       for step in stages[number].steps {
-        do throws(SolveFault) { try need(step, of: number) } catch {
+        do throws(SolveFault) { try addDependencies(step, of: number) } catch {
           throw SolveFault(error.sentence, lines: step.lines)
         }
       }
@@ -101,7 +101,7 @@ public struct StageGraph: Sendable {
     return zip(file.instructions, file.lines).map { ($0, Array($1.number...$1.lastNumber)) }
   }
 
-  private mutating func declare(_ side: String, _ platform: String) {
+  private mutating func declarePlatformArguments(_ side: String, _ platform: String) {
     let values = [platform] + platform.split(separator: "/").map(String.init) + ["", ""]
     for (name, value) in zip(["PLATFORM", "OS", "ARCH", "VARIANT"], values) {
       arguments.declare(side + name, value, isGlobal: true)
@@ -109,20 +109,20 @@ public struct StageGraph: Sendable {
   }
 
   private mutating func add(_ step: Step) throws(SolveFault) {
-    var scope = ImageChange(ImageConfig())
+    var scope = ImageConfigEditor(ImageConfig())
     scope.arguments = arguments.globals
     switch step.instruction.kind {
     case .from(let written, let name, let platform):
-      let image = try scope.meaning(of: written, step.instruction)
+      let image = try scope.expandForBuildKit(of: written, step.instruction)
       if image.isEmpty { throw SolveFault("base name (\(written)) should not be blank") }
-      let platform = try scope.meaning(of: platform ?? "", step.instruction)
+      let platform = try scope.expandForBuildKit(of: platform ?? "", step.instruction)
       stages.append(
         Stage(name: name ?? "stage-\(stages.count)", base: try source(image), platform: platform, lines: step.lines))
     case .arg(let pairs) where stages.isEmpty:
       for pair in pairs {
         // An `ARG` without a value keeps the value of a predefined platform argument.
         var value = scope.variables[pair.name]
-        if let written = pair.value { value = try scope.meaning(of: written, step.instruction) }
+        if let written = pair.value { value = try scope.expandForBuildKit(of: written, step.instruction) }
         arguments.declare(pair.name, value, isGlobal: true)
         scope.arguments = arguments.globals
       }
@@ -146,7 +146,7 @@ public struct StageGraph: Sendable {
 
   /// Resolves a `--from` value in a stage. Without one, the source is the build context.
   public func source(from name: String?, in stage: Int) throws(SolveFault) -> Source {
-    guard let name, !name.isEmpty else { return .folder(BuildOrder.context) }
+    guard let name, !name.isEmpty else { return .folder(BuildKitRequest.context) }
     if name.contains("$") {
       throw SolveFault(
         "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a "
@@ -187,20 +187,20 @@ public struct StageGraph: Sendable {
 
   // MARK: Dependencies
 
-  private mutating func need(_ step: Step, of stage: Int) throws(SolveFault) {
+  private mutating func addDependencies(_ step: Step, of stage: Int) throws(SolveFault) {
     if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
-      need(try source(from: from, in: stage), sources, step.lines)
+      addDependency(try source(from: from, in: stage), sources, step.lines)
       if from != nil { showsNames = true }
     }
     for text in step.instruction.values(of: "mount") {
       let mount = try RunMount(text)
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
-      if mount.kind == .bind { need(try source(from: mount.from, in: stage), [mount.source], step.lines) }
+      if mount.kind == .bind { addDependency(try source(from: mount.from, in: stage), [mount.source], step.lines) }
     }
   }
 
-  private mutating func need(_ source: Source, _ wanted: [String], _ lines: [Int]) {
+  private mutating func addDependency(_ source: Source, _ wanted: [String], _ lines: [Int]) {
     switch source {
     case .stage(let number): if !needed.contains(number) { needed.append(number) }
     case .image(let reference):

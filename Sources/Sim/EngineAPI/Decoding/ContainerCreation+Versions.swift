@@ -11,7 +11,7 @@ import Workloads
 extension ContainerCreation {
   /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
   /// 1.48).
-  mutating func takeNetworksOfEarlierVersions(_ version: APIVersion) throws(DecodingFault) {
+  mutating func applyLegacyNetworkRules(_ version: APIVersion) throws(DecodingFault) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
         "Container cannot be created with multiple network endpoints: "
@@ -24,7 +24,7 @@ extension ContainerCreation {
 
   /// Moves a container-wide MAC address to the container's main network. Older clients send the address this way; for
   /// newer clients, returns a deprecation warning.
-  mutating func giveAddress(_ address: String, for version: APIVersion) throws(DecodingFault) -> String? {
+  mutating func migrateMACAddress(_ address: String, for version: APIVersion) throws(DecodingFault) -> String? {
     let isOld = version < APIVersion("1.44")
     if address.isEmpty {
       // Older engines ignored per-network MAC addresses.
@@ -35,7 +35,7 @@ extension ContainerCreation {
     let hasOwnAddress = !["host", "none"].contains(mode) && !mode.hasPrefix("container:")
     if isOld, !hasOwnAddress { throw .malformed("conflicting options: mac-address and the network mode") }
     if hasOwnAddress {
-      guard let place = mainNetwork(for: version) else {
+      guard let place = mainNetworkIndex(for: version) else {
         throw .malformed("unable to migrate container-wide MAC address to a specific network: \(Self.noMatch)")
       }
       var settings = spec.networks[place].settings ?? EndpointSettings()
@@ -54,7 +54,7 @@ extension ContainerCreation {
 
   /// Moves `eth0` sysctls to the main network's driver options, because the interface does not exist yet when container
   /// sysctls are applied. Returns a warning if any were moved.
-  mutating func moveInterfaceSettings(for version: APIVersion) throws(DecodingFault) -> String? {
+  mutating func migrateInterfaceSysctls(for version: APIVersion) throws(DecodingFault) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
     if mode == "host" || mode.hasPrefix("container:") { return nil }
@@ -75,7 +75,7 @@ extension ContainerCreation {
       moved.append((key, "net.\(parts[1]).\(parts[2]).IFNAME.\(parts[4])=\(value)"))
     }
     guard let first = moved.first else { return nil }
-    guard let place = mainNetwork(for: version) else {
+    guard let place = mainNetworkIndex(for: version) else {
       throw .malformed("unable to find a network for sysctl \(first.key): \(Self.noMatch)")
     }
     let added = moved.map(\.setting).joined(separator: ",")
@@ -91,7 +91,7 @@ extension ContainerCreation {
   private static let noMatch = "HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks"
 
   /// Returns the index of the network that `NetworkMode` names; nil if the request lists only other networks.
-  private mutating func mainNetwork(for version: APIVersion) -> Int? {
+  private mutating func mainNetworkIndex(for version: APIVersion) -> Int? {
     let asked = spec.host.value.networkMode
     let mode = asked.isEmpty ? "default" : asked
     if spec.networks.isEmpty { spec.networks.append(EngineContainerSpec.NetworkRequest(mode)) }
@@ -104,7 +104,7 @@ extension ContainerCreation {
 extension HostConfig {
   /// Returns the warning that the container-wide volume driver is ignored for volumes given with `--mount`, if it
   /// applies.
-  func warningOfVolumeDriver(for version: APIVersion) -> String? {
+  func volumeDriverWarning(for version: APIVersion) -> String? {
     let isIgnored = (mounts ?? []).contains { $0.kind == .volume && $0.driver.isEmpty }
     guard !volumeDriver.isEmpty, version >= APIVersion("1.48"), isIgnored else { return nil }
     return "WARNING: the container-wide volume-driver configuration is ignored for volumes specified via 'mount'. "

@@ -43,11 +43,11 @@ struct ContainerCreation {
       spec.networks.append(
         EngineContainerSpec.NetworkRequest(network, settings: try EndpointSettings(settings, of: network)))
     }
-    warnings += try hostFields.warningsOfWeights()
-    try takeNetworksOfEarlierVersions(version)
-    if let warning = host.warningOfVolumeDriver(for: version) { warnings.append(warning) }
-    if let warning = try giveAddress(try fields.embedded.text("MacAddress"), for: version) { warnings.append(warning) }
-    if let warning = try moveInterfaceSettings(for: version) { warnings.append(warning) }
+    warnings += try hostFields.blockIOWeightWarnings()
+    try applyLegacyNetworkRules(version)
+    if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
+    if let warning = try migrateMACAddress(try fields.embedded.text("MacAddress"), for: version) { warnings.append(warning) }
+    if let warning = try migrateInterfaceSysctls(for: version) { warnings.append(warning) }
   }
 }
 
@@ -56,7 +56,7 @@ extension JSONFields {
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O
   /// weights.
-  func warningsOfWeights() throws(DecodingFault) -> [String] {
+  func blockIOWeightWarnings() throws(DecodingFault) -> [String] {
     let remedy = "or the cgroup is not mounted."
     var warnings: [String] = []
     if try uint("BlkioWeight", as: "uint16") > 0 {
@@ -80,7 +80,7 @@ extension ContainerCreation {
   /// Rejects a request body that contains no `container.Config` field.
   static func check(_ json: JSON) throws(DecodingFault) {
     let fields = try JSONFields(json, "container.CreateRequest")
-    if !configNames.contains(where: { fields.isThere($0) }) {
+    if !configNames.contains(where: { fields.isPresent($0) }) {
       throw .malformed("config cannot be empty in order to create a container")
     }
   }
@@ -103,12 +103,12 @@ extension ContainerConfig {
     openStdin = try fields.flag("OpenStdin")
     stdinOnce = try fields.flag("StdinOnce")
     env = try fields.texts("Env")
-    command = try fields.words("Cmd")
+    command = try fields.commandLine("Cmd")
     healthCheck = try fields.object("Healthcheck").map { fields throws(DecodingFault) in try HealthCheck(fields) }
     image = try fields.text("Image")
     volumes = fields.entries("Volumes").map(\.key)
     workingDirectory = try fields.text("WorkingDir")
-    entrypoint = try fields.words("Entrypoint")
+    entrypoint = try fields.commandLine("Entrypoint")
     labels = try fields.map("Labels")
     let signal = try fields.text("StopSignal")
     stopSignal = signal.isEmpty ? nil : signal
@@ -180,7 +180,7 @@ extension ContainerPort {
 
 extension JSONFields {
   /// Decodes a command line: an array of strings, or a single string that is one argument.
-  func words(_ key: String) throws(DecodingFault) -> [String]? {
+  func commandLine(_ key: String) throws(DecodingFault) -> [String]? {
     if !has(key) { return nil }
     if let text = any(key).string { return [text] }
     return try texts(key)

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 /// The query parameters of `GET /containers/json`.
-public struct ContainerList: Sendable, Equatable {
+public struct ContainerListOptions: Sendable, Equatable {
   /// Whether to include stopped containers.
   public var all: Bool
   /// Whether to report each container's size.
@@ -31,15 +31,15 @@ public struct ContainerList: Sendable, Equatable {
     try filters.validate(
       "ancestor", "before", "exited", "expose", "health", "id", "isolation", "label", "name", "network", "publish",
       "since", "status", "volume", "is-task")
-    for word in filters["status"] where !ContainerList.states.contains(word) {
-      throw ContainerList.badWord(word, "status", "state", ContainerList.states)
+    for word in filters["status"] where !ContainerListOptions.states.contains(word) {
+      throw ContainerListOptions.invalidFilterValue(word, "status", "state", ContainerListOptions.states)
     }
-    for word in filters["health"] where !ContainerList.healths.contains(word) {
-      throw ContainerList.badWord(word, "health", "health", ContainerList.healths)
+    for word in filters["health"] where !ContainerListOptions.healths.contains(word) {
+      throw ContainerListOptions.invalidFilterValue(word, "health", "health", ContainerListOptions.healths)
     }
   }
 
-  private static func badWord(_ word: String, _ key: String, _ noun: String, _ words: [String]) -> APIError {
+  private static func invalidFilterValue(_ word: String, _ key: String, _ noun: String, _ words: [String]) -> APIError {
     APIError(
       .invalidParameter,
       "invalid filter '\(key)=\(word)': invalid value for \(noun) (\(word)): must be one of "
@@ -106,7 +106,7 @@ enum VirtualTime {
     if text.isEmpty || text == "0" { return nil }
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let whole = Int64(parts[0]), whole.magnitude < 9_000_000_000 else {
-      throw APIError(.system, GoNumber.Fault.syntax.message(of: "ParseInt", text))
+      throw APIError(.system, GoNumber.ParseError.syntax.message(of: "ParseInt", text))
     }
     let digits = parts.count > 1 ? String(parts[1].prefix(9)) : ""
     let fraction = Int64(digits + String(repeating: "0", count: 9 - digits.count)) ?? 0

@@ -142,7 +142,7 @@ extension Mount {
     if let options = try fields.object("TmpfsOptions", "TmpfsOptions") {
       tmpfsSize = try options.int("SizeBytes")
       tmpfsMode = try options.int("Mode", as: "fs.FileMode")
-      details.memoryOptions = options.memoryOptions
+      details.memoryOptions = options.tmpfsOptions
     }
   }
 

@@ -24,7 +24,7 @@ extension EngineMount {
     if kind == .tmpfs, let options = try fields.object("TmpfsOptions") {
       memorySize = try options.int("SizeBytes")
       memoryMode = try options.int("Mode")
-      details.memoryOptions = options.memoryOptions
+      details.memoryOptions = options.tmpfsOptions
     }
     if kind == .volume, let options = try fields.object("VolumeOptions") {
       labels = try options.map("Labels")
@@ -34,11 +34,11 @@ extension EngineMount {
       self.options = try options.object("DriverConfig")?.map("Options") ?? [:]
     }
     details.subpath = try fields.object(kind == .image ? "ImageOptions" : "VolumeOptions")?.text("Subpath") ?? ""
-    if let reason = detailFault { throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)") }
+    if let reason = optionsValidationError { throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)") }
   }
 
   /// Source: moby/moby `volume/mounts/linux_parser.go` (`validateMountConfigImpl`, `validateTmpfsOptions`).
-  private var detailFault: String? {
+  private var optionsValidationError: String? {
     if let option = details.memoryOptions.first(where: { $0 != "exec" && $0 != "noexec" }) {
       return "invalid option: \(option.prefix { $0 != "=" })"
     }
@@ -93,7 +93,7 @@ extension EngineMount {
 
 extension JSONFields {
   /// The extra tmpfs options, which arrive as a list of names with optional values.
-  var memoryOptions: [String] {
+  var tmpfsOptions: [String] {
     (any("Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
   }
 }

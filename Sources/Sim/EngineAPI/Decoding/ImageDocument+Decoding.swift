@@ -5,7 +5,7 @@ import Workloads
 
 extension ImageDocument {
   /// swarmlab's extension field in an image config, which names the persona. Images from other engines have none.
-  struct Mark {
+  struct PersonaMetadata {
     var persona: String
     var tag: String?
     /// The image's registry digest, if it came from a registry.
@@ -14,7 +14,7 @@ extension ImageDocument {
     var layers: [(digest: String, size: UInt64, wire: UInt64)]
 
     init?(_ document: JSON) {
-      let fields = document[mark.description]
+      let fields = document[extensionFieldName.description]
       guard let name = fields["persona"].string else { return nil }
       persona = name
       tag = fields["tag"].string

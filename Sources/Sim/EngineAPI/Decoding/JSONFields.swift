@@ -43,7 +43,7 @@ struct JSONFields {
   var embedded: JSONFields { JSONFields(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
-  func isThere(_ key: String) -> Bool {
+  func isPresent(_ key: String) -> Bool {
     let folded = key.lowercased()
     return json.fields?.contains { $0.key.lowercased() == folded } ?? false
   }

@@ -69,7 +69,7 @@ extension SwarmInit {
   }
 
   /// Validates the address pools, subnet size and data path port. Called after the addresses have been resolved.
-  public func checkNumbers() throws(APIError) {
+  public func validatePoolsAndPort() throws(APIError) {
     for pool in defaultAddressPool ?? [] {
       guard let (_, subnet) = IPv4Subnet.parse(pool) else {
         throw APIError(.system, "invalid base pool \(pool.goQuoted): invalid CIDR address: \(pool)")

@@ -19,7 +19,7 @@ public struct EngineAnswer: Sendable, Equatable {
 
   private static let common = [
     HTTPHeader("Api-Version", APIVersion.newest.description), HTTPHeader("Docker-Experimental", "false"),
-    HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(EngineBuild.version) (linux)"),
+    HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(EngineBuildInfo.version) (linux)"),
   ]
 
   /// Returns a JSON response, whose body ends with a newline.

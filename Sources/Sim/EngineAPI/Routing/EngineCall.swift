@@ -17,7 +17,7 @@ public enum EngineCall: Sendable {
   /// `/info`.
   case info
   /// A control API request, and how to encode its reply. Only an active manager accepts it.
-  case control(ControlRequest, ReplyShape)
+  case control(ControlRequest, ReplyEncoding)
   /// An error that only an active manager returns; other nodes respond that they are not managers.
   case managerRefusal(APIError)
   /// The node's own membership in a swarm.
@@ -39,7 +39,7 @@ public enum EngineCall: Sendable {
 }
 
 /// How a control API reply is encoded as an HTTP response.
-public enum ReplyShape: Sendable, Equatable {
+public enum ReplyEncoding: Sendable, Equatable {
   /// 200 without a body.
   case empty
   /// 204.
@@ -101,13 +101,13 @@ public struct SwarmLogsCall: Sendable, Equatable {
   /// Which lines to return, and their format.
   public var options: LogOptions
   /// The error from parsing `since` or `until`, if any.
-  public var fault: APIError?
+  public var timeParseError: APIError?
 }
 
 /// An Engine API call on containers. The first string is the container's ID or name.
 public enum ContainerCall: Sendable {
   /// Lists containers.
-  case list(ContainerList)
+  case list(ContainerListOptions)
   /// Creates a container. `config` is the request body as sent.
   case create(name: String, platform: String, config: JSON)
   /// Inspects a container, optionally with its size.

@@ -40,16 +40,16 @@ public struct NetworkListFilter: Sendable, Equatable {
   /// Returns whether a network matches the filter.
   ///
   /// Listed networks carry no endpoints, so every network except the built-in ones counts as dangling.
-  public func admits(_ network: NetworkView) -> Bool {
+  public func matches(_ network: NetworkView) -> Bool {
     let isBuiltin = ["bridge", "host", "none", "default"].contains(network.name)
     if let isDangling, isDangling == isBuiltin { return false }
-    return hits("driver") { $0 == network.driver } && hits("scope") { $0 == network.scope }
-      && hits("name") { network.name.includes($0) } && hits("id") { network.id.includes($0) }
-      && hits("type") { ($0 == "builtin") == isBuiltin }
+    return anyValueMatches("driver") { $0 == network.driver } && anyValueMatches("scope") { $0 == network.scope }
+      && anyValueMatches("name") { network.name.includes($0) } && anyValueMatches("id") { network.id.includes($0) }
+      && anyValueMatches("type") { ($0 == "builtin") == isBuiltin }
       && filters["label"].allSatisfy { NetworkListFilter.hasLabel($0, network.labels ?? Labels()) }
   }
 
-  private func hits(_ name: String, _ test: (String) -> Bool) -> Bool {
+  private func anyValueMatches(_ name: String, _ test: (String) -> Bool) -> Bool {
     let values = filters[name]
     return values.isEmpty || values.contains(where: test)
   }

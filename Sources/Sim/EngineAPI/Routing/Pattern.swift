@@ -4,7 +4,7 @@ import SimBase
 /// A filter's regular expression, which matches anywhere in a string. An invalid expression is matched literally.
 ///
 /// Source: moby/moby `daemon/internal/filters/parse.go` (`Match`), which hands values to Go's `regexp`.
-struct Pattern: Sendable {
+struct FilterPattern: Sendable {
   private let regex: PosixRegex
 
   init(_ text: String) { regex = (try? PosixRegex(text, isExtended: true)) ?? PosixRegex(literal: text) }
@@ -16,11 +16,11 @@ extension FilterArguments {
   /// Returns true if the filter is unused, or one of its values equals `text` or matches it as a regular expression.
   func matches(_ name: String, _ text: String) -> Bool {
     let values = self[name]
-    return values.isEmpty || values.contains { $0 == text || Pattern($0).isFound(in: text) }
+    return values.isEmpty || values.contains { $0 == text || FilterPattern($0).isFound(in: text) }
   }
 
   /// Returns true if the filter is unused, or one of its values equals `text`.
-  func isAmong(_ name: String, _ text: String) -> Bool {
+  func matchesExactly(_ name: String, _ text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains(text)
   }

@@ -84,7 +84,7 @@ public struct Query: Sendable, Equatable {
 /// Numbers as Go's `strconv` reads them.
 enum GoNumber {
   /// The reason why a string is not a valid number.
-  enum Fault: Error {
+  enum ParseError: Error {
     case syntax
     case range
 
@@ -95,12 +95,12 @@ enum GoNumber {
     }
   }
 
-  static func parseUInt(_ text: String) -> Result<UInt64, Fault> {
+  static func parseUInt(_ text: String) -> Result<UInt64, ParseError> {
     if text.isEmpty || !text.utf8.allSatisfy({ 48...57 ~= $0 }) { return .failure(.syntax) }
     return UInt64(text).map { .success($0) } ?? .failure(.range)
   }
 
-  static func parseInt(_ text: String) -> Result<Int64, Fault> {
+  static func parseInt(_ text: String) -> Result<Int64, ParseError> {
     let digits = text.first == "-" || text.first == "+" ? text.dropFirst() : text[...]
     if digits.isEmpty || !digits.utf8.allSatisfy({ 48...57 ~= $0 }) { return .failure(.syntax) }
     return Int64(text).map { .success($0) } ?? .failure(.range)

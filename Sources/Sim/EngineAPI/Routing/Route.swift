@@ -3,7 +3,7 @@ import SimBase
 
 /// An entry of the routing table: method, path pattern, and the function that decodes the request.
 struct Route: Sendable {
-  private enum Piece: Sendable {
+  private enum PatternPart: Sendable {
     case literal(String)
     /// `{}`: one segment.
     case segment
@@ -13,7 +13,7 @@ struct Route: Sendable {
 
   let method: String
   let pattern: String
-  private let pieces: [Piece]
+  private let pieces: [PatternPart]
   let makeCall: @Sendable (RouteInput) throws(RouteFault) -> EngineCall
 
   init(
@@ -101,7 +101,7 @@ struct RouteInput {
   }
 
   /// Decodes the body, returning a conversion error as a result so that other errors can be reported first.
-  func laterBody<Value>(
+  func bodyDeferringErrors<Value>(
     _ decode: (JSON) throws(DecodingFault) -> Value
   ) throws(RouteFault) -> Result<Value, APIError> {
     do { return .success(try body(decode)) } catch {
@@ -131,7 +131,7 @@ struct RouteInput {
   }
 
   /// Parses a required terminal height or width parameter.
-  func size(_ name: String) throws(RouteFault) -> UInt32 {
+  func terminalDimension(_ name: String) throws(RouteFault) -> UInt32 {
     let text = query[name]
     switch GoNumber.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)

@@ -5,11 +5,11 @@ import SimBase
 
 extension EngineRouter {
   /// Routes of containers and of processes in them.
-  static let containerRoutes: [Route] = containerReads + containerLife + containerFiles + execRoutes
+  static let containerRoutes: [Route] = containerReads + containerLifecycle + containerFiles + execRoutes
 
   private static let containerReads = [
     Route("GET", "/containers/json") { input throws(RouteFault) in
-      .container(.list(try input.checked { () throws(APIError) in try ContainerList(input.query) }))
+      .container(.list(try input.checked { () throws(APIError) in try ContainerListOptions(input.query) }))
     },
     Route("GET", "/containers/{*}/json") { input throws(RouteFault) in
       .container(.inspect(input.name, withSize: input.query.flag("size")))
@@ -40,7 +40,7 @@ extension EngineRouter {
     Route("DELETE", "/containers/{*}/checkpoints/{}") { input throws(RouteFault) in throw .refused(.onlyExperimental) },
   ]
 
-  private static let containerLife = [
+  private static let containerLifecycle = [
     Route("POST", "/containers/create") { input throws(RouteFault) in
       let config = try input.json(isNeeded: true)
       try input.checked { () throws(APIError) in
@@ -52,10 +52,10 @@ extension EngineRouter {
     Route("POST", "/containers/prune") { input throws(RouteFault) in .container(.prune(try input.filters())) },
     Route("POST", "/containers/{*}/start") { input throws(RouteFault) in .container(.start(input.name)) },
     Route("POST", "/containers/{*}/stop") { input throws(RouteFault) in
-      .container(.stop(input.name, signal: input.signal, seconds: try input.seconds()))
+      .container(.stop(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
     },
     Route("POST", "/containers/{*}/restart") { input throws(RouteFault) in
-      .container(.restart(input.name, signal: input.signal, seconds: try input.seconds()))
+      .container(.restart(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
     },
     Route("POST", "/containers/{*}/kill") { input throws(RouteFault) in
       .container(.kill(input.name, signal: input.query["signal"]))
@@ -73,7 +73,7 @@ extension EngineRouter {
       .container(.attach(input.name, AttachOptions(input.query, input.request)))
     },
     Route("POST", "/containers/{*}/resize") { input throws(RouteFault) in
-      .container(.resize(input.name, height: try input.size("h"), width: try input.size("w")))
+      .container(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
     },
     Route("POST", "/containers/{*}/update") { input throws(RouteFault) in
       .container(.update(input.name, config: try input.json()))
@@ -110,7 +110,7 @@ extension EngineRouter {
       return .exec(.start(input.name, detach: detach, tty: tty, upgrades: upgrades))
     },
     Route("POST", "/exec/{*}/resize") { input throws(RouteFault) in
-      .exec(.resize(input.name, height: try input.size("h"), width: try input.size("w")))
+      .exec(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
     },
     Route("GET", "/exec/{*}/json") { input throws(RouteFault) in .exec(.inspect(input.name)) },
   ]
@@ -121,7 +121,7 @@ extension RouteInput {
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 
   /// Parses the stop timeout in seconds; nil for the container's own timeout.
-  fileprivate func seconds() throws(RouteFault) -> Int? {
+  fileprivate func stopTimeoutSeconds() throws(RouteFault) -> Int? {
     let text = query["t"]
     if text.isEmpty { return nil }
     switch GoNumber.parseInt(text) {

@@ -53,7 +53,7 @@ extension EngineRouter {
     Route("POST", "/build") { input throws(RouteFault) in
       .image(.build(try input.checked { () throws(APIError) in try ImageBuild(input.query, input.request) }))
     },
-    Route("POST", BuildOrder.route) { input throws(RouteFault) in .image(.solve(input.request.body)) },
+    Route("POST", BuildKitRequest.route) { input throws(RouteFault) in .image(.solve(input.request.body)) },
     Route("POST", "/commit") { input throws(RouteFault) in
       .image(.commit(ImageCommit(input.query, changes: input.changes, config: try input.json())))
     },
@@ -81,7 +81,7 @@ extension EngineRouter {
         try filters.validate("dangling", "name", "driver", "label")
         _ = try filters.flag("dangling")
       }
-      return .volume(.list(filters, knowsSwarm: input.knowsClusterVolumes))
+      return .volume(.list(filters, knowsSwarm: input.supportsClusterVolumes))
     },
     Route("POST", "/volumes/create") { input throws(RouteFault) in
       .volume(
@@ -93,7 +93,7 @@ extension EngineRouter {
     Route("POST", "/volumes/prune") { input throws(RouteFault) in .volume(.prune(try input.filters())) },
     Route("GET", "/volumes/") { _ throws(RouteFault) in throw .refused(APIError(.notFound, "volume  not found")) },
     Route("GET", "/volumes/{*}") { input throws(RouteFault) in
-      .volume(.inspect(input.name, knowsSwarm: input.knowsClusterVolumes))
+      .volume(.inspect(input.name, knowsSwarm: input.supportsClusterVolumes))
     },
     Route("PUT", "/volumes/{*}") { input throws(RouteFault) in
       let wish = try input.body { json throws(DecodingFault) in
@@ -103,7 +103,7 @@ extension EngineRouter {
     },
     Route("DELETE", "/volumes/{*}") { input throws(RouteFault) in
       .volume(
-        .remove(input.name, force: input.query.flag("force"), knowsSwarm: input.knowsClusterVolumes))
+        .remove(input.name, force: input.query.flag("force"), knowsSwarm: input.supportsClusterVolumes))
     },
   ]
 }
@@ -121,7 +121,7 @@ extension RouteInput {
   }
 
   /// Whether the client's API version supports cluster volumes.
-  fileprivate var knowsClusterVolumes: Bool { version >= VolumeCreation.clusterVersion }
+  fileprivate var supportsClusterVolumes: Bool { version >= VolumeCreation.clusterVersion }
 
   /// The client's credentials, as sent.
   fileprivate var registryAuth: String { request.header("X-Registry-Auth") ?? "" }

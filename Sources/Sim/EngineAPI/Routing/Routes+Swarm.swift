@@ -14,10 +14,10 @@ extension EngineRouter {
     Route("POST", "/swarm/init") { input throws(RouteFault) in
       let version = input.version
       return .swarm(
-        .initialize(try input.laterBody { json throws(DecodingFault) in try SwarmInit(json, version: version) }))
+        .initialize(try input.bodyDeferringErrors { json throws(DecodingFault) in try SwarmInit(json, version: version) }))
     },
     Route("POST", "/swarm/join") { input throws(RouteFault) in
-      .swarm(.join(try input.laterBody { json throws(DecodingFault) in try SwarmJoin(json) }))
+      .swarm(.join(try input.bodyDeferringErrors { json throws(DecodingFault) in try SwarmJoin(json) }))
     },
     Route("POST", "/swarm/leave") { input throws(RouteFault) in .swarm(.leave(force: input.query.flag("force"))) },
     Route("POST", "/swarm/unlock") { input throws(RouteFault) in
@@ -29,7 +29,7 @@ extension EngineRouter {
     Route("GET", "/swarm") { input throws(RouteFault) in .control(.getCluster, .object) },
     Route("GET", "/swarm/unlockkey") { input throws(RouteFault) in .control(.getUnlockKey, .object) },
     Route("POST", "/swarm/update") { input throws(RouteFault) in
-      let later = try input.laterBody { json throws(DecodingFault) in try ClusterSettings(json) }
+      let later = try input.bodyDeferringErrors { json throws(DecodingFault) in try ClusterSettings(json) }
       let version = try input.version(of: "swarm")
       var rotation = KeyRotation()
       rotation.workerToken = try input.rotationFlag("rotateWorkerToken")
@@ -50,7 +50,7 @@ extension EngineRouter {
     },
     Route("GET", "/nodes/{}") { input throws(RouteFault) in .control(.getNode(input.name), .object) },
     Route("POST", "/nodes/{}/update") { input throws(RouteFault) in
-      let later = try input.laterBody { json throws(DecodingFault) in try NodeSpec(json) }
+      let later = try input.bodyDeferringErrors { json throws(DecodingFault) in try NodeSpec(json) }
       let version = try input.version(of: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
@@ -158,7 +158,7 @@ extension EngineRouter {
 extension RouteInput {
   /// Decodes a service spec and adds the client's registry credentials to it.
   fileprivate func serviceSubmission() throws(RouteFault) -> Result<ServiceSubmission, APIError> {
-    try laterBody { json throws(DecodingFault) in
+    try bodyDeferringErrors { json throws(DecodingFault) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
@@ -179,7 +179,7 @@ extension RouteInput {
       // An invalid time is reported only after the service or task has been found.
       let name = (try? VirtualTime.instant(query["since"])) == nil ? "since" : "until"
       let parseError = APIError(error.cause, "could not parse \(name) timestamp: \(error.message)")
-      return .swarmLogs(SwarmLogsCall(subject: subject, options: options, fault: parseError))
+      return .swarmLogs(SwarmLogsCall(subject: subject, options: options, timeParseError: parseError))
     }
   }
 

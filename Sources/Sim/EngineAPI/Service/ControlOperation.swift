@@ -7,30 +7,30 @@ import SwarmNode
 /// A control API request in progress, which the node passes to the leader.
 struct ControlOperation: EngineOperation {
   private let request: ControlRequest
-  private let shape: ReplyShape
+  private let shape: ReplyEncoding
 
-  init(_ request: ControlRequest, _ shape: ReplyShape) {
+  init(_ request: ControlRequest, _ shape: ReplyEncoding) {
     self.request = request
     self.shape = shape
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if let refusal = node.standing.managerRefusal {
-      turn.answer(.refusal(refusal))
+    if let refusal = node.swarmStatus.notManagerError {
+      turn.respond(.refusal(refusal))
     } else {
       let networks = node.engine.networks.filter { !$0.isSwarm }.map { record in
         ServiceSubmission.LocalNetwork(
           id: record.id.description, name: record.name, isPredefined: record.isPredefined)
       }
-      node.control(request.withLocalNetworks(networks), for: turn.id, at: turn.now)
+      node.sendControlRequest(request.withLocalNetworks(networks), for: turn.id, at: turn.now)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
-    turn.answer(EngineAnswer(completion.controlResult, as: shape))
+    turn.respond(EngineAnswer(completion.controlResult, as: shape))
   }
 }
 

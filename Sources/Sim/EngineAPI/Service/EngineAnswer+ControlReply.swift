@@ -7,14 +7,14 @@ extension EngineAnswer {
   /// Converts a control API reply or error to an HTTP response.
   ///
   /// Traps if the reply does not fit the encoding, because the router chose both the request and the encoding.
-  public init(_ result: Result<ControlReply, APIError>, as shape: ReplyShape) {
+  public init(_ result: Result<ControlReply, APIError>, as shape: ReplyEncoding) {
     switch result {
     case .failure(let error): self = .refusal(error)
     case .success(let reply): self = EngineAnswer.answer(reply, as: shape)
     }
   }
 
-  private static func answer(_ reply: ControlReply, as shape: ReplyShape) -> EngineAnswer {
+  private static func answer(_ reply: ControlReply, as shape: ReplyEncoding) -> EngineAnswer {
     switch (shape, reply) {
     case (.empty, _): return .empty()
     case (.noContent, _): return .empty(204)
@@ -30,12 +30,12 @@ extension EngineAnswer {
       return .json(201) { writer in
         writer.object { writer in
           writer.field("ID", id)
-          writer.warnings(warnings)
+          writer.writeWarnings(warnings)
         }
       }
     case (.serviceUpdated, .serviceUpdated(let warnings)):
-      return .json { writer in writer.object { $0.warnings(warnings) } }
-    case (.object, _): return .json { $0.reply(reply) }
+      return .json { writer in writer.object { $0.writeWarnings(warnings) } }
+    case (.object, _): return .json { $0.writeControlReply(reply) }
     case (.created, _), (.networkCreated, _), (.serviceCreated, _), (.serviceUpdated, _):
       preconditionFailure("\(reply) cannot be encoded as \(shape)")
     }
@@ -43,30 +43,30 @@ extension EngineAnswer {
 }
 
 extension JSONWriter {
-  fileprivate mutating func warnings(_ warnings: [String]) {
+  fileprivate mutating func writeWarnings(_ warnings: [String]) {
     if warnings.isEmpty { null("Warnings") } else { field("Warnings", warnings) }
   }
 
   /// Writes the objects of a control API reply. An empty list is written as `[]`, not `null`.
-  fileprivate mutating func reply(_ reply: ControlReply) {
+  fileprivate mutating func writeControlReply(_ reply: ControlReply) {
     switch reply {
-    case .node(let report): node(report)
-    case .nodes(let reports): array(reports) { $0.node($1) }
-    case .service(let service): self.service(ServiceReport(service))
-    case .services(let reports): array(reports) { $0.service($1) }
-    case .task(let task): self.task(task.value)
-    case .tasks(let tasks): array(tasks) { $0.task($1.value) }
-    case .network(let network): self.network(NetworkView(network.value))
-    case .networks(let networks): array(networks) { $0.network(NetworkView($1.value)) }
-    case .secret(let secret): self.secret(secret.value)
-    case .secrets(let secrets): array(secrets) { $0.secret($1.value) }
-    case .config(let config): self.config(config.value)
-    case .configs(let configs): array(configs) { $0.config($1.value) }
-    case .volume(let volume): object { $0.volume(volume.value) }
-    case .volumes(let volumes): array(volumes) { writer, volume in writer.object { $0.volume(volume.value) } }
-    case .cluster(let cluster): swarm(cluster.value)
+    case .node(let report): writeNode(report)
+    case .nodes(let reports): array(reports) { $0.writeNode($1) }
+    case .service(let service): self.writeService(ServiceReport(service))
+    case .services(let reports): array(reports) { $0.writeService($1) }
+    case .task(let task): self.writeTask(task.value)
+    case .tasks(let tasks): array(tasks) { $0.writeTask($1.value) }
+    case .network(let network): self.writeNetwork(NetworkView(network.value))
+    case .networks(let networks): array(networks) { $0.writeNetwork(NetworkView($1.value)) }
+    case .secret(let secret): self.writeSecret(secret.value)
+    case .secrets(let secrets): array(secrets) { $0.writeSecret($1.value) }
+    case .config(let config): self.writeConfig(config.value)
+    case .configs(let configs): array(configs) { $0.writeConfig($1.value) }
+    case .volume(let volume): object { $0.writeVolume(volume.value) }
+    case .volumes(let volumes): array(volumes) { writer, volume in writer.object { $0.writeVolume(volume.value) } }
+    case .cluster(let cluster): writeSwarm(cluster.value)
     case .unlockKey(let key): object { $0.field("UnlockKey", key) }
-    case .summary(let summary): object { $0.clusterInfo(summary.cluster.value) }
+    case .summary(let summary): object { $0.writeClusterInfo(summary.cluster.value) }
     case .done, .created, .serviceUpdated, .attached: preconditionFailure("\(reply) shows no object")
     }
   }

@@ -20,13 +20,13 @@ extension APIError {
 }
 
 /// Runs `body` and converts any `EngineError` that it throws to an `APIError`.
-func asked<Result>(_ body: () throws(EngineError) -> Result) throws(APIError) -> Result {
+func withAPIError<Result>(_ body: () throws(EngineError) -> Result) throws(APIError) -> Result {
   do { return try body() } catch { throw APIError(error) }
 }
 
 extension SwarmNode {
   /// Runs a mutating engine call for a request, and converts its error to an `APIError`.
-  mutating func ask<Result>(
+  mutating func callEngine<Result>(
     at now: Instant,
     _ change: (inout Engine, inout Outbox<EngineNotice>) throws(EngineError) -> Result
   ) throws(APIError) -> Result {
@@ -34,16 +34,16 @@ extension SwarmNode {
   }
 
   /// Runs a mutating engine call that cannot fail.
-  mutating func tellEngine(
+  mutating func updateEngine(
     at now: Instant, _ change: (inout Engine, inout Outbox<EngineNotice>) -> Void
   ) {
     changeEngine(at: now, change)
   }
 }
 
-extension Resolution {
+extension CallOutcome {
   /// Returns the result of `body`, or an error response if it throws.
-  static func of(_ body: () throws(APIError) -> Resolution) -> Resolution {
+  static func catching(_ body: () throws(APIError) -> CallOutcome) -> CallOutcome {
     do { return try body() } catch { return .refusal(error) }
   }
 }

@@ -53,12 +53,12 @@ extension EngineSwarmInfo {
     }
     if state == .locked {
       nodeAddress = node.advertisedIP
-      error = SwarmStanding.locked.managerRefusal?.text ?? ""
+      error = NodeSwarmStatus.locked.notManagerError?.text ?? ""
       return
     }
     nodeID = node.nodeID
     nodeAddress = node.advertisedIP
-    isManager = node.standing == .manager
+    isManager = node.swarmStatus == .manager
     remoteManagers = node.remoteManagers.map { Peer(node: $0.node, address: $0.addr) }
   }
 }

@@ -12,7 +12,7 @@ protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode)
   /// Handles an event that the operation may be waiting for.
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode)
   /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
@@ -61,13 +61,13 @@ struct OperationTurn {
   }
 
   /// Sends a complete response and finishes the operation.
-  mutating func answer(_ answer: EngineAnswer) {
+  mutating func respond(_ answer: EngineAnswer) {
     out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers), answer.body))
     isFinished = true
   }
 
   /// Sends the headers of a streaming response.
-  mutating func stream(status: Int = 200, headers: [HTTPHeader]) {
+  mutating func beginStream(status: Int = 200, headers: [HTTPHeader]) {
     let head = EngineAnswer(status: status, headers: headers)
     out.post(.head(id, EngineResponse(status: head.status, headers: head.headers)))
   }

@@ -10,7 +10,7 @@ import SwarmNode
 /// A node crash discards the service and all requests in flight.
 public struct EngineService: Sendable {
   /// A request that arrived while the engine was starting, and the input that its client has sent since.
-  private struct Held: Sendable {
+  private struct QueuedRequest: Sendable {
     var request: EngineRequest
     var bytes: [UInt8] = []
     var hasEnded = false
@@ -18,7 +18,7 @@ public struct EngineService: Sendable {
 
   private var operations = Table<RequestID, any EngineOperation>()
   /// The requests that are connected but wait for the engine to start.
-  private var held = Table<RequestID, Held>()
+  private var queuedRequests = Table<RequestID, QueuedRequest>()
 
   /// Creates a service with no requests.
   public init() {}
@@ -30,7 +30,7 @@ public struct EngineService: Sendable {
   }
 
   /// Returns whether requests are queued and the engine has now started.
-  public func isDueToServe(_ node: SwarmNode) -> Bool { !held.isEmpty && !node.isStarting }
+  public func canServeQueuedRequests(_ node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
   /// Starts handling a request.
   public mutating func begin(
@@ -38,13 +38,13 @@ public struct EngineService: Sendable {
     into out: inout Outbox<EngineOutput>
   ) {
     if node.isStarting {
-      held[id] = Held(request: request)
+      queuedRequests[id] = QueuedRequest(request: request)
       return
     }
     let routed = EngineRouter.route(request)
     var turn = OperationTurn(id: id, now: now)
     switch EngineService.resolve(routed, request, on: &node, at: now) {
-    case .answer(let answer): turn.answer(answer)
+    case .answer(let answer): turn.respond(answer)
     case .operation(var operation):
       operation.begin(&turn, on: &node)
       if !turn.isFinished { operations[id] = operation }
@@ -56,8 +56,8 @@ public struct EngineService: Sendable {
   public mutating func received(
     _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
   ) {
-    if held.contains(id) { held[existing: id].bytes += bytes }
-    tell(id, .input(bytes), on: &node, at: now, into: &out)
+    if queuedRequests.contains(id) { queuedRequests[existing: id].bytes += bytes }
+    deliver(id, .input(bytes), on: &node, at: now, into: &out)
   }
 
   /// Notifies an operation that its client has closed its input.
@@ -65,15 +65,15 @@ public struct EngineService: Sendable {
     _ id: RequestID, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
   ) {
-    if held.contains(id) { held[existing: id].hasEnded = true }
-    tell(id, .inputEnded, on: &node, at: now, into: &out)
+    if queuedRequests.contains(id) { queuedRequests[existing: id].hasEnded = true }
+    deliver(id, .inputEnded, on: &node, at: now, into: &out)
   }
 
   /// Handles a client disconnect. Work already started continues, but its result is discarded.
   public mutating func hangUp(
     _ id: RequestID, on node: inout SwarmNode, at now: Instant
   ) {
-    held[id] = nil
+    queuedRequests[id] = nil
     guard var operation = operations.removeValue(id) else { return }
     operation.abandon(at: now, on: &node)
     node.cancel(id, at: now)
@@ -84,11 +84,11 @@ public struct EngineService: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
   ) {
-    if isDueToServe(node) { serveHeld(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     if operations.isEmpty { return }
     for (id, operation) in operations {
       if let due = operation.nextDeadline, due <= now {
-        tell(id, .due, on: &node, at: now, into: &out)
+        deliver(id, .due, on: &node, at: now, into: &out)
       }
     }
   }
@@ -98,32 +98,32 @@ public struct EngineService: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
   ) {
-    if isDueToServe(node) { serveHeld(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     for (id, completion) in node.drainCompletions() {
-      tell(id, .completion(completion), on: &node, at: now, into: &out)
+      deliver(id, .completion(completion), on: &node, at: now, into: &out)
     }
     let notices = node.drainNotices()
     let changes = node.drainStoreEvents()
     for change in changes {
       // Events are recorded even without subscribers, for later `docker events --since` requests.
       guard let event = EngineEvent(change, at: now) else { continue }
-      node.tellEngine(at: now) { engine, out in engine.post(event, into: &out) }
+      node.updateEngine(at: now) { engine, out in engine.post(event, into: &out) }
     }
     if operations.isEmpty { return }
     for notice in notices {
-      for id in operations.keys { tell(id, .notice(notice), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliver(id, .notice(notice), on: &node, at: now, into: &out) }
     }
     for change in changes {
-      for id in operations.keys { tell(id, .store(change), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliver(id, .store(change), on: &node, at: now, into: &out) }
     }
   }
 
   /// Serves the requests that were queued while the engine started, in order of arrival.
-  private mutating func serveHeld(
+  private mutating func serveQueuedRequests(
     on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
   ) {
-    let waiting = held
-    held = Table()
+    let waiting = queuedRequests
+    queuedRequests = Table()
     for (id, one) in waiting {
       begin(id, one.request, on: &node, at: now, into: &out)
       if !one.bytes.isEmpty { received(one.bytes, for: id, on: &node, at: now, into: &out) }
@@ -131,13 +131,13 @@ public struct EngineService: Sendable {
     }
   }
 
-  private mutating func tell(
+  private mutating func deliver(
     _ id: RequestID, _ news: OperationNews, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
   ) {
     if !operations.contains(id) { return }
     var turn = OperationTurn(id: id, now: now)
-    operations[existing: id].hear(news, &turn, on: &node)
+    operations[existing: id].handle(news, &turn, on: &node)
     if turn.isFinished { operations[id] = nil }
     flush(&turn, into: &out)
   }

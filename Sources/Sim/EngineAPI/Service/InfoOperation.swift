@@ -11,23 +11,23 @@ struct InfoOperation: EngineOperation {
   let version: APIVersion
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if node.standing == .manager {
-      node.control(.summarize, for: turn.id, at: turn.now)
+    if node.swarmStatus == .manager {
+      node.sendControlRequest(.summarize, for: turn.id, at: turn.now)
     } else {
-      turn.answer(.info(EngineInfo(node, summary: nil, at: turn.now), for: version))
+      turn.respond(.info(EngineInfo(node, summary: nil, at: turn.now), for: version))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     switch completion.controlResult {
     case .success(.summary(let summary)):
-      turn.answer(.info(EngineInfo(node, summary: .success(summary), at: turn.now), for: version))
+      turn.respond(.info(EngineInfo(node, summary: .success(summary), at: turn.now), for: version))
     case .success: preconditionFailure("a summary was asked for")
     case .failure(let error):
-      turn.answer(.info(EngineInfo(node, summary: .failure(error), at: turn.now), for: version))
+      turn.respond(.info(EngineInfo(node, summary: .failure(error), at: turn.now), for: version))
     }
   }
 }

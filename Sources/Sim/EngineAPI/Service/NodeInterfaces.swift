@@ -26,7 +26,7 @@ struct NodeInterfaces {
     return address.bits == 0 ? NetAddress.anyIP : "[\(bare)]"
   }
 
-  func listen(_ text: String) throws(APIError) -> NetAddress {
+  func resolveListenAddress(_ text: String) throws(APIError) -> NetAddress {
     guard let address = NetAddress(text, defaultPort: SwarmNode.managerPort) else {
       let port = text.split(separator: ":").last.flatMap { Int($0) } ?? 0
       if port > 65535 {
@@ -42,7 +42,7 @@ struct NodeInterfaces {
   /// Returns whether this machine can bind a socket to the address.
   func canBind(_ address: NetAddress) -> Bool { address.isLocal || interfaces.values.contains(address.ip) }
 
-  func advertise(_ text: String, port: UInt16) throws(APIError) -> NetAddress {
+  func resolveAdvertiseAddress(_ text: String, port: UInt16) throws(APIError) -> NetAddress {
     if let ip = reachableIP(of: text.isEmpty ? defaultAdvertised : text) { return NetAddress(ip: ip, port: port) }
     if text.isEmpty { throw .badDefaultAdvertiseAddress }
     guard let address = NetAddress(text, defaultPort: port), let ip = reachableIP(of: address.ip) else {

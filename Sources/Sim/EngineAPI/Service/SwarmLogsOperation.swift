@@ -23,8 +23,8 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if let refusal = node.standing.managerRefusal {
-      turn.answer(.refusal(refusal))
+    if let refusal = node.swarmStatus.notManagerError {
+      turn.respond(.refusal(refusal))
       return
     }
     let request: ControlRequest =
@@ -32,23 +32,23 @@ struct SwarmLogsOperation: EngineOperation {
       case .service(let text): .getService(text, insertDefaults: false)
       case .task(let text): .getTask(text)
       }
-    node.control(request, for: turn.id, at: turn.now)
+    node.sendControlRequest(request, for: turn.id, at: turn.now)
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if case .logs(let reply) = completion {
-      pass(reply, &turn)
+      forwardLogs(reply, &turn)
       return
     }
     if case .success = completion.controlResult {
-      if let error = call.fault { return turn.answer(.refusal(error)) }
-      do { try call.options.checkTail() } catch { return turn.answer(.refusal(error)) }
+      if let error = call.timeParseError { return turn.respond(.refusal(error)) }
+      do { try call.options.checkTail() } catch { return turn.respond(.refusal(error)) }
     }
     switch completion.controlResult {
-    case .failure(let error): turn.answer(.refusal(error))
+    case .failure(let error): turn.respond(.refusal(error))
     case .success(.service(let service)):
       subscribe(service.value.spec.value.task, &turn, on: &node) { $0.services = [service.value.id] }
     case .success(.task(let task)):
@@ -61,7 +61,7 @@ struct SwarmLogsOperation: EngineOperation {
     _ spec: TaskSpec, _ turn: inout OperationTurn, on node: inout SwarmNode,
     _ choose: (inout LogSelector) -> Void
   ) {
-    do throws(APIError) { try call.options.checkTail() } catch { return turn.answer(.refusal(error)) }
+    do throws(APIError) { try call.options.checkTail() } catch { return turn.respond(.refusal(error)) }
     var selector = LogSelector()
     choose(&selector)
     selector.follow = call.options.follow
@@ -71,11 +71,11 @@ struct SwarmLogsOperation: EngineOperation {
     selector.since = call.options.since
     isRaw = spec.container?.tty ?? false
     isStreaming = true
-    turn.stream(headers: [OutputFraming(isRaw: isRaw).contentType(for: version)])
-    node.logs(selector, for: turn.id, at: turn.now)
+    turn.beginStream(headers: [OutputFraming(isRaw: isRaw).contentType(for: version)])
+    node.subscribeToLogs(selector, for: turn.id, at: turn.now)
   }
 
-  private func pass(_ reply: LogReply, _ turn: inout OperationTurn) {
+  private func forwardLogs(_ reply: LogReply, _ turn: inout OperationTurn) {
     switch reply {
     case .lines(let lines): for line in lines { turn.send(frame(line)) }
     case .ended(let complaint):

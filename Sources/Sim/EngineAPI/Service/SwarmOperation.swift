@@ -40,26 +40,26 @@ struct SwarmOperation: EngineOperation {
       case .unlock(let key): node.unlock(key, for: turn.id, at: turn.now)
       }
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     switch (phase, completion) {
-    case (_, .swarm(.failure(let error))): turn.answer(.refusal(error))
+    case (_, .swarm(.failure(let error))): turn.respond(.refusal(error))
     case (.begun, .swarm(.success(let id))):
-      guard case .initialize(.success(let parameters)) = call else { return turn.answer(.empty()) }
+      guard case .initialize(.success(let parameters)) = call else { return turn.respond(.empty()) }
       phase = .settling(id)
       var settings = parameters.settings
       if parameters.autoLockManagers { settings.autoLockManagers = true }
-      node.control(.initializeCluster(settings), for: turn.id, at: turn.now)
-    case (.settling(let id), .control(.success)): turn.answer(.nodeID(id))
+      node.sendControlRequest(.initializeCluster(settings), for: turn.id, at: turn.now)
+    case (.settling(let id), .control(.success)): turn.respond(.nodeID(id))
     case (.settling, _):
       if case .failure(let error) = completion.controlResult {
-        turn.answer(.refusal(APIError(.system, "error updating cluster settings: \(error.message)")))
+        turn.respond(.refusal(APIError(.system, "error updating cluster settings: \(error.message)")))
       }
     case (.begun, _): break
     }
@@ -77,13 +77,13 @@ extension InitRequest {
   /// Source: moby/moby `daemon/cluster/listen_addr.go`.
   init(_ parameters: SwarmInit, _ node: SwarmNode) throws(APIError) {
     self.init()
-    let listen = try NodeInterfaces(node).listen(parameters.listenAddress)
+    let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     listenPort = listen.port
     if node.hosted != nil { listenIP = listen.ip }
     if !NodeInterfaces(node).canBind(listen) { throw .cannotListen(on: listen, "cannot assign requested address") }
-    advertiseAddr = try NodeInterfaces(node).advertise(parameters.advertiseAddress, port: listen.port)
+    advertiseAddr = try NodeInterfaces(node).resolveAdvertiseAddress(parameters.advertiseAddress, port: listen.port)
     try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
-    try parameters.checkNumbers()
+    try parameters.validatePoolsAndPort()
     availability = parameters.availability
     addressPool = parameters.defaultAddressPool
     subnetSize = parameters.subnetSize
@@ -95,10 +95,10 @@ extension InitRequest {
 extension JoinRequest {
   /// Creates the node's join request from the API parameters, resolving addresses against the machine's interfaces.
   init(_ parameters: SwarmJoin, _ node: SwarmNode) throws(APIError) {
-    let listen = try NodeInterfaces(node).listen(parameters.listenAddress)
+    let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     // If the address cannot be resolved, the leader uses the source address of the join request.
     let given = parameters.advertiseAddress
-    let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).advertise(given, port: listen.port)
+    let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).resolveAdvertiseAddress(given, port: listen.port)
     try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
     guard let first = parameters.remoteAddresses.first,
       var remote = NetAddress(first, defaultPort: SwarmNode.managerPort)

@@ -4,9 +4,9 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes the cluster as `GET /swarm` returns it. Source: moby/moby `daemon/cluster/convert/swarm.go`.
-  mutating func swarm(_ cluster: Cluster) {
+  mutating func writeSwarm(_ cluster: Cluster) {
     object { writer in
-      writer.clusterInfo(cluster)
+      writer.writeClusterInfo(cluster)
       writer.object("JoinTokens") { writer in
         writer.field("Worker", cluster.joinTokens.worker)
         writer.field("Manager", cluster.joinTokens.manager)
@@ -15,11 +15,11 @@ extension JSONWriter {
   }
 
   /// Writes the cluster fields that `docker info` also shows: all except the join tokens.
-  mutating func clusterInfo(_ cluster: Cluster) {
-    head(cluster.id, cluster.meta)
-    object("Spec") { $0.clusterSpec(cluster.spec) }
+  mutating func writeClusterInfo(_ cluster: Cluster) {
+    writeIDAndMeta(cluster.id, cluster.meta)
+    object("Spec") { $0.writeClusterSpec(cluster.spec) }
     object("TLSInfo") { writer in
-      writer.trust(TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.signingCA))
+      writer.writeTLSInfo(TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.signingCA))
     }
     field("RootRotationInProgress", cluster.nextRootCA != nil)
     if cluster.defaultAddressPool.isEmpty {
@@ -31,23 +31,23 @@ extension JSONWriter {
     field("DataPathPort", UInt64(cluster.dataPathPort == 0 ? 4789 : cluster.dataPathPort))
   }
 
-  private mutating func clusterSpec(_ spec: ClusterSpec) {
-    annotations(spec.annotations)
+  private mutating func writeClusterSpec(_ spec: ClusterSpec) {
+    writeAnnotations(spec.annotations)
     object("Orchestration") { $0.field("TaskHistoryRetentionLimit", spec.taskHistoryRetentionLimit) }
     object("Raft") { writer in
-      writer.unlessZero("SnapshotInterval", spec.snapshotInterval)
+      writer.fieldUnlessZero("SnapshotInterval", spec.snapshotInterval)
       writer.field("KeepOldSnapshots", spec.keepOldSnapshots)
-      writer.unlessZero("LogEntriesForSlowFollowers", spec.logEntriesForSlowFollowers)
+      writer.fieldUnlessZero("LogEntriesForSlowFollowers", spec.logEntriesForSlowFollowers)
       writer.field("ElectionTick", spec.electionTick)
       writer.field("HeartbeatTick", spec.heartbeatTick)
     }
-    object("Dispatcher") { $0.unlessZero("HeartbeatPeriod", spec.heartbeatPeriod ?? .zero) }
+    object("Dispatcher") { $0.fieldUnlessZero("HeartbeatPeriod", spec.heartbeatPeriod ?? .zero) }
     object("CAConfig") { writer in
-      writer.unlessZero("NodeCertExpiry", spec.nodeCertExpiry ?? .zero)
+      writer.fieldUnlessZero("NodeCertExpiry", spec.nodeCertExpiry ?? .zero)
       if !spec.externalCAs.isEmpty { writer.field("ExternalCAs") { $0.raw(spec.externalCAs) } }
-      writer.unlessZero("ForceRotate", spec.forceRotate)
+      writer.fieldUnlessZero("ForceRotate", spec.forceRotate)
     }
-    object("TaskDefaults") { $0.ifPresent("LogDriver", spec.taskLogDriver) { $0.driver($1) } }
+    object("TaskDefaults") { $0.fieldIfPresent("LogDriver", spec.taskLogDriver) { $0.writeDriver($1) } }
     object("EncryptionConfig") { $0.field("AutoLockManagers", spec.autoLockManagers) }
   }
 }

@@ -6,10 +6,10 @@ extension JSONWriter {
   /// Writes the fields of a cluster volume. `CreatedAt` uses Go's default time format, not the API's usual one.
   ///
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`VolumeFromGRPC`), `api/types/volume/cluster_volume.go`.
-  mutating func volume(_ volume: ClusterVolume) {
+  mutating func writeVolume(_ volume: ClusterVolume) {
     object("ClusterVolume") { writer in
-      writer.head(volume.id, volume.meta)
-      writer.object("Spec") { $0.clusterVolumeSpec(volume.spec) }
+      writer.writeIDAndMeta(volume.id, volume.meta)
+      writer.object("Spec") { $0.writeClusterVolumeSpec(volume.spec) }
     }
     field("CreatedAt") { $0.date(volume.meta.createdAt, as: .quotedGo) }
     let spec = volume.spec
@@ -21,28 +21,28 @@ extension JSONWriter {
     field("Scope", "global")
   }
 
-  private mutating func clusterVolumeSpec(_ spec: ClusterVolumeSpec) {
-    unlessEmpty("Group", spec.group)
-    ifPresent("AccessMode", spec.accessMode) { writer, mode in
+  private mutating func writeClusterVolumeSpec(_ spec: ClusterVolumeSpec) {
+    fieldUnlessEmpty("Group", spec.group)
+    fieldIfPresent("AccessMode", spec.accessMode) { writer, mode in
       writer.field("Scope", mode.isMultiNode ? "multi" : "single")
       writer.field("Sharing", mode.sharing.word)
       if mode.form == .mount {
         writer.object("MountVolume") { writer in
-          writer.unlessEmpty("FsType", mode.fileSystem)
-          writer.unlessEmpty("MountFlags", mode.mountFlags)
+          writer.fieldUnlessEmpty("FsType", mode.fileSystem)
+          writer.fieldUnlessEmpty("MountFlags", mode.mountFlags)
         }
       }
       if mode.form == .block { writer.object("BlockVolume") { _ in } }
     }
-    ifPresent("AccessibilityRequirements", spec.topology) { writer, topology in
-      writer.unlessEmpty("Requisite", topology.requisite) { $0.unlessEmpty("Segments", $1.segments) }
-      writer.unlessEmpty("Preferred", topology.preferred) { $0.unlessEmpty("Segments", $1.segments) }
+    fieldIfPresent("AccessibilityRequirements", spec.topology) { writer, topology in
+      writer.fieldUnlessEmpty("Requisite", topology.requisite) { $0.fieldUnlessEmpty("Segments", $1.segments) }
+      writer.fieldUnlessEmpty("Preferred", topology.preferred) { $0.fieldUnlessEmpty("Segments", $1.segments) }
     }
-    ifPresent("CapacityRange", spec.capacity) { writer, capacity in
+    fieldIfPresent("CapacityRange", spec.capacity) { writer, capacity in
       writer.field("RequiredBytes", capacity.requiredBytes)
       writer.field("LimitBytes", capacity.limitBytes)
     }
-    unlessEmpty("Secrets", spec.secrets) { writer, credential in
+    fieldUnlessEmpty("Secrets", spec.secrets) { writer, credential in
       writer.field("Key", credential.key)
       writer.field("Secret", credential.secret)
     }

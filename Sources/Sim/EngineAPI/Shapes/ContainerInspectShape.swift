@@ -6,7 +6,7 @@ import Workloads
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/{id}/json` returns it.
-  mutating func container(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainer(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     let directory = "/var/lib/docker/containers/\(container.id)"
     object { writer in
@@ -14,7 +14,7 @@ extension JSONWriter {
       writer.field("Created", container.created)
       writer.field("Path", container.path)
       writer.field("Args", container.arguments)
-      writer.object("State") { $0.containerState(container) }
+      writer.object("State") { $0.writeContainerState(container) }
       writer.field("Image", "sha256:\(container.image)")
       // Files that the engine writes at the first start.
       let hasRun = container.state.startedAt != nil
@@ -30,21 +30,21 @@ extension JSONWriter {
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
       writer.field("AppArmorProfile", "")
-      writer.orNull("ExecIDs", view.engine.execs(in: container.id).map(\.description))
+      writer.fieldOrNull("ExecIDs", view.engine.execs(in: container.id).map(\.description))
       let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
-      writer.object("HostConfig") { $0.hostConfig(container.host.value, links: links) }
-      writer.object("GraphDriver") { $0.graphDriver(container.id.description, isContainer: true) }
+      writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
+      writer.object("GraphDriver") { $0.writeGraphDriver(container.id.description, isContainer: true) }
       if let sizes {
         writer.field("SizeRw", sizes.own)
         writer.field("SizeRootFs", sizes.all)
       }
-      writer.list("Mounts", view.mounts) { $0.mountPoint($1) }
-      writer.object("Config") { $0.containerConfig(container) }
-      writer.object("NetworkSettings") { $0.networkSettings(view) }
+      writer.objectArrayField("Mounts", view.mounts) { $0.writeMountPoint($1) }
+      writer.object("Config") { $0.writeContainerConfig(container) }
+      writer.object("NetworkSettings") { $0.writeNetworkSettings(view) }
     }
   }
 
-  private mutating func containerState(_ container: Container) {
+  private mutating func writeContainerState(_ container: Container) {
     let state = container.state
     field("Status", state.status.text)
     field("Running", state.isRunning)
@@ -55,13 +55,13 @@ extension JSONWriter {
     field("Pid", state.pid)
     field("ExitCode", Int(state.exitCode))
     field("Error", state.error)
-    orZero("StartedAt", state.startedAt)
-    orZero("FinishedAt", state.finishedAt)
+    dateFieldOrZero("StartedAt", state.startedAt)
+    dateFieldOrZero("FinishedAt", state.finishedAt)
     guard let health = container.health else { return }
     object("Health") { writer in
       writer.field("Status", health.status.text)
       writer.field("FailingStreak", health.failingStreak)
-      writer.list("Log", health.log) { writer, result in
+      writer.objectArrayField("Log", health.log) { writer, result in
         writer.field("Start", result.start)
         writer.field("End", result.end)
         writer.field("ExitCode", Int(result.exitCode))
@@ -71,12 +71,12 @@ extension JSONWriter {
   }
 
   /// Writes a date field, using Go's zero time for nil.
-  mutating func orZero(_ key: StaticString, _ instant: Instant?) {
+  mutating func dateFieldOrZero(_ key: StaticString, _ instant: Instant?) {
     if let instant { field(key, instant) } else { field(key, "0001-01-01T00:00:00Z") }
   }
 
   /// Writes the storage paths of a container or image. They are derived from the ID and do not exist.
-  mutating func graphDriver(_ id: String, isContainer: Bool) {
+  mutating func writeGraphDriver(_ id: String, isContainer: Bool) {
     let root = "/var/lib/docker/overlay2/\(SHA256.hex("layer \(id)"))"
     object("Data") { writer in
       if isContainer {
@@ -90,7 +90,7 @@ extension JSONWriter {
     field("Name", "overlay2")
   }
 
-  private mutating func containerConfig(_ container: Container) {
+  private mutating func writeContainerConfig(_ container: Container) {
     let config = container.config.value
     field("Hostname", container.hostname)
     field("Domainname", config.domainname)
@@ -98,25 +98,25 @@ extension JSONWriter {
     field("AttachStdin", config.attachStdin)
     field("AttachStdout", config.attachStdout)
     field("AttachStderr", config.attachStderr)
-    exposedPorts(config.exposedPorts)
+    writeExposedPorts(config.exposedPorts)
     field("Tty", config.tty)
     field("OpenStdin", config.openStdin)
     field("StdinOnce", config.stdinOnce)
     field("Env", config.env)
-    orNull("Cmd", config.command)
-    if let check = config.healthCheck { object("Healthcheck") { $0.healthCheck(check) } }
+    fieldOrNull("Cmd", config.command)
+    if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", config.image)
-    volumePaths(config.volumes)
+    writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    orNull("Entrypoint", config.entrypoint)
+    fieldOrNull("Entrypoint", config.entrypoint)
     null("OnBuild")
     field("Labels", container.labels)
-    unlessEmpty("StopSignal", config.stopSignal ?? "")
+    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let seconds = config.stopTimeoutSeconds { field("StopTimeout", seconds) }
   }
 
   /// Writes `ExposedPorts` as an object keyed by port, unless there are none.
-  mutating func exposedPorts(_ ports: [ContainerPort]) {
+  mutating func writeExposedPorts(_ ports: [ContainerPort]) {
     if ports.isEmpty { return }
     object("ExposedPorts") { writer in
       for port in ports.map(\.description).sorted() { writer.field(named: port) { $0.object { _ in } } }
@@ -124,7 +124,7 @@ extension JSONWriter {
   }
 
   /// Writes `Volumes` as an object keyed by path, or `null` if there are none.
-  mutating func volumePaths(_ paths: [String]) {
+  mutating func writeVolumePaths(_ paths: [String]) {
     if paths.isEmpty { return null("Volumes") }
     object("Volumes") { writer in
       for path in paths.sorted() { writer.field(named: path) { $0.object { _ in } } }
@@ -132,24 +132,24 @@ extension JSONWriter {
   }
 
   /// Writes a health check, omitting zero values.
-  mutating func healthCheck(_ check: HealthCheck) {
-    unlessEmpty("Test", check.test)
-    unlessZero("Interval", check.interval)
-    unlessZero("Timeout", check.timeout)
-    unlessZero("StartPeriod", check.startPeriod)
-    unlessZero("StartInterval", check.startInterval)
-    unlessZero("Retries", Int64(check.retries))
+  mutating func writeHealthCheck(_ check: HealthCheck) {
+    fieldUnlessEmpty("Test", check.test)
+    fieldUnlessZero("Interval", check.interval)
+    fieldUnlessZero("Timeout", check.timeout)
+    fieldUnlessZero("StartPeriod", check.startPeriod)
+    fieldUnlessZero("StartInterval", check.startInterval)
+    fieldUnlessZero("Retries", Int64(check.retries))
   }
 
-  private mutating func networkSettings(_ view: ContainerView) {
+  private mutating func writeNetworkSettings(_ view: ContainerView) {
     let sandbox = view.sandbox
-    let bridge = view.footholds.first { $0.record.map { $0.isPredefined && $0.driver == "bridge" } ?? false }
+    let bridge = view.networkEndpoints.first { $0.record.map { $0.isPredefined && $0.driver == "bridge" } ?? false }
     let address = bridge?.endpoint.address
     let id = view.container.id
     field("Bridge", "")
     field("SandboxID", sandbox?.description ?? "")
     field("SandboxKey", sandbox.map { "/var/run/docker/netns/\($0.short)" } ?? "")
-    object("Ports") { $0.publishedPorts(view) }
+    object("Ports") { $0.writePublishedPorts(view) }
     field("HairpinMode", false)
     field("LinkLocalIPv6Address", "")
     field("LinkLocalIPv6PrefixLen", 0)
@@ -164,10 +164,10 @@ extension JSONWriter {
     field("IPPrefixLen", address == nil ? 0 : bridge?.record?.subnet?.prefixLength ?? 0)
     field("IPv6Gateway", "")
     field("MacAddress", bridge?.endpoint.macAddress(in: id, isOverlay: false) ?? "")
-    object("Networks") { $0.endpoints(view, inList: false) }
+    object("Networks") { $0.writeEndpoints(view, inList: false) }
   }
 
-  private mutating func publishedPorts(_ view: ContainerView) {
+  private mutating func writePublishedPorts(_ view: ContainerView) {
     if view.sandbox == nil { return }
     let bound = Dictionary(grouping: view.container.boundPorts, by: \.port.description)
     let exposed = view.container.config.value.exposedPorts.map(\.description)
@@ -179,8 +179,8 @@ extension JSONWriter {
         if bindings.isEmpty { return writer.raw("null") }
         writer.array { writer in
           for binding in bindings {
-            writer.object { $0.binding(binding.address.description, String(binding.hostPort)) }
-            if binding.isOnIPv6 { writer.object { $0.binding("::", String(binding.hostPort)) } }
+            writer.object { $0.writePortBinding(binding.address.description, String(binding.hostPort)) }
+            if binding.isOnIPv6 { writer.object { $0.writePortBinding("::", String(binding.hostPort)) } }
           }
         }
       }
@@ -188,7 +188,7 @@ extension JSONWriter {
   }
 
   /// Writes the host address and port of a port binding.
-  mutating func binding(_ address: String, _ port: String) {
+  mutating func writePortBinding(_ address: String, _ port: String) {
     field("HostIp", address)
     field("HostPort", port)
   }

@@ -56,7 +56,7 @@ struct ContainerView {
   }
 
   /// A container's endpoint and its network. For a network that has not been resolved yet, only the name is known.
-  struct Foothold {
+  struct NetworkEndpoint {
     let name: String
     let record: NetworkRecord?
     let endpoint: EngineEndpoint
@@ -65,11 +65,11 @@ struct ContainerView {
   }
 
   /// The container's endpoints, sorted by network name.
-  var footholds: [Foothold] {
+  var networkEndpoints: [NetworkEndpoint] {
     let all = container.endpoints.map { endpoint in
       let record = endpoint.pendingNetworkName == nil ? engine.network(endpoint.network) : nil
       let isKnown = endpoint.generation > 0 || container.task != nil
-      return Foothold(
+      return NetworkEndpoint(
         name: record?.name ?? endpoint.pendingNetworkName ?? "", record: record, endpoint: endpoint,
         networkID: isKnown ? record?.id.description ?? "" : "")
     }
@@ -77,7 +77,7 @@ struct ContainerView {
   }
 
   /// Returns the container's DNS names on a network; nil on the predefined networks.
-  func names(on foothold: Foothold) -> [String]? {
+  func dnsNames(on foothold: NetworkEndpoint) -> [String]? {
     let endpoint = foothold.endpoint
     if foothold.record?.isPredefined ?? true || !endpoint.hasDNSNames { return nil }
     var names: [String] = []
@@ -104,7 +104,7 @@ struct ContainerView {
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/json` lists it, with its writable and total sizes if given.
-  mutating func containerSummary(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainerSummary(_ view: ContainerView, sizes: (own: UInt64, all: UInt64)?) {
     let container = view.container
     object { writer in
       writer.field("Id", container.id.description)
@@ -113,23 +113,23 @@ extension JSONWriter {
       writer.field("ImageID", "sha256:\(container.image)")
       writer.field("Command", view.command)
       writer.field("Created") { $0.date(container.created, as: .unixSeconds) }
-      writer.field("Ports") { $0.portSummary(view) }
+      writer.field("Ports") { $0.writePortSummary(view) }
       if let sizes {
-        writer.unlessZero("SizeRw", sizes.own)
-        writer.unlessZero("SizeRootFs", sizes.all)
+        writer.fieldUnlessZero("SizeRw", sizes.own)
+        writer.fieldUnlessZero("SizeRootFs", sizes.all)
       }
       writer.field("Labels", container.labels)
       writer.field("State", container.state.status.text)
       writer.field("Status", view.status)
       writer.object("HostConfig") { $0.field("NetworkMode", container.host.value.effectiveNetworkMode) }
       writer.object("NetworkSettings") { writer in
-        writer.object("Networks") { $0.endpoints(view, inList: true) }
+        writer.object("Networks") { $0.writeEndpoints(view, inList: true) }
       }
-      writer.list("Mounts", view.mounts) { $0.mountPoint($1) }
+      writer.objectArrayField("Mounts", view.mounts) { $0.writeMountPoint($1) }
     }
   }
 
-  private mutating func portSummary(_ view: ContainerView) {
+  private mutating func writePortSummary(_ view: ContainerView) {
     let container = view.container
     let ports = view.sandbox == nil ? [] : container.config.value.exposedPorts
     let bound = Dictionary(grouping: container.boundPorts, by: \.port)
@@ -138,16 +138,16 @@ extension JSONWriter {
       for port in (ports + bound.keys).sorted() where seen != port {
         seen = port
         let bindings = bound[port] ?? []
-        if bindings.isEmpty { writer.object { $0.port(port, address: nil, hostPort: nil) } }
+        if bindings.isEmpty { writer.object { $0.writePort(port, address: nil, hostPort: nil) } }
         for binding in bindings {
-          writer.object { $0.port(port, address: binding.address.description, hostPort: binding.hostPort) }
-          if binding.isOnIPv6 { writer.object { $0.port(port, address: "::", hostPort: binding.hostPort) } }
+          writer.object { $0.writePort(port, address: binding.address.description, hostPort: binding.hostPort) }
+          if binding.isOnIPv6 { writer.object { $0.writePort(port, address: "::", hostPort: binding.hostPort) } }
         }
       }
     }
   }
 
-  private mutating func port(_ port: ContainerPort, address: String?, hostPort: UInt16?) {
+  private mutating func writePort(_ port: ContainerPort, address: String?, hostPort: UInt16?) {
     if let address { field("IP", address) }
     field("PrivatePort", Int(port.number))
     if let hostPort { field("PublicPort", Int(hostPort)) }
@@ -155,26 +155,26 @@ extension JSONWriter {
   }
 
   /// Writes a container's endpoints, keyed by network name.
-  mutating func endpoints(_ view: ContainerView, inList: Bool) {
-    for foothold in view.footholds {
-      field(named: foothold.name) { writer in writer.object { $0.endpoint(foothold, view, inList: inList) } }
+  mutating func writeEndpoints(_ view: ContainerView, inList: Bool) {
+    for foothold in view.networkEndpoints {
+      field(named: foothold.name) { writer in writer.object { $0.writeEndpoint(foothold, view, inList: inList) } }
     }
   }
 
-  private mutating func endpoint(_ foothold: ContainerView.Foothold, _ view: ContainerView, inList: Bool) {
+  private mutating func writeEndpoint(_ foothold: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool) {
     let (record, endpoint) = (foothold.record, foothold.endpoint)
     let settings = endpoint.settings?.value
     let id = view.container.id
     if let settings, settings.hasAddresses {
       object("IPAMConfig") { writer in
         if let asked = settings.address { writer.field("IPv4Address", asked.description) }
-        writer.unlessEmpty("IPv6Address", settings.address6)
-        writer.unlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
+        writer.fieldUnlessEmpty("IPv6Address", settings.address6)
+        writer.fieldUnlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
       }
     } else {
       null("IPAMConfig")
     }
-    orNull("Links", settings?.links)
+    fieldOrNull("Links", settings?.links)
     // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
@@ -200,16 +200,16 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.address6(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    orNull("DNSNames", inList ? nil : view.names(on: foothold))
+    fieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: foothold))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.
-  mutating func orNull(_ key: StaticString, _ texts: [String]?) {
+  mutating func fieldOrNull(_ key: StaticString, _ texts: [String]?) {
     if let texts, !texts.isEmpty { field(key, texts) } else { null(key) }
   }
 
   /// Writes an entry of a container's `Mounts`.
-  mutating func mountPoint(_ mount: EngineMount) {
+  mutating func writeMountPoint(_ mount: EngineMount) {
     field("Type", mount.kind.text)
     if mount.kind == .volume {
       field("Name", mount.source)

@@ -1,7 +1,7 @@
 import EngineTypes
 
 /// The build information that every simulated engine reports: that of the Docker release whose behaviour it copies.
-public enum EngineBuild {
+public enum EngineBuildInfo {
   /// The engine's version.
   public static let version = "28.5.2"
   /// The engine's Git commit.

@@ -39,7 +39,7 @@ public struct EventView: Sendable, Equatable {
       if type == "container" || type == "image" {
         writer.field("status", action)
         writer.field("id", id)
-        if type == "container" { writer.unlessEmpty("from", attributes["image"] ?? "") }
+        if type == "container" { writer.fieldUnlessEmpty("from", attributes["image"] ?? "") }
       }
       writer.field("Type", type)
       writer.field("Action", action)
@@ -66,11 +66,11 @@ extension EventView {
       guard let node = (new ?? old)?.value else { return nil }
       let name = node.spec.annotations.name
       self.init("node", node.id, node.meta, name.isEmpty ? node.hostname : name, old == nil, new == nil, now)
-      if let old, new != nil { note(old.value, node) }
+      if let old, new != nil { recordChanges(old.value, node) }
     case .service(let old, let new):
       guard let service = (new ?? old)?.value else { return nil }
       self.init("service", service.id, service.meta, service.name, old == nil, new == nil, now)
-      if let old, new != nil { note(old.value, service) }
+      if let old, new != nil { recordChanges(old.value, service) }
     case .network(let old, let new):
       guard let network = (new ?? old)?.value else { return nil }
       self.init("network", network.id, network.meta, network.spec.annotations.name, old == nil, new == nil, now)
@@ -103,28 +103,28 @@ extension EventView {
       type: type, action: action, id: id.description, attributes: ["name": name], scope: "swarm", at: instant)
   }
 
-  private mutating func note(_ old: Node, _ new: Node) {
-    change("availability", old.spec.availability.word, new.spec.availability.word)
-    change("role", old.role.word, new.role.word)
-    change("state", old.status.state.word, new.status.state.word)
+  private mutating func recordChanges(_ old: Node, _ new: Node) {
+    recordChange("availability", old.spec.availability.word, new.spec.availability.word)
+    recordChange("role", old.role.word, new.role.word)
+    recordChange("state", old.status.state.word, new.status.state.word)
   }
 
-  private mutating func note(_ old: Service, _ new: Service) {
+  private mutating func recordChanges(_ old: Service, _ new: Service) {
     let (before, after) = (old.spec.value, new.spec.value)
-    if let was = before.task.container?.image, let now = after.task.container?.image { change("image", was, now) }
+    if let was = before.task.container?.image, let now = after.task.container?.image { recordChange("image", was, now) }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
-      change("replicas", String(was), String(now))
+      recordChange("replicas", String(was), String(now))
     }
     if let status = new.updateStatus {
       if let was = old.updateStatus {
-        change("updatestate", was.state.word, status.state.word)
+        recordChange("updatestate", was.state.word, status.state.word)
       } else {
         attributes["updatestate.new"] = status.state.word
       }
     }
   }
 
-  private mutating func change(_ name: String, _ old: String, _ new: String) {
+  private mutating func recordChange(_ name: String, _ old: String, _ new: String) {
     if old == new { return }
     attributes["\(name).old"] = old
     attributes["\(name).new"] = new
@@ -135,16 +135,16 @@ extension EventsQuery {
   /// Returns whether an event matches the client's filters. Unknown filter names are ignored.
   ///
   /// Source: moby/moby `daemon/events/filter.go`.
-  public func admits(_ event: EventView) -> Bool {
+  public func matches(_ event: EventView) -> Bool {
     let name = event.attributes["name"] ?? ""
     for key in ["container", "plugin", "volume", "network", "node", "service", "secret", "config", "daemon"] {
-      if !hits(key, { event.id.hasPrefix($0) || name.hasPrefix($0) }) { return false }
+      if !anyValueMatches(key, { event.id.hasPrefix($0) || name.hasPrefix($0) }) { return false }
     }
     let image = event.type == "image" ? name : event.attributes["image"] ?? ""
     let repository = image.split(separator: ":").first.map(String.init) ?? image
-    return hits("type") { $0 == event.type } && hits("scope") { $0 == event.scope }
-      && hits("event") { isAction($0, of: event) }
-      && hits("image") { [event.id, image, repository].contains($0) }
+    return anyValueMatches("type") { $0 == event.type } && anyValueMatches("scope") { $0 == event.scope }
+      && anyValueMatches("event") { isAction($0, of: event) }
+      && anyValueMatches("image") { [event.id, image, repository].contains($0) }
       && filters.labels("label").allSatisfy { key, value in
         event.attributes[key].map { value.isEmpty || $0 == value } ?? false
       }
@@ -156,7 +156,7 @@ extension EventsQuery {
     return word == event.action
   }
 
-  private func hits(_ key: String, _ test: (String) -> Bool) -> Bool {
+  private func anyValueMatches(_ key: String, _ test: (String) -> Bool) -> Bool {
     let values = filters[key]
     return values.isEmpty || values.contains(where: test)
   }

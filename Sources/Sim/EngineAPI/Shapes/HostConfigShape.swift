@@ -6,8 +6,8 @@ import Workloads
 extension JSONWriter {
   /// Writes `HostConfig`. Source: moby/moby `api/types/container/hostconfig.go`; the nulls match measured Docker
   /// output.
-  mutating func hostConfig(_ host: HostConfig, links: [String]) {
-    orNull("Binds", host.binds)
+  mutating func writeHostConfig(_ host: HostConfig, links: [String]) {
+    fieldOrNull("Binds", host.binds)
     field("ContainerIDFile", host.notes.idFile)
     object("LogConfig") { writer in
       writer.field("Type", host.logDriver)
@@ -15,7 +15,7 @@ extension JSONWriter {
     }
     field("NetworkMode", host.effectiveNetworkMode)
     if let bindings = host.portBindings {
-      object("PortBindings") { $0.portBindings(bindings) }
+      object("PortBindings") { $0.writePortBindings(bindings) }
     } else {
       null("PortBindings")
     }
@@ -25,72 +25,72 @@ extension JSONWriter {
     }
     field("AutoRemove", host.autoRemove)
     field("VolumeDriver", host.volumeDriver)
-    orNull("VolumesFrom", host.volumesFrom)
+    fieldOrNull("VolumesFrom", host.volumesFrom)
     field("ConsoleSize") { $0.array(host.consoleSize) { $0.int(Int64($1)) } }
-    unlessEmpty("Annotations", host.notes.annotations)
-    orNull("CapAdd", host.capAdd)
-    orNull("CapDrop", host.capDrop)
+    fieldUnlessEmpty("Annotations", host.notes.annotations)
+    fieldOrNull("CapAdd", host.capAdd)
+    fieldOrNull("CapDrop", host.capDrop)
     // Simulated machines use cgroup v1.
     field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
-    asGiven("Dns", host.dns)
-    asGiven("DnsOptions", host.dnsOptions)
-    asGiven("DnsSearch", host.dnsSearch)
-    orNull("ExtraHosts", host.extraHosts)
-    orNull("GroupAdd", host.groupAdd)
+    nullableArrayField("Dns", host.dns)
+    nullableArrayField("DnsOptions", host.dnsOptions)
+    nullableArrayField("DnsSearch", host.dnsSearch)
+    fieldOrNull("ExtraHosts", host.extraHosts)
+    fieldOrNull("GroupAdd", host.groupAdd)
     field("IpcMode", host.ipcMode.isEmpty ? "private" : host.ipcMode)
     field("Cgroup", "")
-    orNull("Links", links)
+    fieldOrNull("Links", links)
     field("OomScoreAdj", host.oomScoreAdjustment)
     field("PidMode", host.pidMode)
     field("Privileged", host.isPrivileged)
     field("PublishAllPorts", host.publishesAllPorts)
     field("ReadonlyRootfs", host.isReadOnly)
-    orNull("SecurityOpt", host.securityOptions)
-    unlessEmpty("Tmpfs", host.tmpfs)
+    fieldOrNull("SecurityOpt", host.securityOptions)
+    fieldUnlessEmpty("Tmpfs", host.tmpfs)
     field("UTSMode", host.utsMode)
     field("UsernsMode", host.usernsMode)
     field("ShmSize", host.shmSize == 0 ? 64 << 20 : host.shmSize)
-    unlessEmpty("Sysctls", host.sysctls)
+    fieldUnlessEmpty("Sysctls", host.sysctls)
     field("Runtime", host.runtime.isEmpty ? "runc" : host.runtime)
     field("Isolation", host.isolation)
-    resources(host)
-    if let mounts = host.mounts, !mounts.isEmpty { list("Mounts", mounts) { $0.mountOption($1) } }
-    paths("MaskedPaths", host.notes.maskedPaths ?? HostConfigShape.maskedPaths, host)
-    paths("ReadonlyPaths", host.notes.readonlyPaths ?? HostConfigShape.readonlyPaths, host)
+    writeResources(host)
+    if let mounts = host.mounts, !mounts.isEmpty { objectArrayField("Mounts", mounts) { $0.writeMountOption($1) } }
+    writeProtectedPaths("MaskedPaths", host.notes.maskedPaths ?? HostConfigDefaults.maskedPaths, host)
+    writeProtectedPaths("ReadonlyPaths", host.notes.readonlyPaths ?? HostConfigDefaults.readonlyPaths, host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
-  private mutating func paths(_ key: StaticString, _ paths: [String], _ host: HostConfig) {
+  private mutating func writeProtectedPaths(_ key: StaticString, _ paths: [String], _ host: HostConfig) {
     if host.isPrivileged { null(key) } else { field(key, paths) }
   }
 
-  private mutating func resources(_ host: HostConfig) {
+  private mutating func writeResources(_ host: HostConfig) {
     field("CpuShares", host.cpuShares)
     field("Memory", host.memory)
     field("NanoCpus", host.nanoCPUs)
     field("CgroupParent", host.cgroupParent)
     field("BlkioWeight", 0)
-    asGiven("BlkioWeightDevice", host.blockIO.hasWeights ? [] : nil)
-    rates("BlkioDeviceReadBps", host.blockIO.readBytes)
-    rates("BlkioDeviceWriteBps", host.blockIO.writtenBytes)
-    rates("BlkioDeviceReadIOps", host.blockIO.reads)
-    rates("BlkioDeviceWriteIOps", host.blockIO.writes)
+    nullableArrayField("BlkioWeightDevice", host.blockIO.hasWeights ? [] : nil)
+    writeDeviceRates("BlkioDeviceReadBps", host.blockIO.readBytes)
+    writeDeviceRates("BlkioDeviceWriteBps", host.blockIO.writtenBytes)
+    writeDeviceRates("BlkioDeviceReadIOps", host.blockIO.reads)
+    writeDeviceRates("BlkioDeviceWriteIOps", host.blockIO.writes)
     field("CpuPeriod", host.cpuPeriod)
     field("CpuQuota", host.cpuQuota)
     field("CpuRealtimePeriod", 0)
     field("CpuRealtimeRuntime", 0)
     field("CpusetCpus", host.cpusetCpus)
     field("CpusetMems", host.cpusetMems)
-    listOrNull("Devices", host.devices) { writer, device in
+    objectArrayFieldOrNull("Devices", host.devices) { writer, device in
       writer.field("PathOnHost", device.hostPath)
       writer.field("PathInContainer", device.containerPath)
       writer.field("CgroupPermissions", device.permissions)
     }
-    orNull("DeviceCgroupRules", host.deviceRules)
-    listOrNull("DeviceRequests", host.deviceRequests) { writer, request in
+    fieldOrNull("DeviceCgroupRules", host.deviceRules)
+    objectArrayFieldOrNull("DeviceRequests", host.deviceRequests) { writer, request in
       writer.field("Driver", request.driver)
       writer.field("Count", request.count)
-      writer.orNull("DeviceIDs", request.deviceIDs)
+      writer.fieldOrNull("DeviceIDs", request.deviceIDs)
       writer.field("Capabilities") { writer in
         writer.array(request.capabilities) { writer, all in writer.array(all) { $0.string($1) } }
       }
@@ -105,39 +105,39 @@ extension JSONWriter {
     }
     field("OomKillDisable", host.isOOMKillDisabled)
     if let limit = host.pidsLimit { field("PidsLimit", limit) } else { null("PidsLimit") }
-    listOrNull("Ulimits", host.limits) { writer, limit in
+    objectArrayFieldOrNull("Ulimits", host.limits) { writer, limit in
       writer.field("Name", limit.name)
       writer.field("Hard", limit.hard)
       writer.field("Soft", limit.soft)
     }
-    for key in HostConfigShape.windowsLimits { field(key, 0) }
+    for key in HostConfigDefaults.windowsLimits { field(key, 0) }
   }
 
   /// Writes a string array field as it was given, keeping `null` and an empty array distinct.
-  private mutating func asGiven(_ key: StaticString, _ texts: [String]?) {
+  private mutating func nullableArrayField(_ key: StaticString, _ texts: [String]?) {
     if let texts { field(key, texts) } else { null(key) }
   }
 
-  private mutating func rates(_ key: StaticString, _ rates: [DeviceRate]?) {
-    listOrNull(key, rates) { writer, device in
+  private mutating func writeDeviceRates(_ key: StaticString, _ rates: [DeviceRate]?) {
+    objectArrayFieldOrNull(key, rates) { writer, device in
       writer.field("Path", device.path)
       writer.field("Rate", device.rate)
     }
   }
 
-  private mutating func portBindings(_ bindings: [PortBinding]) {
+  private mutating func writePortBindings(_ bindings: [PortBinding]) {
     let byPort = Dictionary(grouping: bindings, by: \.port.description)
     for text in byPort.keys.sorted() {
       field(named: text) { writer in
         writer.array(byPort[text] ?? []) { writer, binding in
-          writer.object { $0.binding(binding.hostAddress, binding.hostPort) }
+          writer.object { $0.writePortBinding(binding.hostAddress, binding.hostPort) }
         }
       }
     }
   }
 
   /// Writes the extra options of a tmpfs mount.
-  mutating func memoryOptions(_ details: MountDetails) {
+  mutating func writeTmpfsOptions(_ details: MountDetails) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
       writer.array(details.memoryOptions) { $0.array($1.split(separator: "=", maxSplits: 1)) { $0.string(String($1)) } }
@@ -145,16 +145,16 @@ extension JSONWriter {
   }
 
   /// Writes a mount as the client requested it.
-  private mutating func mountOption(_ mount: EngineMount) {
+  private mutating func writeMountOption(_ mount: EngineMount) {
     field("Type", mount.kind.text)
-    unlessEmpty("Source", mount.source)
-    unlessEmpty("Target", mount.target)
-    ifTrue("ReadOnly", mount.isReadOnly)
+    fieldUnlessEmpty("Source", mount.source)
+    fieldUnlessEmpty("Target", mount.target)
+    fieldIfTrue("ReadOnly", mount.isReadOnly)
     let details = mount.details
-    unlessEmpty("Consistency", details.consistency)
+    fieldUnlessEmpty("Consistency", details.consistency)
     if !mount.propagation.isEmpty || !details.switches.isEmpty {
       object("BindOptions") { writer in
-        writer.unlessEmpty("Propagation", mount.propagation)
+        writer.fieldUnlessEmpty("Propagation", mount.propagation)
         for name in details.switches { writer.field(named: name) { $0.raw("true") } }
       }
     }
@@ -163,28 +163,28 @@ extension JSONWriter {
     }
     if let size = mount.memorySize {
       object("TmpfsOptions") { writer in
-        writer.unlessZero("SizeBytes", size)
-        writer.unlessZero("Mode", mount.memoryMode)
-        writer.memoryOptions(details)
+        writer.fieldUnlessZero("SizeBytes", size)
+        writer.fieldUnlessZero("Mode", mount.memoryMode)
+        writer.writeTmpfsOptions(details)
       }
     }
     let hasDriver = mount.hasDriverConfig || !mount.driver.isEmpty || !mount.options.isEmpty
     if mount.labels.isEmpty && !hasDriver && !mount.isNoCopy && details.subpath.isEmpty { return }
     object("VolumeOptions") { writer in
-      writer.ifTrue("NoCopy", mount.isNoCopy)
-      writer.unlessEmpty("Labels", mount.labels)
-      writer.unlessEmpty("Subpath", details.subpath)
+      writer.fieldIfTrue("NoCopy", mount.isNoCopy)
+      writer.fieldUnlessEmpty("Labels", mount.labels)
+      writer.fieldUnlessEmpty("Subpath", details.subpath)
       if !hasDriver { return }
       writer.object("DriverConfig") { writer in
-        writer.unlessEmpty("Name", mount.driver)
-        writer.unlessEmpty("Options", mount.options)
+        writer.fieldUnlessEmpty("Name", mount.driver)
+        writer.fieldUnlessEmpty("Options", mount.options)
       }
     }
   }
 }
 
 /// The parts of a host configuration that are the same for all containers.
-private enum HostConfigShape {
+private enum HostConfigDefaults {
   static let windowsLimits: [StaticString] = ["CpuCount", "CpuPercent", "IOMaximumIOps", "IOMaximumBandwidth"]
   static let maskedPaths = [
     "/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats",

@@ -13,35 +13,35 @@ import Workloads
 /// Source: OCI image specification `config.md`; moby/moby `image/image.go`.
 enum ImageDocument {
   /// The name of swarmlab's extra field.
-  static let mark: StaticString = "swarmlab"
+  static let extensionFieldName: StaticString = "swarmlab"
 
   /// Encodes an image's config document. All of the image's layers must have their content.
   static func bytes(of image: Image) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
       writer.field("architecture", "amd64")
-      writer.unlessEmpty("author", image.author)
-      writer.object("config") { $0.documentConfig(image.config) }
+      writer.fieldUnlessEmpty("author", image.author)
+      writer.object("config") { $0.writeDocumentConfig(image.config) }
       writer.field("created", image.created)
-      writer.unlessEmpty("docker_version", image.dockerVersion)
-      writer.list("history", image.history) { writer, step in
+      writer.fieldUnlessEmpty("docker_version", image.dockerVersion)
+      writer.objectArrayField("history", image.history) { writer, step in
         writer.field("created", step.created)
-        writer.unlessEmpty("created_by", step.createdBy)
-        writer.unlessEmpty("author", step.author)
-        writer.unlessEmpty("comment", step.comment)
-        writer.ifTrue("empty_layer", step.isEmpty)
+        writer.fieldUnlessEmpty("created_by", step.createdBy)
+        writer.fieldUnlessEmpty("author", step.author)
+        writer.fieldUnlessEmpty("comment", step.comment)
+        writer.fieldIfTrue("empty_layer", step.isEmpty)
       }
       writer.field("os", "linux")
       writer.object("rootfs") { writer in
         writer.field("type", "layers")
         writer.field("diff_ids", image.layers.compactMap { $0.content.map { "sha256:\($0.digest)" } })
       }
-      writer.object(mark) { writer in
+      writer.object(extensionFieldName) { writer in
         writer.field("persona", image.persona)
         if let tag = image.personaTag { writer.field("tag", tag) }
         if !image.isLocallyCreated && !image.digest.isEmpty { writer.field("digest", image.digest) }
         // Layers from a registry keep the registry's digests and sizes.
-        writer.list("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
+        writer.objectArrayField("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
           writer.field("digest", layer.digest)
           writer.field("size", layer.size)
           writer.field("wire", layer.downloadSize)
@@ -54,7 +54,7 @@ enum ImageDocument {
 
 extension Image {
   /// Returns this image with its config document and the ID derived from it.
-  func sealed() -> Image {
+  func withComputedID() -> Image {
     var image = self
     // An image derived from a persona's image no longer has the registry's digest.
     image.seal(with: [])
@@ -65,26 +65,26 @@ extension Image {
 
 extension JSONWriter {
   /// Writes the `config` object of an image config. It has a container's fields, most of which are unused.
-  fileprivate mutating func documentConfig(_ config: ImageConfig) {
+  fileprivate mutating func writeDocumentConfig(_ config: ImageConfig) {
     for key in ["Hostname", "Domainname"] as [StaticString] { field(key, "") }
     field("User", config.user)
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }
-    exposedPorts(config.exposedPorts)
+    writeExposedPorts(config.exposedPorts)
     for key in ["Tty", "OpenStdin", "StdinOnce"] as [StaticString] { field(key, false) }
-    orNull("Env", config.env.isEmpty ? nil : config.env)
-    orNull("Cmd", config.command)
-    if let check = config.healthCheck { object("Healthcheck") { $0.healthCheck(check) } }
+    fieldOrNull("Env", config.env.isEmpty ? nil : config.env)
+    fieldOrNull("Cmd", config.command)
+    if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", "")
-    volumePaths(config.volumes)
+    writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    orNull("Entrypoint", config.entrypoint)
-    orNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    fieldOrNull("Entrypoint", config.entrypoint)
+    fieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
     if config.labels.isEmpty {
       null("Labels")
     } else {
       field("Labels", Table(config.labels.map { ($0.key, $0.value) }))
     }
-    unlessEmpty("StopSignal", config.stopSignal ?? "")
+    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let shell = config.shell { field("Shell", shell) }
   }
 }

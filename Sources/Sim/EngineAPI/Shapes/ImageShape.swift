@@ -30,7 +30,7 @@ struct ImageView {
   }
 
   /// Returns this view with only the tags and digests that `isKept` accepts.
-  func keeping(_ isKept: (String) -> Bool) -> ImageView {
+  func filteringNames(_ isKept: (String) -> Bool) -> ImageView {
     ImageView(self, tags: tags.filter(isKept), digests: digests.filter(isKept))
   }
 
@@ -41,7 +41,7 @@ struct ImageView {
 extension Image {
   /// The creation date of an image made by a real engine, from its config. This date is independent of the lab's clock.
   fileprivate var foreignDate: String? {
-    guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes), ImageDocument.Mark(json) == nil
+    guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes), ImageDocument.PersonaMetadata(json) == nil
     else { return nil }
     return json["created"].string
   }
@@ -52,7 +52,7 @@ extension Image {
 
 extension JSONWriter {
   /// Writes an image as `GET /images/json` lists it. `sharedSize` is -1 if it was not requested.
-  mutating func imageSummary(_ view: ImageView, sharedSize: Int64, _ version: APIVersion) {
+  mutating func writeImageSummary(_ view: ImageView, sharedSize: Int64, _ version: APIVersion) {
     object { writer in
       writer.field("Containers", view.containers)
       if let date = view.image.foreignDate.flatMap({ Timestamp(rfc3339: $0) }) {
@@ -73,7 +73,7 @@ extension JSONWriter {
   }
 
   /// Writes an image as `GET /images/{name}/json` returns it.
-  mutating func image(_ view: ImageView, _ version: APIVersion) {
+  mutating func writeImage(_ view: ImageView, _ version: APIVersion) {
     let image = view.image
     object { writer in
       writer.field("Id", "sha256:\(image.id)")
@@ -82,31 +82,31 @@ extension JSONWriter {
       writer.field("Parent", image.parentText)
       writer.field("Comment", image.comment)
       if let date = image.foreignDate { writer.field("Created", date) } else { writer.field("Created", image.created) }
-      if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.blankContainerConfig() } }
+      if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.writeBlankContainerConfig() } }
       writer.field("DockerVersion", image.dockerVersion)
       writer.field("Author", image.author)
       writer.field("Architecture", "amd64")
       writer.field("Os", "linux")
       writer.field("Size", image.size)
       if version < APIVersion("1.44") { writer.field("VirtualSize", image.size) }
-      writer.object("GraphDriver") { $0.graphDriver(image.id.description, isContainer: false) }
+      writer.object("GraphDriver") { $0.writeGraphDriver(image.id.description, isContainer: false) }
       writer.object("RootFS") { writer in
         writer.field("Type", "layers")
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })
       }
-      writer.object("Metadata") { $0.orZero("LastTagTime", view.taggedAt) }
+      writer.object("Metadata") { $0.dateFieldOrZero("LastTagTime", view.taggedAt) }
       // Older API versions also get unused container fields. Docker builds this object from a map, so keys are sorted.
       writer.field("Config") { writer in
         writer.sortedObject { writer in
-          writer.imageConfig(view)
-          if version < APIVersion("1.50") { writer.containerFields() }
+          writer.writeImageConfig(view)
+          if version < APIVersion("1.50") { writer.writeContainerFields() }
         }
       }
     }
   }
 
   /// Writes the legacy `ContainerConfig` object, which is always empty.
-  private mutating func blankContainerConfig() {
+  private mutating func writeBlankContainerConfig() {
     for key in ["Hostname", "Domainname", "User"] as [StaticString] { field(key, "") }
     for key in ["AttachStdin", "AttachStdout", "AttachStderr", "Tty", "OpenStdin", "StdinOnce"] as [StaticString] {
       field(key, false)
@@ -119,7 +119,7 @@ extension JSONWriter {
     for key in ["Entrypoint", "OnBuild", "Labels"] as [StaticString] { null(key) }
   }
 
-  private mutating func containerFields() {
+  private mutating func writeContainerFields() {
     for key in ["AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty"] as [StaticString] {
       field(key, false)
     }
@@ -127,24 +127,24 @@ extension JSONWriter {
   }
 
   /// Writes the image's default container settings, sorted by key.
-  private mutating func imageConfig(_ view: ImageView) {
+  private mutating func writeImageConfig(_ view: ImageView) {
     let config = view.image.config
-    orNull("Cmd", config.command)
-    orNull("Entrypoint", config.entrypoint)
-    orNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
-    exposedPorts(config.exposedPorts)
-    if let check = config.healthCheck { object("Healthcheck") { $0.healthCheck(check) } }
+    fieldOrNull("Cmd", config.command)
+    fieldOrNull("Entrypoint", config.entrypoint)
+    fieldOrNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
+    writeExposedPorts(config.exposedPorts)
+    if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     if view.labels.isEmpty { null("Labels") } else { field("Labels", view.labels) }
-    orNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    fieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
     if let shell = config.shell { field("Shell", shell) }
-    unlessEmpty("StopSignal", config.stopSignal ?? "")
+    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
     field("User", config.user)
-    volumePaths(config.volumes)
+    writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
   }
 
   /// Writes the untagged names and deleted IDs that an image removal produced.
-  mutating func removals(_ removals: [Engine.ImageRemoval]) {
+  mutating func writeRemovals(_ removals: [Engine.ImageRemoval]) {
     array(removals) { writer, removal in
       writer.object { writer in
         switch removal {

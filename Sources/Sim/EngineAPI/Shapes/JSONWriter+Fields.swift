@@ -6,40 +6,40 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes a string field, unless it is empty.
-  mutating func unlessEmpty(_ key: StaticString, _ value: String) { if !value.isEmpty { field(key, value) } }
+  mutating func fieldUnlessEmpty(_ key: StaticString, _ value: String) { if !value.isEmpty { field(key, value) } }
   /// Writes a string array field, unless it is empty.
-  mutating func unlessEmpty(_ key: StaticString, _ values: [String]) { if !values.isEmpty { field(key, values) } }
+  mutating func fieldUnlessEmpty(_ key: StaticString, _ values: [String]) { if !values.isEmpty { field(key, values) } }
   /// Writes a string map field, unless it is empty.
-  mutating func unlessEmpty(_ key: StaticString, _ values: Labels) { if !values.isEmpty { field(key, values) } }
+  mutating func fieldUnlessEmpty(_ key: StaticString, _ values: Labels) { if !values.isEmpty { field(key, values) } }
   /// Writes an integer field, unless it is 0.
-  mutating func unlessZero(_ key: StaticString, _ value: Int64) { if value != 0 { field(key, value) } }
+  mutating func fieldUnlessZero(_ key: StaticString, _ value: Int64) { if value != 0 { field(key, value) } }
   /// Writes an unsigned integer field, unless it is 0.
-  mutating func unlessZero(_ key: StaticString, _ value: UInt64) { if value != 0 { field(key, value) } }
+  mutating func fieldUnlessZero(_ key: StaticString, _ value: UInt64) { if value != 0 { field(key, value) } }
   /// Writes a duration field in nanoseconds, unless it is zero.
-  mutating func unlessZero(_ key: StaticString, _ value: Duration) {
+  mutating func fieldUnlessZero(_ key: StaticString, _ value: Duration) {
     if value != .zero { field(key, value.nanoseconds) }
   }
   /// Writes a Boolean field, unless it is false.
-  mutating func ifTrue(_ key: StaticString, _ value: Bool) { if value { field(key, true) } }
+  mutating func fieldIfTrue(_ key: StaticString, _ value: Bool) { if value { field(key, true) } }
   /// Writes a duration field in nanoseconds, unless it is nil.
-  mutating func ifPresent(_ key: StaticString, _ value: Duration?) { if let value { field(key, value.nanoseconds) } }
+  mutating func fieldIfPresent(_ key: StaticString, _ value: Duration?) { if let value { field(key, value.nanoseconds) } }
   /// Writes a date field, unless it is nil.
-  mutating func ifPresent(_ key: StaticString, _ value: Instant?) { if let value { field(key, value) } }
+  mutating func fieldIfPresent(_ key: StaticString, _ value: Instant?) { if let value { field(key, value) } }
   /// Writes an object field using `write`, unless the value is nil.
-  mutating func ifPresent<T>(_ key: StaticString, _ value: T?, _ write: (inout JSONWriter, T) -> Void) {
+  mutating func fieldIfPresent<T>(_ key: StaticString, _ value: T?, _ write: (inout JSONWriter, T) -> Void) {
     if let value { field(key) { $0.object { write(&$0, value) } } }
   }
   /// Writes a field with an array of objects, unless the array is empty.
-  mutating func unlessEmpty<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
-    if !values.isEmpty { list(key, values, write) }
+  mutating func fieldUnlessEmpty<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
+    if !values.isEmpty { objectArrayField(key, values, write) }
   }
   /// Writes a field with an array of objects.
-  mutating func list<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
+  mutating func objectArrayField<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
     field(key) { writer in writer.array(values) { writer, value in writer.object { write(&$0, value) } } }
   }
   /// Writes a field with an array of objects, or `null` for nil.
-  mutating func listOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
-    if let values { list(key, values, write) } else { null(key) }
+  mutating func objectArrayFieldOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
+    if let values { objectArrayField(key, values, write) } else { null(key) }
   }
   /// Writes an object field whose contents `write` provides.
   mutating func object(_ key: StaticString, _ write: (inout JSONWriter) -> Void) { field(key) { $0.object(write) } }
@@ -48,26 +48,26 @@ extension JSONWriter {
     if let whole = Int64(exactly: value) { field(key, whole) } else { field(key) { $0.raw(value.description) } }
   }
   /// Writes a swarm object version as `{"Index": n}`, or `{}` for 0.
-  mutating func version(_ key: StaticString, _ index: UInt64) { object(key) { $0.unlessZero("Index", index) } }
+  mutating func writeVersion(_ key: StaticString, _ index: UInt64) { object(key) { $0.fieldUnlessZero("Index", index) } }
   /// Writes the ID, version and timestamps that every swarm object begins with.
-  mutating func head<Tag>(_ id: ID<Tag>, _ meta: Meta) {
+  mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: Meta) {
     field("ID", id.description)
-    self.meta(meta)
+    self.writeMeta(meta)
   }
   /// Writes a swarm object's version and timestamps.
-  mutating func meta(_ meta: Meta) {
-    version("Version", meta.version)
+  mutating func writeMeta(_ meta: Meta) {
+    writeVersion("Version", meta.version)
     field("CreatedAt", meta.createdAt)
     field("UpdatedAt", meta.updatedAt)
   }
   /// Writes a name and labels. `Labels` is written even if it is empty.
-  mutating func annotations(_ annotations: Annotations) {
-    unlessEmpty("Name", annotations.name)
+  mutating func writeAnnotations(_ annotations: Annotations) {
+    fieldUnlessEmpty("Name", annotations.name)
     field("Labels", annotations.labels)
   }
   /// Writes a driver's name and options.
-  mutating func driver(_ driver: Driver) {
-    unlessEmpty("Name", driver.name)
-    unlessEmpty("Options", driver.options ?? Labels())
+  mutating func writeDriver(_ driver: Driver) {
+    fieldUnlessEmpty("Name", driver.name)
+    fieldUnlessEmpty("Options", driver.options ?? Labels())
   }
 }

@@ -137,7 +137,7 @@ public struct NetworkView: Sendable, Equatable {
 
 extension JSONWriter {
   /// Writes a network as `GET /networks/{id}` returns it.
-  mutating func network(_ network: NetworkView) {
+  mutating func writeNetwork(_ network: NetworkView) {
     object { writer in
       writer.field("Name", network.name)
       writer.field("Id", network.id)
@@ -146,31 +146,31 @@ extension JSONWriter {
       writer.field("Driver", network.driver)
       writer.field("EnableIPv4", network.hasIPv4)
       writer.field("EnableIPv6", network.hasIPv6)
-      writer.object("IPAM") { $0.ipam(network) }
+      writer.object("IPAM") { $0.writeIPAM(network) }
       writer.field("Internal", network.isInternal)
       writer.field("Attachable", network.isAttachable)
       writer.field("Ingress", network.isIngress)
       writer.object("ConfigFrom") { $0.field("Network", network.configFrom) }
       writer.field("ConfigOnly", network.isConfigOnly)
-      writer.endpoints(network.containers)
-      writer.orNull("Options", network.options)
-      writer.orNull("Labels", network.labels)
-      writer.unlessEmpty("Peers", network.peers) { writer, peer in
+      writer.writeEndpoints(network.containers)
+      writer.fieldOrNull("Options", network.options)
+      writer.fieldOrNull("Labels", network.labels)
+      writer.fieldUnlessEmpty("Peers", network.peers) { writer, peer in
         writer.field("Name", peer.name)
         writer.field("IP", peer.address)
       }
-      if !network.services.isEmpty { writer.object("Services") { $0.services(network.services) } }
+      if !network.services.isEmpty { writer.object("Services") { $0.writeServices(network.services) } }
     }
   }
 
-  private mutating func services(_ services: [NetworkService]) {
+  private mutating func writeServices(_ services: [NetworkService]) {
     for service in services {
       field(named: service.name) { writer in
         writer.object { writer in
           writer.field("VIP", service.virtualIP)
           writer.field("Ports", service.ports)
           writer.field("LocalLBIndex", service.mark)
-          writer.list("Tasks", service.tasks) { writer, task in
+          writer.objectArrayField("Tasks", service.tasks) { writer, task in
             writer.field("Name", task.name)
             writer.field("EndpointID", task.endpoint)
             writer.field("EndpointIP", task.address)
@@ -181,19 +181,19 @@ extension JSONWriter {
     }
   }
 
-  private mutating func ipam(_ network: NetworkView) {
+  private mutating func writeIPAM(_ network: NetworkView) {
     field("Driver", network.ipamDriver)
-    orNull("Options", network.ipamOptions)
+    fieldOrNull("Options", network.ipamOptions)
     guard let subnets = network.subnets else { return null("Config") }
-    list("Config", subnets) { writer, subnet in
-      writer.unlessEmpty("Subnet", subnet.subnet)
-      writer.unlessEmpty("IPRange", subnet.range)
-      writer.unlessEmpty("Gateway", subnet.gateway)
-      writer.unlessEmpty("AuxiliaryAddresses", subnet.auxiliary)
+    objectArrayField("Config", subnets) { writer, subnet in
+      writer.fieldUnlessEmpty("Subnet", subnet.subnet)
+      writer.fieldUnlessEmpty("IPRange", subnet.range)
+      writer.fieldUnlessEmpty("Gateway", subnet.gateway)
+      writer.fieldUnlessEmpty("AuxiliaryAddresses", subnet.auxiliary)
     }
   }
 
-  private mutating func endpoints(_ endpoints: [NetworkView.Endpoint]?) {
+  private mutating func writeEndpoints(_ endpoints: [NetworkView.Endpoint]?) {
     guard let endpoints else { return null("Containers") }
     object("Containers") { writer in
       for endpoint in endpoints {
@@ -210,37 +210,37 @@ extension JSONWriter {
     }
   }
 
-  private mutating func orNull(_ key: StaticString, _ map: Labels?) {
+  private mutating func fieldOrNull(_ key: StaticString, _ map: Labels?) {
     if let map { field(key, map) } else { null(key) }
   }
 
   /// Writes the fields of a swarm network as it is embedded in tasks.
-  mutating func swarmNetwork(_ network: Network) {
-    head(network.id, network.meta)
+  mutating func writeSwarmNetwork(_ network: Network) {
+    writeIDAndMeta(network.id, network.meta)
     object("Spec") { writer in
-      writer.annotations(network.spec.annotations)
+      writer.writeAnnotations(network.spec.annotations)
       // The control plane's own ingress network has a driver without a name.
-      writer.ifPresent("DriverConfiguration", network.spec.driver) { $0.driver($1) }
-      writer.ifTrue("IPv6Enabled", network.spec.ipv6Enabled)
-      writer.ifTrue("Internal", network.spec.isInternal)
-      writer.ifTrue("Attachable", network.spec.isAttachable)
-      writer.ifTrue("Ingress", network.spec.isIngress)
-      writer.ifPresent("IPAMOptions", network.spec.ipam) { $0.ipamOptions($1) }
+      writer.fieldIfPresent("DriverConfiguration", network.spec.driver) { $0.writeDriver($1) }
+      writer.fieldIfTrue("IPv6Enabled", network.spec.ipv6Enabled)
+      writer.fieldIfTrue("Internal", network.spec.isInternal)
+      writer.fieldIfTrue("Attachable", network.spec.isAttachable)
+      writer.fieldIfTrue("Ingress", network.spec.isIngress)
+      writer.fieldIfPresent("IPAMOptions", network.spec.ipam) { $0.writeIPAMOptions($1) }
       if !network.spec.configFrom.isEmpty {
         writer.object("ConfigFrom") { $0.field("Network", network.spec.configFrom) }
       }
       writer.field("Scope", "swarm")
     }
-    object("DriverState") { $0.driver(network.driverState ?? Driver()) }
-    ifPresent("IPAMOptions", network.ipam) { $0.ipamOptions($1) }
+    object("DriverState") { $0.writeDriver(network.driverState ?? Driver()) }
+    fieldIfPresent("IPAMOptions", network.ipam) { $0.writeIPAMOptions($1) }
   }
 
-  private mutating func ipamOptions(_ options: IPAMOptions) {
-    object("Driver") { $0.driver(options.driver) }
-    unlessEmpty("Configs", options.configs) { writer, config in
-      writer.unlessEmpty("Subnet", config.subnet)
-      writer.unlessEmpty("Range", config.range)
-      writer.unlessEmpty("Gateway", config.gateway)
+  private mutating func writeIPAMOptions(_ options: IPAMOptions) {
+    object("Driver") { $0.writeDriver(options.driver) }
+    fieldUnlessEmpty("Configs", options.configs) { writer, config in
+      writer.fieldUnlessEmpty("Subnet", config.subnet)
+      writer.fieldUnlessEmpty("Range", config.range)
+      writer.fieldUnlessEmpty("Gateway", config.gateway)
     }
   }
 }

@@ -4,25 +4,25 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes a secret, always without its data. Source: moby/moby `daemon/cluster/convert/secret.go`.
-  mutating func secret(_ secret: Secret) {
+  mutating func writeSecret(_ secret: Secret) {
     object { writer in
-      writer.head(secret.id, secret.meta)
+      writer.writeIDAndMeta(secret.id, secret.meta)
       writer.object("Spec") { writer in
-        writer.annotations(secret.annotations)
-        writer.ifPresent("Driver", secret.driver) { $0.driver($1) }
-        writer.ifPresent("Templating", secret.templating) { $0.driver($1) }
+        writer.writeAnnotations(secret.annotations)
+        writer.fieldIfPresent("Driver", secret.driver) { $0.writeDriver($1) }
+        writer.fieldIfPresent("Templating", secret.templating) { $0.writeDriver($1) }
       }
     }
   }
 
   /// Writes a config, including its data. Source: moby/moby `daemon/cluster/convert/config.go`.
-  mutating func config(_ config: Config) {
+  mutating func writeConfig(_ config: Config) {
     object { writer in
-      writer.head(config.id, config.meta)
+      writer.writeIDAndMeta(config.id, config.meta)
       writer.object("Spec") { writer in
-        writer.annotations(config.annotations)
-        writer.unlessEmpty("Data", Base64.text(config.data))
-        writer.ifPresent("Templating", config.templating) { $0.driver($1) }
+        writer.writeAnnotations(config.annotations)
+        writer.fieldUnlessEmpty("Data", Base64.text(config.data))
+        writer.fieldIfPresent("Templating", config.templating) { $0.writeDriver($1) }
       }
     }
   }

@@ -21,22 +21,22 @@ package enum StoreSpecs {
     }
     if let cluster = store.cluster?.value {
       let keys = ["Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort"]
-      add("swarm", cluster.id, cluster.spec.annotations.name, fields(keys) { $0.swarm(cluster) })
+      add("swarm", cluster.id, cluster.spec.annotations.name, fields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
-      add("node", node.value.id, node.value.description?.hostname ?? "", fields { $0.node(NodeReport(node)) })
+      add("node", node.value.id, node.value.description?.hostname ?? "", fields { $0.writeNode(NodeReport(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
-      let written = fields { writer in writer.object { $0.object("Spec") { $0.serviceSpec(spec) } } }
+      let written = fields { writer in writer.object { $0.object("Spec") { $0.writeServiceSpec(spec) } } }
       add("service", service.id, spec.annotations.name, written)
     }
     for network in store.networks.values.map(\.value) {
-      let written = fields(["Spec", "IPAMOptions"]) { writer in writer.object { $0.swarmNetwork(network) } }
+      let written = fields(["Spec", "IPAMOptions"]) { writer in writer.object { $0.writeSwarmNetwork(network) } }
       add("network", network.id, network.spec.annotations.name, written)
     }
     for volume in store.volumes.values.map(\.value) {
-      let whole = document { writer in writer.object { $0.volume(volume) } }
+      let whole = document { writer in writer.object { $0.writeVolume(volume) } }
       let written: JSON = [
         "Spec": whole["ClusterVolume"]["Spec"], "Driver": whole["Driver"], "Labels": whole["Labels"],
         "Options": whole["Options"],
@@ -46,10 +46,10 @@ package enum StoreSpecs {
     for config in store.configs.values.map(\.value) {
       var withoutData = config
       withoutData.data = []
-      add("config", config.id, config.annotations.name, fields { $0.config(withoutData) }, data: config.data)
+      add("config", config.id, config.annotations.name, fields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
-      add("secret", secret.id, secret.annotations.name, fields { $0.secret(secret) }, data: secret.data)
+      add("secret", secret.id, secret.annotations.name, fields { $0.writeSecret(secret) }, data: secret.data)
     }
     return objects
   }

@@ -108,7 +108,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
   public init() {}
 
   /// The value of the `Swarm` header in a ping response, such as `active/manager`.
-  public var pingWord: String {
+  public var pingHeaderValue: String {
     state == .active ? "active/\(isManager ? "manager" : "worker")" : state.rawValue
   }
 
@@ -145,37 +145,37 @@ extension EngineAnswer {
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
           writer.array { writer in
-            writer.component("Engine", EngineBuild.version) { $0.engineDetails(architecture) }
-            writer.component("containerd", EngineBuild.containerd.version) { writer in
-              writer.field("GitCommit", EngineBuild.containerd.commit)
+            writer.writeComponent("Engine", EngineBuildInfo.version) { $0.writeEngineDetails(architecture) }
+            writer.writeComponent("containerd", EngineBuildInfo.containerd.version) { writer in
+              writer.field("GitCommit", EngineBuildInfo.containerd.commit)
             }
-            writer.component("runc", EngineBuild.runc.version) { $0.field("GitCommit", EngineBuild.runc.commit) }
-            writer.component("docker-init", EngineBuild.dockerInit.version) { writer in
-              writer.field("GitCommit", EngineBuild.dockerInit.commit)
+            writer.writeComponent("runc", EngineBuildInfo.runc.version) { $0.field("GitCommit", EngineBuildInfo.runc.commit) }
+            writer.writeComponent("docker-init", EngineBuildInfo.dockerInit.version) { writer in
+              writer.field("GitCommit", EngineBuildInfo.dockerInit.commit)
             }
           }
         }
-        writer.field("Version", EngineBuild.version)
+        writer.field("Version", EngineBuildInfo.version)
         writer.field("ApiVersion", APIVersion.newest.description)
         writer.field("MinAPIVersion", APIVersion.oldest.description)
-        writer.field("GitCommit", EngineBuild.commit)
-        writer.field("GoVersion", EngineBuild.goVersion)
+        writer.field("GitCommit", EngineBuildInfo.commit)
+        writer.field("GoVersion", EngineBuildInfo.goVersion)
         writer.field("Os", "linux")
         writer.field("Arch", architecture)
-        writer.field("KernelVersion", EngineBuild.kernelVersion)
-        writer.field("BuildTime", EngineBuild.buildTime)
+        writer.field("KernelVersion", EngineBuildInfo.kernelVersion)
+        writer.field("BuildTime", EngineBuildInfo.buildTime)
       }
     }
   }
 
   /// Returns the `GET /info` response. Before API 1.50, Docker adds legacy fields through a map, so keys are sorted.
   public static func info(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
-    .json(sortingKeys: version < APIVersion("1.50")) { $0.info(info, version) }
+    .json(sortingKeys: version < APIVersion("1.50")) { $0.writeInfo(info, version) }
   }
 }
 
 extension JSONWriter {
-  fileprivate mutating func component(
+  fileprivate mutating func writeComponent(
     _ name: String, _ version: String, _ details: (inout JSONWriter) -> Void
   ) {
     object { writer in
@@ -185,19 +185,19 @@ extension JSONWriter {
     }
   }
 
-  fileprivate mutating func engineDetails(_ architecture: String) {
+  fileprivate mutating func writeEngineDetails(_ architecture: String) {
     field("ApiVersion", APIVersion.newest.description)
     field("Arch", architecture)
-    field("BuildTime", EngineBuild.buildTime)
+    field("BuildTime", EngineBuildInfo.buildTime)
     field("Experimental", "false")
-    field("GitCommit", EngineBuild.commit)
-    field("GoVersion", EngineBuild.goVersion)
-    field("KernelVersion", EngineBuild.kernelVersion)
+    field("GitCommit", EngineBuildInfo.commit)
+    field("GoVersion", EngineBuildInfo.goVersion)
+    field("KernelVersion", EngineBuildInfo.kernelVersion)
     field("MinAPIVersion", APIVersion.oldest.description)
     field("Os", "linux")
   }
 
-  fileprivate mutating func info(_ info: EngineInfo, _ version: APIVersion) {
+  fileprivate mutating func writeInfo(_ info: EngineInfo, _ version: APIVersion) {
     object { writer in
       writer.field("ID", info.hosted?.id ?? info.id)
       writer.field("Containers", info.containersRunning + info.containersPaused + info.containersStopped)
@@ -205,42 +205,42 @@ extension JSONWriter {
       writer.field("ContainersPaused", info.containersPaused)
       writer.field("ContainersStopped", info.containersStopped)
       writer.field("Images", info.images)
-      writer.storage()
+      writer.writeStorageDriver()
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
         writer.field("Network", EngineVersion.networkDrivers)
         writer.null("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.kernel(version, isDebugging: info.daemon.settings.has("debug"))
+      writer.writeKernelFeatures(version, isDebugging: info.daemon.settings.has("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
       writer.field("CgroupVersion", "1")
       writer.field("NEventsListener", info.eventListeners)
-      writer.field("KernelVersion", EngineBuild.kernelVersion)
+      writer.field("KernelVersion", EngineBuildInfo.kernelVersion)
       writer.field("OperatingSystem", "Debian GNU/Linux 13 (trixie)")
       writer.field("OSVersion", "13")
       writer.field("OSType", "linux")
       writer.field("Architecture", info.architecture)
-      writer.registries(info.registry, version)
+      writer.writeRegistries(info.registry, version)
       writer.field("NCPU", info.cpus)
       writer.field("MemTotal", info.memory)
       if info.genericResources.isEmpty {
         writer.null("GenericResources")
       } else {
-        writer.genericResources(info.genericResources)
+        writer.writeGenericResources(info.genericResources)
       }
       writer.field("DockerRootDir", info.hosted?.dataRoot ?? "/var/lib/docker")
       for key in ["HttpProxy", "HttpsProxy", "NoProxy"] as [StaticString] { writer.field(key, "") }
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
       writer.field("ExperimentalBuild", info.daemon.settings.has("experimental"))
-      writer.field("ServerVersion", EngineBuild.version)
-      writer.runtimes(version)
-      writer.object("Swarm") { $0.swarmInfo(info.swarm) }
+      writer.field("ServerVersion", EngineBuildInfo.version)
+      writer.writeRuntimes(version)
+      writer.object("Swarm") { $0.writeSwarmInfo(info.swarm) }
       writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
-      writer.components(version)
+      writer.writeComponents(version)
       if info.swarm.warnings.isEmpty {
         writer.null("Warnings")
       } else {
@@ -249,7 +249,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func storage() {
+  private mutating func writeStorageDriver() {
     field("Driver", "overlay2")
     field("DriverStatus") { writer in
       let rows = [
@@ -260,7 +260,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func kernel(_ version: APIVersion, isDebugging: Bool) {
+  private mutating func writeKernelFeatures(_ version: APIVersion, isDebugging: Bool) {
     let abilities: [StaticString] = [
       "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
@@ -277,13 +277,13 @@ extension JSONWriter {
     field("NGoroutines", 48)
   }
 
-  private mutating func registries(_ registry: String, _ version: APIVersion) {
+  private mutating func writeRegistries(_ registry: String, _ version: APIVersion) {
     let mirrors = registry.isEmpty ? [] : ["http://\(registry)/"]
     field("IndexServerAddress", "https://index.docker.io/v1/")
     object("RegistryConfig") { writer in
       writer.object("IndexConfigs") { writer in
-        if !registry.isEmpty { writer.index(registry, mirrors: [], isOfficial: false) }
-        writer.index("docker.io", mirrors: mirrors, isOfficial: true)
+        if !registry.isEmpty { writer.writeRegistryIndex(registry, mirrors: [], isOfficial: false) }
+        writer.writeRegistryIndex("docker.io", mirrors: mirrors, isOfficial: true)
       }
       writer.field("InsecureRegistryCIDRs", ["::1/128", "127.0.0.0/8"])
       if mirrors.isEmpty { writer.null("Mirrors") } else { writer.field("Mirrors", mirrors) }
@@ -294,7 +294,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func index(_ name: String, mirrors: [String], isOfficial: Bool) {
+  private mutating func writeRegistryIndex(_ name: String, mirrors: [String], isOfficial: Bool) {
     field(named: name) { writer in
       writer.object { writer in
         writer.field("Mirrors", mirrors)
@@ -305,13 +305,13 @@ extension JSONWriter {
     }
   }
 
-  private mutating func runtimes(_ version: APIVersion) {
+  private mutating func writeRuntimes(_ version: APIVersion) {
     object("Runtimes") { writer in
       for key in ["io.containerd.runc.v2", "runc"] as [StaticString] {
         writer.object(key) { writer in
           writer.field("path", "runc")
           if version >= APIVersion("1.44") {
-            writer.field("status", ["org.opencontainers.runtime-spec.features": EngineBuild.runtimeFeatures])
+            writer.field("status", ["org.opencontainers.runtime-spec.features": EngineBuildInfo.runtimeFeatures])
           }
         }
       }
@@ -319,19 +319,19 @@ extension JSONWriter {
     field("DefaultRuntime", "runc")
   }
 
-  private mutating func commit(_ key: StaticString, _ id: String, _ version: APIVersion) {
+  private mutating func writeComponentCommit(_ key: StaticString, _ id: String, _ version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
-      if version < APIVersion("1.49") { writer.unlessEmpty("Expected", id) }
+      if version < APIVersion("1.49") { writer.fieldUnlessEmpty("Expected", id) }
     }
   }
 
-  private mutating func components(_ version: APIVersion) {
+  private mutating func writeComponents(_ version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    commit("ContainerdCommit", EngineBuild.containerd.commit, version)
-    commit("RuncCommit", EngineBuild.runc.commit, version)
-    commit("InitCommit", EngineBuild.dockerInit.commit, version)
+    writeComponentCommit("ContainerdCommit", EngineBuildInfo.containerd.commit, version)
+    writeComponentCommit("RuncCommit", EngineBuildInfo.runc.commit, version)
+    writeComponentCommit("InitCommit", EngineBuildInfo.dockerInit.commit, version)
     field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
     if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])
@@ -345,7 +345,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func swarmInfo(_ info: EngineSwarmInfo) {
+  private mutating func writeSwarmInfo(_ info: EngineSwarmInfo) {
     field("NodeID", info.nodeID?.description ?? "")
     field("NodeAddr", info.nodeAddress)
     field("LocalNodeState", info.state.rawValue)
@@ -354,7 +354,7 @@ extension JSONWriter {
     if info.remoteManagers.isEmpty {
       null("RemoteManagers")
     } else {
-      list("RemoteManagers", info.remoteManagers) { writer, peer in
+      objectArrayField("RemoteManagers", info.remoteManagers) { writer, peer in
         writer.field("NodeID", peer.node?.description ?? "")
         writer.field("Addr", peer.address)
       }
@@ -364,9 +364,9 @@ extension JSONWriter {
       if info.isManager { field("Cluster") { $0.raw(EngineSwarmInfo.noCluster) } }
       return
     }
-    unlessZero("Nodes", Int64(summary.nodes))
-    unlessZero("Managers", Int64(summary.managers))
-    object("Cluster") { $0.clusterInfo(summary.cluster.value) }
-    unlessEmpty("Warnings", info.warnings)
+    fieldUnlessZero("Nodes", Int64(summary.nodes))
+    fieldUnlessZero("Managers", Int64(summary.managers))
+    object("Cluster") { $0.writeClusterInfo(summary.cluster.value) }
+    fieldUnlessEmpty("Warnings", info.warnings)
   }
 }

@@ -99,7 +99,7 @@ extension SwarmNode {
     for (path, name) in SwarmFolder.recordFiles where edited.contains(path) {
       fresh.remove(name)
       guard let bytes = try? files.read(path) else { continue }
-      guard let records = SwarmFolder.records(in: bytes) else { throw Self.damage(in: path) }
+      guard let records = SwarmFolder.records(in: bytes) else { throw Self.damagedFileError(in: path) }
       fresh.replace(name, with: records)
       fresh.sync(name)
     }
@@ -109,8 +109,8 @@ extension SwarmNode {
         if path == SwarmFolder.settings { identity = nil }
         continue
       }
-      guard let document = try? JSON.parse(files.read(path)) else { throw Self.damage(in: path) }
-      identity?.take(document)
+      guard let document = try? JSON.parse(files.read(path)) else { throw Self.damagedFileError(in: path) }
+      identity?.loadAddresses(document)
     }
     let isSameNode = identity != nil && identity?.node == storedIdentity?.node
     disk = fresh
@@ -122,7 +122,7 @@ extension SwarmNode {
       for name in SwarmFolder.recordFiles.values { disk.remove(name) }
     }
     if !isSameNode {
-      disk.remove(Self.placesFile)
+      disk.remove(Self.attachmentsFile)
       removeTaskContainers(at: now)
       for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
     }
@@ -136,7 +136,7 @@ extension SwarmNode {
     disk.remove(Self.editsFile)
   }
 
-  private static func damage(in path: String) -> DaemonFlags.ConfigurationError {
+  private static func damagedFileError(in path: String) -> DaemonFlags.ConfigurationError {
     .init(
       text:
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
@@ -158,7 +158,7 @@ extension SwarmNode {
 
 extension NodeIdentity {
   /// Reads the addresses from a `docker-state.json` or `state.json` document.
-  fileprivate mutating func take(_ document: JSON) {
+  fileprivate mutating func loadAddresses(_ document: JSON) {
     listenAddr = document["ListenAddr"].string ?? listenAddr
     advertiseAddr = document["AdvertiseAddr"].string ?? advertiseAddr
     guard let managers = document.array else { return }

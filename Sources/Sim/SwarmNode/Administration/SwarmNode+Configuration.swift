@@ -29,7 +29,7 @@ extension SwarmNode {
     do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
       let fresh = try flags.configured(by: engine.machineFiles)
-      hear(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
+      handleHostEvent(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
     } catch { journal.add(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }
   }
 }

@@ -15,7 +15,7 @@ extension EngineAnswer {
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let files = try files(of: name, on: &node, at: now)
-    let place = try place(of: path, in: files, name)
+    let place = try resolveArchivePath(of: path, in: files, name)
     return EngineAnswer(status: 200, headers: [place.header])
   }
 
@@ -24,11 +24,11 @@ extension EngineAnswer {
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let files = try files(of: name, on: &node, at: now)
-    let place = try place(of: path, in: files, name)
+    let place = try resolveArchivePath(of: path, in: files, name)
     var archive = TarArchive()
     let source = place.entry.isLink ? place.path : files.realPath(place.path) ?? place.path
     archive.add(source, in: files, as: place.name == "/" ? "." : place.name)
-    try tell("archive-path", of: name, on: &node, at: now)
+    try emitEvent("archive-path", of: name, on: &node, at: now)
     let headers = [HTTPHeader("Content-Type", "application/x-tar"), place.header]
     return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.bytes))
   }
@@ -40,17 +40,17 @@ extension EngineAnswer {
     let files = try files(of: name, on: &node, at: now)
     var archive = TarArchive()
     for child in (try? files.list("/")) ?? [] { archive.add("/" + child, in: files, as: child) }
-    try tell("export", of: name, on: &node, at: now)
+    try emitEvent("export", of: name, on: &node, at: now)
     return EngineAnswer(
       status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatedBytes(archive.bytes))
   }
 
   /// Unpacks an archive into a directory of a container.
-  static func unpacked(
+  static func extractArchive(
     _ bytes: [UInt8], _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let files = try files(of: name, on: &node, at: now)
-    let place = try place(of: path, in: files, name)
+    let place = try resolveArchivePath(of: path, in: files, name)
     if files.entry(place.path)?.isDirectory != true {
       throw APIError(.invalidParameter, "extraction point is not a directory")
     }
@@ -64,13 +64,13 @@ extension EngineAnswer {
       unpack(archive, at: root, of: name, in: &engine, now)
     }
     if let refusal { throw refusal }
-    try tell("extract-to-dir", of: name, on: &node, at: now)
+    try emitEvent("extract-to-dir", of: name, on: &node, at: now)
     return .empty()
   }
 
   /// Source: moby/moby `daemon/archive_unix.go` (`containerExtractToDir`).
   private static func checkWritable(_ path: String, of name: String, on node: SwarmNode) throws(APIError) {
-    let container = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     let mount = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }.max {
       $0.target.count < $1.target.count
     }
@@ -81,11 +81,11 @@ extension EngineAnswer {
     }
   }
 
-  private static func tell(
+  private static func emitEvent(
     _ action: String, of name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) {
-    let id = try asked { () throws(EngineError) in try node.engine.container(.typed(name)).id }
-    node.tellEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
+    let id = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)).id }
+    node.updateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
   private static func unpack(
@@ -106,12 +106,12 @@ extension EngineAnswer {
   private static func files(
     of name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> FileTree {
-    try node.ask(at: now) { engine, _ throws(EngineError) in try engine.files(of: .typed(name), at: now) }
+    try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.files(of: .typed(name), at: now) }
   }
 
-  private static func place(
+  private static func resolveArchivePath(
     of path: String, in files: FileTree, _ container: String
-  ) throws(APIError) -> ArchivePlace {
+  ) throws(APIError) -> ArchivePath {
     let absolute = FileTree.normalized("/" + path)
     // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
     let isInside = path == "." || path.hasSuffix("/.")
@@ -120,16 +120,16 @@ extension EngineAnswer {
       throw APIError(.notFound, "Could not find the file \(path) in container \(container)")
     }
     let name = isInside && absolute != "/" ? "." : absolute.split(separator: "/").last.map(String.init) ?? "/"
-    guard case .link(let target) = entry.content else { return ArchivePlace(path: absolute, name: name, entry: entry) }
+    guard case .link(let target) = entry.content else { return ArchivePath(path: absolute, name: name, entry: entry) }
     // A symlink's target is reported fully resolved.
     let folder = "/" + absolute.split(separator: "/").dropLast().joined(separator: "/")
     let end = files.realPath(absolute) ?? FileTree.absolute(target, from: folder)
-    return ArchivePlace(path: absolute, name: name, entry: entry, target: end)
+    return ArchivePath(path: absolute, name: name, entry: entry, target: end)
   }
 }
 
 /// A resolved path in a container, as named in an archive request.
-private struct ArchivePlace {
+private struct ArchivePath {
   let path: String
   let name: String
   let entry: FileEntry

@@ -43,7 +43,7 @@ struct AttachOperation: EngineOperation {
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     let now = turn.now
     do throws(APIError) {
-      let known = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       try check(known)
       let keys = try DetachKeys(options.detachKeys)
       if known.config.value.tty { detachKeys = keys }
@@ -57,18 +57,18 @@ struct AttachOperation: EngineOperation {
       }
       if options.logs { replay(known.id, &turn, node) }
       if !options.stream { return end(&turn) }
-      container = try node.ask(at: now) { engine, out throws(EngineError) in
+      container = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.attach(.id(known.id), at: now, into: &out)
       }
     } catch {
-      if socket != nil { return turn.answer(.refusal(error)) }
+      if socket != nil { return turn.respond(.refusal(error)) }
       turn.hijack(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
       turn.send(DatedBytes(error.message + "\r\n"))
       turn.finish()
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let container else { return }
@@ -77,10 +77,10 @@ struct AttachOperation: EngineOperation {
     case .notice(.output(container, let stream, let bytes)):
       if stream == .output ? options.stdout : options.stderr { send(bytes, stream, &turn) }
     case .input(let bytes):
-      guard let events = socket?.take(bytes) else { return pass(bytes, to: container, &turn, on: &node) }
+      guard let events = socket?.receive(bytes) else { return forwardInput(bytes, to: container, &turn, on: &node) }
       for event in events {
         switch event {
-        case .bytes(let bytes): pass(bytes, to: container, &turn, on: &node)
+        case .bytes(let bytes): forwardInput(bytes, to: container, &turn, on: &node)
         case .ping(let bytes): turn.send(DatedBytes(WebSocket.pong(bytes)))
         case .closed:
           closeInput(of: container, at: now, on: &node)
@@ -109,7 +109,7 @@ struct AttachOperation: EngineOperation {
     of container: ContainerID, at now: Instant, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
-    node.tellEngine(at: now) { engine, out in
+    node.updateEngine(at: now) { engine, out in
       // The process that reads the input may already have exited.
       try? engine.closeInput(of: .id(container), at: now, into: &out)
     }
@@ -117,16 +117,16 @@ struct AttachOperation: EngineOperation {
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     guard let container else { return }
-    node.tellEngine(at: now) { engine, out in engine.detach(container, at: now, into: &out) }
+    node.updateEngine(at: now) { engine, out in engine.detach(container, at: now, into: &out) }
     self.container = nil
   }
 
-  private mutating func pass(
+  private mutating func forwardInput(
     _ bytes: [UInt8], to container: ContainerID, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
-    let (now, typed) = (turn.now, detachKeys?.take(bytes) ?? (passed: bytes, isDetached: false))
-    node.tellEngine(at: now) { engine, out in
+    let (now, typed) = (turn.now, detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false))
+    node.updateEngine(at: now) { engine, out in
       try? engine.sendInput(to: .id(container), typed.passed, at: now, into: &out)
     }
     if typed.isDetached {

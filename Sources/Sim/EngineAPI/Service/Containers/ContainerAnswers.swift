@@ -9,13 +9,13 @@ import Workloads
 // `top_unix.go`, `changes.go`, `update.go`, `prune.go`.
 
 extension EngineAnswer {
-  static func createdContainer(
+  static func createContainer(
     _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let creation: ContainerCreation
     do { creation = try ContainerCreation(name: name, json, for: version) } catch { throw APIError(error) }
     try creation.check(on: node.engine)
-    let id = try node.ask(at: now) { engine, out throws(EngineError) in
+    let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.create(creation.spec, at: now, into: &out)
     }
     return .json(201) { writer in
@@ -26,43 +26,43 @@ extension EngineAnswer {
     }
   }
 
-  static func containers(_ request: ContainerList, _ engine: Engine, at now: Instant) throws(APIError) -> EngineAnswer {
+  static func listContainers(_ request: ContainerListOptions, _ engine: Engine, at now: Instant) throws(APIError) -> EngineAnswer {
     let containers = try ContainerListing(request, engine).containers
     return .json { writer in
       writer.array(containers) { writer, container in
         let view = ContainerView(container: container, engine: engine, now: now)
-        writer.containerSummary(view, sizes: request.withSize ? engine.sizes(of: container) : nil)
+        writer.writeContainerSummary(view, sizes: request.withSize ? engine.sizes(of: container) : nil)
       }
     }
   }
 
-  static func container(
+  static func inspectContainer(
     _ name: String, _ withSize: Bool, _ engine: Engine, at now: Instant, for version: APIVersion
   ) throws(APIError) -> EngineAnswer {
-    let container = try asked { () throws(EngineError) in try engine.container(.typed(name)) }
+    let container = try withAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
     var view = ContainerView(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
-    return .json { $0.container(view, sizes: withSize ? engine.sizes(of: container) : nil) }
+    return .json { $0.writeContainer(view, sizes: withSize ? engine.sizes(of: container) : nil) }
   }
 
   /// Lists a container's processes, with the `ps` columns that `arguments` select.
-  static func processes(
+  static func listProcesses(
     _ name: String, _ arguments: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let container = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     switch container.state.status {
     case .running, .paused: break
     case .restarting: throw APIError(.isRestarting(container.id))
     case .created, .removing, .exited, .dead: throw APIError(.notRunning(container.id))
     }
-    let rows = try asked { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
+    let rows = try withAPIError { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
     let columns = try ProcessColumn.columns(arguments)
-    node.tellEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
+    node.updateEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
     return .json { writer in
       writer.object { writer in
         writer.field("Processes") { writer in
           writer.array(rows) { writer, row in
-            writer.array(columns) { $0.cell($1, of: row, under: container.state.pid) }
+            writer.array(columns) { $0.writeProcessCell($1, of: row, under: container.state.pid) }
           }
         }
         writer.field("Titles", columns.map(\.rawValue))
@@ -70,10 +70,10 @@ extension EngineAnswer {
     }
   }
 
-  static func changes(
+  static func listFileChanges(
     _ name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let changes = try node.ask(at: now) { engine, _ throws(EngineError) in
+    let changes = try node.callEngine(at: now) { engine, _ throws(EngineError) in
       try engine.changes(of: .typed(name), at: now)
     }
     return .json { writer in
@@ -88,34 +88,34 @@ extension EngineAnswer {
   }
 
   /// Updates a container's limits and restart policy. Omitted settings are left unchanged.
-  static func updated(
+  static func updateContainer(
     _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let (wanted, warnings): (HostConfig, [String])
     do throws(DecodingFault) {
       let fields = try JSONFields(json, "container.UpdateConfig")
       try fields.checkMachineLimits()
-      (wanted, warnings) = (try HostConfig(fields), try fields.warningsOfWeights())
+      (wanted, warnings) = (try HostConfig(fields), try fields.blockIOWeightWarnings())
     } catch {
       throw APIError(error)
     }
     let hasPolicy = !json.field("RestartPolicy").field("Name").isNull && json.field("RestartPolicy").field("Name") != ""
     let liftsProcessLimit = version >= APIVersion("1.40") && json.field("PidsLimit").int.map { $0 <= 0 } ?? false
-    let known = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     if let conflict = known.host.value.conflict(updatedWith: wanted) {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
-    try node.ask(at: now) { engine, out throws(EngineError) in
+    try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.update(.typed(name), at: now, into: &out) { host in
-        host.takeLimits(of: wanted)
+        host.mergeLimits(of: wanted)
         if liftsProcessLimit { host.pidsLimit = nil }
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
     }
-    return .json { writer in writer.object { $0.orNull("Warnings", warnings) } }
+    return .json { writer in writer.object { $0.fieldOrNull("Warnings", warnings) } }
   }
 
-  static func prunedContainers(
+  static func pruneContainers(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     try filters.validate("label", "label!", "until")
@@ -129,7 +129,7 @@ extension EngineAnswer {
     for container in admitted {
       let size = node.engine.ownSize(of: container)
       // A container that is starting cannot be removed without force.
-      let isGone: Void? = try? node.ask(at: now) { engine, out throws(EngineError) in
+      let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.remove(.id(container.id), at: now, into: &out)
       }
       if isGone == nil { continue }
@@ -138,7 +138,7 @@ extension EngineAnswer {
     }
     return .json { writer in
       writer.object { writer in
-        writer.orNull("ContainersDeleted", removed)
+        writer.fieldOrNull("ContainersDeleted", removed)
         writer.field("SpaceReclaimed", reclaimed)
       }
     }
@@ -166,7 +166,7 @@ extension Engine {
 
 extension HostConfig {
   /// Copies the non-zero resource limits of `other`.
-  fileprivate mutating func takeLimits(of other: HostConfig) {
+  fileprivate mutating func mergeLimits(of other: HostConfig) {
     func merge<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unless blank: Value) {
       if other[keyPath: path] != blank { self[keyPath: path] = other[keyPath: path] }
     }
@@ -253,7 +253,7 @@ enum ProcessColumn: String {
 
 extension JSONWriter {
   /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
-  fileprivate mutating func cell(_ column: ProcessColumn, of row: ProcessRow, under first: Int) {
+  fileprivate mutating func writeProcessCell(_ column: ProcessColumn, of row: ProcessRow, under first: Int) {
     switch column {
     case .user, .uid: string(row.machineUser)
     case .pid: string(String(row.pid))

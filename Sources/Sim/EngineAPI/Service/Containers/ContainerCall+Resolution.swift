@@ -8,58 +8,58 @@ extension ContainerCall {
   /// Executes the container call and returns its response, or returns the operation that will complete it.
   func resolve(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> Resolution {
+  ) throws(APIError) -> CallOutcome {
     switch self {
-    case .list(let request): return .answer(try .containers(request, node.engine, at: now))
+    case .list(let request): return .answer(try .listContainers(request, node.engine, at: now))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
       try ImagePlatform.check(wanted, of: config.field("Image").string ?? "", on: node.engine)
-      return .answer(try .createdContainer(name, config, for: version, on: &node, at: now))
+      return .answer(try .createContainer(name, config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
-      return .answer(try .container(name, withSize, node.engine, at: now, for: version))
+      return .answer(try .inspectContainer(name, withSize, node.engine, at: now, for: version))
     case .logs(let name, let options): return .operation(LogsOperation(name, options, for: version))
-    case .top(let name, let arguments): return .answer(try .processes(name, arguments, on: &node, at: now))
-    case .changes(let name): return .answer(try .changes(name, on: &node, at: now))
+    case .top(let name, let arguments): return .answer(try .listProcesses(name, arguments, on: &node, at: now))
+    case .changes(let name): return .answer(try .listFileChanges(name, on: &node, at: now))
     case .stats(let name, let isStream, let isOneShot):
       return .operation(StatsOperation(name, isStream: isStream, isOneShot: isOneShot))
-    case .start(let name): return .operation(ContainerLifeOperation(.start, name))
+    case .start(let name): return .operation(ContainerLifecycleOperation(.start, name))
     case .stop(let name, let signal, let seconds):
-      return .operation(ContainerLifeOperation(.stop(signal: signal, seconds: seconds), name))
+      return .operation(ContainerLifecycleOperation(.stop(signal: signal, seconds: seconds), name))
     case .restart(let name, let signal, let seconds):
-      return .operation(ContainerLifeOperation(.restart(signal: signal, seconds: seconds), name))
-    case .kill(let name, let signal): return .operation(ContainerLifeOperation(.kill(signal: signal), name))
+      return .operation(ContainerLifecycleOperation(.restart(signal: signal, seconds: seconds), name))
+    case .kill(let name, let signal): return .operation(ContainerLifecycleOperation(.kill(signal: signal), name))
     case .wait(let name, let condition): return .operation(WaitOperation(name, condition))
     case .attach(let name, let options): return .operation(AttachOperation(name, options, for: version))
     case .attachWebSocket(let name, let options, let handshake):
       return .operation(AttachOperation(name, options, overWebSocket: handshake, for: version))
     case .remove(let name, let force, let volumes, let link):
       if link {
-        try node.ask(at: now) { engine, _ throws(EngineError) in try engine.removeLink(name) }
+        try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(name) }
         return .answer(.empty(204))
       }
-      return .operation(ContainerLifeOperation(.remove(force: force, volumes: volumes), name))
+      return .operation(ContainerLifecycleOperation(.remove(force: force, volumes: volumes), name))
     case .pause(let name):
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.pause(.typed(name), at: now, into: &out)
       }
       return .answer(.empty(204))
     case .unpause(let name):
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.unpause(.typed(name), at: now, into: &out)
       }
       return .answer(.empty(204))
     case .rename(let name, let newName):
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.rename(.typed(name), to: newName, at: now, into: &out)
       }
       return .answer(.empty(204))
     case .resize(let name, let height, let width):
-      let container = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       if !container.state.isRunning { throw APIError(.notRunning(container.id)) }
       let size = [("height", String(height)), ("width", String(width))]
-      node.tellEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
+      node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
       return .answer(.empty())
-    case .update(let name, let config): return .answer(try .updated(name, config, for: version, on: &node, at: now))
+    case .update(let name, let config): return .answer(try .updateContainer(name, config, for: version, on: &node, at: now))
     case .exec(let name, let config):
       if (try? DetachKeys(config.detachKeys)) == nil {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")
@@ -68,24 +68,24 @@ extension ContainerCall {
     case .statPath(let name, let path): return .answer(try .pathStat(name, path, on: &node, at: now))
     case .getArchive(let name, let path): return .answer(try .archive(name, path, on: &node, at: now))
     case .putArchive(let name, let path, let archive):
-      return .answer(try .unpacked(archive, name, path, on: &node, at: now))
+      return .answer(try .extractArchive(archive, name, path, on: &node, at: now))
     case .export(let name): return .answer(try .export(name, on: &node, at: now))
-    case .prune(let filters): return .answer(try .prunedContainers(filters, on: &node, at: now))
+    case .prune(let filters): return .answer(try .pruneContainers(filters, on: &node, at: now))
     }
   }
 }
 
 extension ExecCall {
   /// Executes the exec call and returns its response, or returns the operation that will complete it.
-  func resolve(for version: APIVersion, on node: SwarmNode) throws(APIError) -> Resolution {
+  func resolve(for version: APIVersion, on node: SwarmNode) throws(APIError) -> CallOutcome {
     switch self {
     case .start(let id, let detach, let tty, let upgrades):
       return .operation(ExecStartOperation(id, detach: detach, tty: tty, upgrades: upgrades, for: version))
     case .inspect(let id):
-      let exec = try asked { () throws(EngineError) in try node.engine.exec(id) }
-      return .answer(.json { $0.exec(exec) })
+      let exec = try withAPIError { () throws(EngineError) in try node.engine.exec(id) }
+      return .answer(.json { $0.writeExec(exec) })
     case .resize(let id, _, _):
-      try asked { () throws(EngineError) in try node.engine.resizeExec(id) }
+      try withAPIError { () throws(EngineError) in try node.engine.resizeExec(id) }
       return .answer(.empty())
     }
   }
@@ -109,7 +109,7 @@ extension ExecSpec {
 
 extension JSONWriter {
   /// Writes an exec process as `GET /exec/{id}/json` returns it.
-  fileprivate mutating func exec(_ exec: Exec) {
+  fileprivate mutating func writeExec(_ exec: Exec) {
     object { writer in
       writer.field("ID", exec.id.description)
       writer.field("Running", exec.isRunning)
@@ -119,7 +119,7 @@ extension JSONWriter {
         writer.field("entrypoint", exec.spec.command.first ?? "")
         writer.field("arguments", Array(exec.spec.command.dropFirst()))
         writer.field("privileged", exec.spec.isPrivileged)
-        writer.unlessEmpty("user", exec.spec.user)
+        writer.fieldUnlessEmpty("user", exec.spec.user)
       }
       writer.field("OpenStdin", exec.spec.attachStdin)
       writer.field("OpenStderr", exec.spec.attachStderr)

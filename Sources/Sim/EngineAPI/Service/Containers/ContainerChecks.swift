@@ -21,7 +21,7 @@ extension JSONFields {
     if shares < 0 { throw .malformed("invalid CPU shares (\(shares)): value must be a positive integer") }
     for (key, name) in [("CpusetCpus", "cpus"), ("CpusetMems", "mems")] {
       let text = try text(key)
-      guard let last = JSONFields.lastNumber(in: text) else {
+      guard let last = JSONFields.highestNumber(in: text) else {
         throw .malformed("Invalid value \(text) for cpuset \(name): invalid format: \(text)")
       }
       if last > 8_192 {
@@ -35,7 +35,7 @@ extension JSONFields {
   }
 
   /// Returns the highest number in a cpuset list such as `0-2,7`; 0 if the list is empty, nil if it is invalid.
-  private static func lastNumber(in text: String) -> Int? {
+  private static func highestNumber(in text: String) -> Int? {
     if text.isEmpty { return 0 }
     var last = 0
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
@@ -70,7 +70,7 @@ extension ContainerCreation {
         .invalidParameter, "logger: max-buffer-size option is only supported with 'mode=non-blocking'")
     }
     for option in host.securityOptions ?? [] {
-      if let message = ContainerCreation.fault(ofSecurityOption: option) { throw APIError(.system, message) }
+      if let message = ContainerCreation.validationError(ofSecurityOption: option) { throw APIError(.system, message) }
     }
     if let (name, _) = storage.first {
       throw APIError(
@@ -85,7 +85,7 @@ extension ContainerCreation {
     }
   }
 
-  private static func fault(ofSecurityOption option: String) -> String? {
+  private static func validationError(ofSecurityOption option: String) -> String? {
     if ["no-new-privileges", "writable-cgroups", "disable"].contains(option) { return nil }
     let separators: [Character] = ["=", ":"]
     guard let mark = separators.first(where: { option.contains($0) }) else {

@@ -9,7 +9,7 @@ import Workloads
 /// A client disconnect does not cancel the change. A kill waits only for SIGKILL, as other signals can have any effect.
 ///
 /// Source: moby/moby `daemon/start.go`, `stop.go`, `restart.go`, `kill.go`, `delete.go`.
-struct ContainerLifeOperation: EngineOperation {
+struct ContainerLifecycleOperation: EngineOperation {
   /// The requested lifecycle change.
   enum Change: Sendable {
     case start
@@ -22,10 +22,10 @@ struct ContainerLifeOperation: EngineOperation {
   private let change: Change
   private let name: String
   private var container: ContainerID?
-  private var attaching: NetworkAttaching?
-  private var settled: [EngineNetworkID] = []
+  private var attaching: SwarmNetworkAttacher?
+  private var attachedNetworks: [EngineNetworkID] = []
   /// Whether this restart is a separate stop and start, with new swarm network attachments in between.
-  private var isRestartingByParts = false
+  private var isRestartingInTwoSteps = false
 
   init(_ change: Change, _ name: String) {
     self.change = change
@@ -39,70 +39,70 @@ struct ContainerLifeOperation: EngineOperation {
       if case .kill(let signal) = change, !signal.isEmpty, Signal(signal) == nil {
         throw APIError(.invalidParameter, "cannot kill container: \(name): invalid signal: \(signal)")
       }
-      do { container = try asked { () throws(EngineError) in try node.engine.container(key).id } } catch {
+      do { container = try withAPIError { () throws(EngineError) in try node.engine.container(key).id } } catch {
         guard case .kill = change else { throw error }
         throw APIError(error.cause, "cannot kill container: \(name): \(error.message)")
       }
       switch change {
       case .start: try startOrAttach(&turn, on: &node)
       case .stop(let signal, let seconds):
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stop(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
         }
-      case .restart(let signal, let seconds) where try needsPlaces(node):
-        isRestartingByParts = true
-        try node.ask(at: now) { engine, out throws(EngineError) in
+      case .restart(let signal, let seconds) where try needsReattachment(node):
+        isRestartingInTwoSteps = true
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stop(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds):
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.restart(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
         }
       case .kill(let signal):
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.kill(key, signal: signal, at: now, into: &out)
         }
-        if !signal.isEmpty && Signal(signal) != .kill { turn.answer(.empty(204)) }
+        if !signal.isEmpty && Signal(signal) != .kill { turn.respond(.empty(204)) }
       case .remove(let force, let volumes):
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.remove(key, force: force, withVolumes: volumes, at: now, into: &out)
         }
       }
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    if attaching != nil { return goOnAttaching(news, &turn, on: &node) }
+    if attaching != nil { return resumeAttaching(news, &turn, on: &node) }
     guard case .notice(let notice) = news, let container else { return }
-    if isRestartingByParts, case .stopped(container) = notice {
-      do throws(APIError) { try startOrAttach(&turn, on: &node) } catch { turn.answer(.refusal(error)) }
+    if isRestartingInTwoSteps, case .stopped(container) = notice {
+      do throws(APIError) { try startOrAttach(&turn, on: &node) } catch { turn.respond(.refusal(error)) }
       return
     }
     switch (change, notice) {
     case (.start, .started(container)), (.stop, .stopped(container)), (.restart, .restarted(container)),
       (.kill, .died(container, _)):
-      turn.answer(.empty(204))
+      turn.respond(.empty(204))
     // A removed container also counts as stopped.
     case (.remove, .removed(container)), (.stop, .removed(container)), (.kill, .removed(container)):
-      turn.answer(.empty(204))
+      turn.respond(.empty(204))
     case (.start, .startFailed(container, let error)), (.restart, .startFailed(container, let error)):
-      turn.answer(.refusal(APIError(error)))
+      turn.respond(.refusal(APIError(error)))
     case (.start, .removed(container)), (.restart, .removed(container)):
-      turn.answer(.refusal(APIError(.noSuchContainer(name))))
+      turn.respond(.refusal(APIError(.noSuchContainer(name))))
     default: break
     }
   }
 }
 
-extension ContainerLifeOperation {
+extension ContainerLifecycleOperation {
   /// Returns whether the container is running and has swarm network attachments, which it loses when it stops.
-  private func needsPlaces(_ node: SwarmNode) throws(APIError) -> Bool {
+  private func needsReattachment(_ node: SwarmNode) throws(APIError) -> Bool {
     guard let known = container.flatMap({ node.engine.container($0) }), known.task == nil else { return false }
     return known.state.isRunning && !known.host.value.autoRemove
       && known.endpoints.contains { node.engine.network($0.network)?.hasSwarmAddresses == true }
@@ -113,42 +113,42 @@ extension ContainerLifeOperation {
     _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
-    let (now, isRestart) = (turn.now, isRestartingByParts)
-    if let next = NetworkAttaching.pendingNetwork(of: known, on: node, settled: settled) {
-      attaching = NetworkAttaching(container, to: next.name, asking: next.address, at: now)
+    let (now, isRestart) = (turn.now, isRestartingInTwoSteps)
+    if let next = SwarmNetworkAttacher.pendingNetwork(of: known, on: node, settled: attachedNetworks) {
+      attaching = SwarmNetworkAttacher(container, to: next.name, asking: next.address, at: now)
       attaching?.begin(turn.id, on: &node, at: now)
       return
     }
-    try node.ask(at: now) { engine, out throws(EngineError) in
+    try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.start(.id(container), asRestart: isRestart, at: now, into: &out)
     }
   }
 
-  private mutating func goOnAttaching(
+  private mutating func resumeAttaching(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    switch attaching?.hear(news, turn, on: &node) {
+    switch attaching?.handle(news, turn, on: &node) {
     case .pending, nil: return
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {
-        try? node.ask(at: turn.now) { engine, out throws(EngineError) in
+        try? node.callEngine(at: turn.now) { engine, out throws(EngineError) in
           try engine.remove(.id(container), force: true, withVolumes: true, at: turn.now, into: &out)
         }
       }
-      if let container { node.releasePlaces(of: container, at: turn.now) }
-      turn.answer(.refusal(APIError(error.cause, "failed to set up container networking: \(error.message)")))
+      if let container { node.releaseAttachments(of: container, at: turn.now) }
+      turn.respond(.refusal(APIError(error.cause, "failed to set up container networking: \(error.message)")))
     case .attached(let place, let address):
       attaching = nil
-      settled.append(place.network)
-      node.hold(place)
+      attachedNetworks.append(place.network)
+      node.addAttachment(place)
       do throws(APIError) {
-        try node.ask(at: turn.now) { engine, _ throws(EngineError) in
+        try node.callEngine(at: turn.now) { engine, _ throws(EngineError) in
           try engine.assignAddress(address, to: .id(place.container), on: place.network)
         }
         try startOrAttach(&turn, on: &node)
       } catch {
-        node.releasePlaces(of: place.container, at: turn.now)
-        turn.answer(.refusal(error))
+        node.releaseAttachments(of: place.container, at: turn.now)
+        turn.respond(.refusal(error))
       }
     }
   }

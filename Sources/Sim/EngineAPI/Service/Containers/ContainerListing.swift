@@ -9,14 +9,14 @@ import Workloads
 /// Source: moby/moby `daemon/list.go`.
 struct ContainerListing {
   private let engine: Engine
-  private let request: ContainerList
+  private let request: ContainerListOptions
   private let filters: FilterArguments
   private let exitCodes: [Int32]
   private let ancestors: [ImageID]
   private let before: ContainerID?
   private let since: ContainerID?
 
-  init(_ request: ContainerList, _ engine: Engine) throws(APIError) {
+  init(_ request: ContainerListOptions, _ engine: Engine) throws(APIError) {
     self.request = request
     self.engine = engine
     let filters = request.filters
@@ -43,7 +43,7 @@ struct ContainerListing {
   private static func checkPorts(_ texts: [String], _ name: String) throws(APIError) {
     for text in texts {
       for end in text.prefix(while: { $0 != "/" }).split(separator: "-", omittingEmptySubsequences: false) {
-        let failure: GoNumber.Fault
+        let failure: GoNumber.ParseError
         switch GoNumber.parseUInt(String(end)) {
         case .success(let number) where number <= 65535: continue
         case .success: failure = .range
@@ -57,7 +57,7 @@ struct ContainerListing {
 
   private static func find(_ name: String?, _ engine: Engine) throws(APIError) -> ContainerID? {
     guard let name else { return nil }
-    return try asked { () throws(EngineError) in try engine.container(.typed(name)).id }
+    return try withAPIError { () throws(EngineError) in try engine.container(.typed(name)).id }
   }
 
   /// The matching containers.
@@ -71,16 +71,16 @@ struct ContainerListing {
         continue
       }
       if request.limit > 0 && found.count == request.limit { break }
-      if admits(container) { found.append(container) }
+      if matches(container) { found.append(container) }
     }
     return found
   }
 
-  private func admits(_ container: Container) -> Bool {
+  private func matches(_ container: Container) -> Bool {
     let showsAll = request.all || request.limit > 0 || filters.contains("status")
     if !container.state.isRunning && !showsAll { return false }
-    return filters.isAmong("status", container.state.status.text)
-      && filters.isAmong("health", container.health?.status.text ?? "none")
+    return filters.matchesExactly("status", container.state.status.text)
+      && filters.matchesExactly("health", container.health?.status.text ?? "none")
       && filters.matches("id", container.id.description) && matchesName(container) && matchesExit(container)
       && (!filters.contains("ancestor") || ancestors.contains(container.image))
       && filters.hasLabels("label", container.labels) && matchesNetwork(container) && matchesVolume(container)
@@ -102,7 +102,7 @@ struct ContainerListing {
   private func matchesNetwork(_ container: Container) -> Bool {
     let wanted = filters["network"]
     if wanted.isEmpty { return true }
-    return ContainerView(container: container, engine: engine, now: .zero).footholds.contains { foothold in
+    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains { foothold in
       wanted.contains { $0 == foothold.name || foothold.networkID.hasPrefix($0) }
     }
   }

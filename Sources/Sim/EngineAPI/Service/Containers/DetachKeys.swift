@@ -5,7 +5,7 @@ import EngineTypes
 /// Source: moby/term `ascii.go`, `proxy.go`.
 struct DetachKeys: Sendable {
   private let keys: [UInt8]
-  private var typed = 0
+  private var matchedCount = 0
 
   /// Parses a key sequence such as `ctrl-a,x`; an empty string selects the default.
   init(_ text: String) throws(APIError) {
@@ -36,17 +36,17 @@ struct DetachKeys: Sendable {
   }
 
   /// Scans typed input. Returns the bytes to forward, and whether the detach sequence was completed.
-  mutating func take(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
+  mutating func scan(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
     var passed: [UInt8] = []
     for byte in bytes {
-      if byte == keys[typed] {
-        typed += 1
-        if typed == keys.count { return (passed, true) }
+      if byte == keys[matchedCount] {
+        matchedCount += 1
+        if matchedCount == keys.count { return (passed, true) }
         continue
       }
       // A partial match was ordinary input after all, so it is forwarded.
-      passed += keys.prefix(typed)
-      typed = 0
+      passed += keys.prefix(matchedCount)
+      matchedCount = 0
       passed.append(byte)
     }
     return (passed, false)

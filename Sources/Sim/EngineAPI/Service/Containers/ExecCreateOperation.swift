@@ -15,14 +15,14 @@ struct ExecCreateOperation: EngineOperation {
     if node.engine.isStarting(.typed(container)) { return }
     let now = turn.now
     do throws(APIError) {
-      let id = try node.ask(at: now) { engine, out throws(EngineError) in
+      let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createExec(in: .typed(container), spec, at: now, into: &out)
       }
-      turn.answer(.json(201) { $0.object { $0.field("Id", id.description) } })
+      turn.respond(.json(201) { $0.object { $0.field("Id", id.description) } })
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) { begin(&turn, on: &node) }
+  func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) { begin(&turn, on: &node) }
 }

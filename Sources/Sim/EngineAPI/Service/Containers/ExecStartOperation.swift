@@ -44,40 +44,40 @@ struct ExecStartOperation: EngineOperation {
       switch error {
       case .execHasRun, .execIsRunning:
         if detach {
-          turn.answer(.refusal(APIError(error)))
+          turn.respond(.refusal(APIError(error)))
         } else {
           hijack(&turn)
           turn.send(framing.frame(Array((error.message + "\r\n").utf8), .output))
           turn.finish()
         }
-      default: turn.answer(.refusal(APIError(error)))
+      default: turn.respond(.refusal(APIError(error)))
       }
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let exec else { return }
     let (text, now) = (text, turn.now)
     switch news {
     case .input(let bytes):
-      let typed = detachKeys?.take(bytes) ?? (passed: bytes, isDetached: false)
-      node.tellEngine(at: now) { engine, out in
+      let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
+      node.updateEngine(at: now) { engine, out in
         // The process that reads the input may already have exited.
         if takesInput { try? engine.sendInput(toExec: text, typed.passed, at: now, into: &out) }
       }
       if typed.isDetached { turn.finish() }
     case .inputEnded:
-      node.tellEngine(at: now) { engine, out in
+      node.updateEngine(at: now) { engine, out in
         if takesInput { try? engine.closeInput(ofExec: text, at: now, into: &out) }
       }
-    case .notice(.execStarted(exec)): if isDetached { turn.answer(.empty()) }
+    case .notice(.execStarted(exec)): if isDetached { turn.respond(.empty()) }
     case .notice(.execOutput(exec, _, let bytes)) where isDetached:
       // The only output of a detached exec is the reason why it could not start.
-      turn.answer(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
+      turn.respond(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
     case .notice(.execOutput(exec, let stream, let bytes)): turn.send(framing.frame(bytes, stream))
-    case .notice(.execEnded(exec, _)): if isDetached { turn.answer(.empty()) } else { turn.finish() }
+    case .notice(.execEnded(exec, _)): if isDetached { turn.respond(.empty()) } else { turn.finish() }
     default: break
     }
   }

@@ -21,7 +21,7 @@ struct LogsOperation: EngineOperation {
   private var framing = OutputFraming(isRaw: false)
   private var selection = LogSelection()
   /// The indices of the log lines that have not been sent yet.
-  private var waiting = 0..<0
+  private var unsentLines = 0..<0
   private var attributes = Labels()
 
   init(_ name: String, _ options: LogOptions, for version: APIVersion) {
@@ -31,11 +31,11 @@ struct LogsOperation: EngineOperation {
   }
 
   /// The number of lines sent in one batch.
-  private static var piece: Int { 10_000 }
+  private static var batchSize: Int { 10_000 }
 
   var nextDeadline: Instant? {
     if container == nil { return nil }
-    return waiting.isEmpty ? options.until : Instant.zero
+    return unsentLines.isEmpty ? options.until : Instant.zero
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
@@ -46,59 +46,59 @@ struct LogsOperation: EngineOperation {
     selection.until = options.until
     do throws(APIError) {
       let (selection, key) = (selection, ContainerKey.typed(name))
-      let known = try asked { () throws(EngineError) in try node.engine.container(key) }
-      waiting = try asked { () throws(EngineError) in try node.engine.logRange(of: key, selection) }
+      let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
+      unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection) }
       framing = OutputFraming(isRaw: known.config.value.tty)
       if options.details { attributes = node.engine.logAttributes(of: known.id) }
-      turn.stream(headers: [framing.contentType(for: version)])
+      turn.beginStream(headers: [framing.contentType(for: version)])
       container = known.id
-      sendPiece(&turn, node)
+      sendBatch(&turn, node)
       let isOver = options.until.map { $0 <= turn.now } ?? false
       if options.follow && known.state.isRunning && !isOver {
         isFollowing = true
-        node.tellEngine(at: turn.now) { engine, _ in engine.followLog(of: known.id) }
-      } else if waiting.isEmpty {
+        node.updateEngine(at: turn.now) { engine, _ in engine.followLog(of: known.id) }
+      } else if unsentLines.isEmpty {
         turn.finish()
       }
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch news {
-    case .due where !waiting.isEmpty: sendPiece(&turn, node)
+    case .due where !unsentLines.isEmpty: sendBatch(&turn, node)
     case .notice(.logged(container)) where isFollowing:
-      lookForNew(node)
-      sendPiece(&turn, node)
+      queueNewLines(node)
+      sendBatch(&turn, node)
       return
     case .notice(.died(container, _)) where isFollowing, .notice(.removed(container)) where isFollowing, .due:
-      lookForNew(node)
-      sendPiece(&turn, node)
+      queueNewLines(node)
+      sendBatch(&turn, node)
       abandon(at: turn.now, on: &node)
     default: return
     }
-    if !isFollowing && waiting.isEmpty { turn.finish() }
+    if !isFollowing && unsentLines.isEmpty { turn.finish() }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     guard let container, isFollowing else { return }
-    node.tellEngine(at: now) { engine, _ in engine.unfollowLog(of: container) }
+    node.updateEngine(at: now) { engine, _ in engine.unfollowLog(of: container) }
     isFollowing = false
   }
 
-  private mutating func lookForNew(_ node: SwarmNode) {
+  private mutating func queueNewLines(_ node: SwarmNode) {
     guard let container else { return }
-    waiting = waiting.lowerBound..<max(waiting.lowerBound, node.engine.logEnd(of: container))
+    unsentLines = unsentLines.lowerBound..<max(unsentLines.lowerBound, node.engine.logEnd(of: container))
   }
 
-  private mutating func sendPiece(_ turn: inout OperationTurn, _ node: SwarmNode) {
+  private mutating func sendBatch(_ turn: inout OperationTurn, _ node: SwarmNode) {
     guard let container else { return }
-    let piece = waiting.prefix(LogsOperation.piece)
-    waiting = piece.upperBound..<waiting.upperBound
+    let piece = unsentLines.prefix(LogsOperation.batchSize)
+    unsentLines = piece.upperBound..<unsentLines.upperBound
     send(node.engine.log(of: container, in: piece).filter { selection.includes($0) }, &turn)
   }
 

@@ -27,41 +27,41 @@ struct StatsOperation: EngineOperation {
       if isStream && isOneShot {
         throw APIError(.invalidParameter, "cannot have stream=true and one-shot=true")
       }
-      let known = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       let isRunning = known.state.isRunning && known.state.status != .restarting
       if !isStream && (isOneShot || !isRunning) {
         let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: turn.now) : nil
         let view = StatsView(name: isRunning ? nil : known, at: turn.now, now: sample, before: nil)
-        turn.answer(.json { $0.stats(view) })
+        turn.respond(.json { $0.writeStats(view) })
         return
       }
       container = known.id
-      turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
-      look(&turn, node)
+      turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+      takeSample(&turn, node)
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch news {
-    case .due: look(&turn, node)
+    case .due: takeSample(&turn, node)
     case .notice(.removed(container)): turn.finish()
     default: break
     }
   }
 
   /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
-  private mutating func look(_ turn: inout OperationTurn, _ node: SwarmNode) {
+  private mutating func takeSample(_ turn: inout OperationTurn, _ node: SwarmNode) {
     guard let container, let known = node.engine.container(container) else { return turn.finish() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
     let sample = isRunning ? try? node.engine.stats(of: .id(container), at: turn.now) : nil
     if isStream || previous != nil {
       var writer = JSONWriter()
-      writer.stats(StatsView(name: known, at: turn.now, now: sample, before: previous))
+      writer.writeStats(StatsView(name: known, at: turn.now, now: sample, before: previous))
       turn.send(writer.line)
       if !isStream { return turn.finish() }
     }
@@ -85,15 +85,15 @@ struct StatsView {
 
 extension JSONWriter {
   /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
-  mutating func stats(_ view: StatsView) {
+  mutating func writeStats(_ view: StatsView) {
     object { writer in
       if let container = view.name {
         writer.field("name", "/" + container.name)
         writer.field("id", container.id.description)
       }
-      writer.orZero("read", view.now == nil ? nil : view.at)
-      writer.orZero("preread", view.before?.at)
-      writer.object("pids_stats") { $0.unlessZero("current", Int64(view.now?.processes ?? 0)) }
+      writer.dateFieldOrZero("read", view.now == nil ? nil : view.at)
+      writer.dateFieldOrZero("preread", view.before?.at)
+      writer.object("pids_stats") { $0.fieldUnlessZero("current", Int64(view.now?.processes ?? 0)) }
       writer.object("blkio_stats") { writer in
         for key in StatsKeys.blockDevices {
           if view.now == nil { writer.null(key) } else { writer.field(key, [String]()) }
@@ -101,17 +101,17 @@ extension JSONWriter {
       }
       writer.field("num_procs", 0)
       writer.object("storage_stats") { _ in }
-      writer.object("cpu_stats") { $0.cpu(view.now) }
-      writer.object("precpu_stats") { $0.cpu(view.before?.stats) }
-      writer.object("memory_stats") { if let stats = view.now { $0.memory(stats) } }
+      writer.object("cpu_stats") { $0.writeCPUStats(view.now) }
+      writer.object("precpu_stats") { $0.writeCPUStats(view.before?.stats) }
+      writer.object("memory_stats") { if let stats = view.now { $0.writeMemoryStats(stats) } }
       guard let interfaces = view.now?.interfaces, !interfaces.isEmpty else { return }
       writer.object("networks") { writer in
-        for interface in interfaces { writer.field(named: interface.name) { $0.object { $0.traffic(interface) } } }
+        for interface in interfaces { writer.field(named: interface.name) { $0.object { $0.writeNetworkStats(interface) } } }
       }
     }
   }
 
-  private mutating func cpu(_ stats: ContainerStats?) {
+  private mutating func writeCPUStats(_ stats: ContainerStats?) {
     let total = stats?.cpuNanoseconds ?? 0
     object("cpu_usage") { writer in
       writer.field("total_usage", total)
@@ -131,7 +131,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func memory(_ stats: ContainerStats) {
+  private mutating func writeMemoryStats(_ stats: ContainerStats) {
     field("usage", stats.memory)
     field("max_usage", stats.memoryPeak)
     object("stats") { writer in
@@ -152,7 +152,7 @@ extension JSONWriter {
     field("limit", stats.memoryLimit)
   }
 
-  private mutating func traffic(_ interface: ContainerStats.Interface) {
+  private mutating func writeNetworkStats(_ interface: ContainerStats.Interface) {
     field("rx_bytes", interface.receivedBytes)
     field("rx_packets", interface.receivedPackets)
     field("rx_errors", 0)

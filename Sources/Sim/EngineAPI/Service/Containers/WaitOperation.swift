@@ -21,18 +21,18 @@ struct WaitOperation: EngineOperation {
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     let known: Container
     do throws(APIError) {
-      known = try asked { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
       return
     }
     container = known.id
     exitCode = known.state.exitCode
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     if condition == .notRunning && !known.state.isRunning { end(&turn) }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = news, let container else { return }

@@ -45,7 +45,7 @@ struct WebSocket: Sendable {
   static let close = WebSocketReader.encodeFrame(0x88, [0x03, 0xE8])
 
   /// Decodes bytes received from the client into events.
-  mutating func take(_ bytes: [UInt8]) -> [Event] {
+  mutating func receive(_ bytes: [UInt8]) -> [Event] {
     guard let frames = reader.parse(bytes) else { return [.closed] }
     return frames.compactMap { frame in
       switch frame.kind {

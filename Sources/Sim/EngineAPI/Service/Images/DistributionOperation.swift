@@ -24,7 +24,7 @@ struct DistributionOperation: EngineOperation {
     nextDeadline = turn.now + config.costs.manifest.lowerBound
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     switch news {
@@ -36,9 +36,9 @@ struct DistributionOperation: EngineOperation {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
         let image = try node.engine.image(reply, of: reference)
-        turn.answer(.json { $0.distribution(of: image) })
+        turn.respond(.json { $0.writeDistribution(of: image) })
       } catch {
-        turn.answer(.refusal(DistributionOperation.refusal(error)))
+        turn.respond(.refusal(DistributionOperation.refusal(error)))
       }
     default: break
     }
@@ -61,14 +61,14 @@ struct DistributionOperation: EngineOperation {
 }
 
 extension JSONWriter {
-  fileprivate mutating func distribution(of image: Image) {
+  fileprivate mutating func writeDistribution(of image: Image) {
     object { writer in
       writer.object("Descriptor") { writer in
         writer.field("mediaType", "application/vnd.docker.distribution.manifest.v2+json")
         writer.field("digest", image.digest)
         writer.field("size", DistributionOperation.manifestSize(of: image))
       }
-      writer.list("Platforms", ["amd64"]) { writer, architecture in
+      writer.objectArrayField("Platforms", ["amd64"]) { writer, architecture in
         writer.field("architecture", architecture)
         writer.field("os", "linux")
       }

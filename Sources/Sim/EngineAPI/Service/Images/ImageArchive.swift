@@ -67,7 +67,7 @@ struct ImageArchive {
   }
 
   /// Returns the tar archive's bytes.
-  mutating func packed() -> [UInt8] {
+  mutating func tarBytes() -> [UInt8] {
     let index = indexDocument()
     let manifest = manifestDocument()
     let repositories = repositoriesDocument()
@@ -87,7 +87,7 @@ struct ImageArchive {
     return archive.bytes
   }
 
-  private mutating func keep(_ bytes: [UInt8]) -> String {
+  private mutating func addBlob(_ bytes: [UInt8]) -> String {
     let digest = hexText(SHA256.digest(bytes))
     blobs[digest] = bytes
     return digest
@@ -97,8 +97,8 @@ struct ImageArchive {
     var manifests: [(digest: String, size: Int, name: ImageReference?)] = []
     for entry in entries {
       for layer in entry.image.layers { if let content = layer.content { blobs[content.digest] = content.bytes } }
-      let manifest = ImageArchive.ociManifest(config: keep(entry.document), entry)
-      let digest = keep(manifest)
+      let manifest = ImageArchive.ociManifest(config: addBlob(entry.document), entry)
+      let digest = addBlob(manifest)
       for name in entry.names.isEmpty ? [nil] : entry.names.map(Optional.some) {
         manifests.append((digest, manifest.count, name))
       }
@@ -107,7 +107,7 @@ struct ImageArchive {
     writer.object { writer in
       writer.field("schemaVersion", 2)
       writer.field("mediaType", "application/vnd.oci.image.index.v1+json")
-      writer.listOrNull("manifests", manifests.isEmpty ? nil : manifests) { writer, one in
+      writer.objectArrayFieldOrNull("manifests", manifests.isEmpty ? nil : manifests) { writer, one in
         writer.field("mediaType", "application/vnd.oci.image.manifest.v1+json")
         writer.field("digest", "sha256:\(one.digest)")
         writer.field("size", one.size)
@@ -132,7 +132,7 @@ struct ImageArchive {
         writer.field("digest", "sha256:\(config)")
         writer.field("size", entry.document.count)
       }
-      writer.list("layers", entry.image.layers.compactMap(\.content)) { $0.layer($1) }
+      writer.objectArrayField("layers", entry.image.layers.compactMap(\.content)) { $0.writeLayer($1) }
     }
     return writer.bytes
   }
@@ -146,11 +146,11 @@ struct ImageArchive {
         writer.object { writer in
           let layers = entry.image.layers.compactMap(\.content)
           writer.field("Config", entry.documentPath)
-          writer.orNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
+          writer.fieldOrNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
             for (name, layer) in Table(layers.map { ("sha256:\($0.digest)", $0) }) {
-              writer.field(named: name) { $0.object { $0.layer(layer) } }
+              writer.field(named: name) { $0.object { $0.writeLayer(layer) } }
             }
           }
         }
@@ -179,7 +179,7 @@ struct ImageArchive {
 }
 
 extension JSONWriter {
-  fileprivate mutating func layer(_ content: LayerContent) {
+  fileprivate mutating func writeLayer(_ content: LayerContent) {
     field("mediaType", "application/vnd.oci.image.layer.v1.tar")
     field("size", content.bytes.count)
     field("digest", "sha256:\(content.digest)")

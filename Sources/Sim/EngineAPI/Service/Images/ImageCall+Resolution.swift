@@ -8,16 +8,16 @@ extension ImageCall {
   /// Executes the image call and returns its response, or returns the operation that will complete it.
   func resolve(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> Resolution {
+  ) throws(APIError) -> CallOutcome {
     switch self {
     case .list(let all, let sharedSize, let filters):
-      return .answer(try .images(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
+      return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
     case .inspect(let name, let platform):
-      if let error = ImagePlatform.fault(inJSON: platform) { throw error }
-      let image = try asked { () throws(EngineError) in try node.engine.image(name) }
+      if let error = ImagePlatform.validationError(inJSON: platform) { throw error }
+      let image = try withAPIError { () throws(EngineError) in try node.engine.image(name) }
       let view = ImageView(image, node.engine)
-      return .answer(.json { $0.image(view, version) })
-    case .history(let name): return .answer(try .history(name, node.engine))
+      return .answer(.json { $0.writeImage(view, version) })
+    case .history(let name): return .answer(try .imageHistory(name, node.engine))
     case .pull(let pull):
       _ = try ImagePlatform.parse(pull.platform)
       return .operation(
@@ -31,27 +31,27 @@ extension ImageCall {
       return .operation(DistributionOperation(try ImageReference(name, tag: ""), login: login))
     case .tag(let name, let repository, let tag):
       if repository.isEmpty {
-        _ = try asked { () throws(EngineError) in try node.engine.image(name) }
+        _ = try withAPIError { () throws(EngineError) in try node.engine.image(name) }
         return .answer(.empty())
       }
       let reference = try ImageReference(repository, tag: tag)
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.tag(name, as: reference, at: now, into: &out)
       }
       return .answer(.empty(201))
     case .remove(let name, let force, let keepsParents):
-      let removals = try node.ask(at: now) { engine, out throws(EngineError) in
+      let removals = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(name, force: force, keepsParents: keepsParents, at: now, into: &out)
       }
-      return .answer(.json { $0.removals(removals) })
-    case .prune(let filters): return .answer(try .prunedImages(filters, on: &node, at: now))
-    case .importArchive(let wish): return .answer(try wish.answer(on: &node, at: now))
+      return .answer(.json { $0.writeRemovals(removals) })
+    case .prune(let filters): return .answer(try .pruneImages(filters, on: &node, at: now))
+    case .importArchive(let wish): return .answer(try wish.execute(on: &node, at: now))
     case .build(let wish): return .operation(BuildOperation(wish, try BuildContext(wish)))
     case .solve(let order): return .operation(try SolveOperation(order))
-    case .commit(let wish): return .answer(try wish.answer(on: &node, at: now))
-    case .save(let names): return .answer(try .saved(names, on: &node, at: now))
+    case .commit(let wish): return .answer(try wish.execute(on: &node, at: now))
+    case .save(let names): return .answer(try .saveImages(names, on: &node, at: now))
     case .load(let bytes): return .operation(LoadOperation(archive: bytes))
-    case .search(let search): return .answer(search.answer())
+    case .search(let search): return .answer(search.execute())
     }
   }
 }
@@ -68,7 +68,7 @@ extension ImageReference {
 }
 
 extension EngineAnswer {
-  static func images(
+  static func listImages(
     _ filters: FilterArguments, all: Bool, withSharedSize: Bool, _ engine: Engine, at now: Instant,
     for version: APIVersion
   ) throws(APIError) -> EngineAnswer {
@@ -77,13 +77,13 @@ extension EngineAnswer {
     if withSharedSize { for usage in engine.diskUsage.images { shared[usage.image.id] = usage.shared } }
     return .json { writer in
       writer.array(images) { writer, view in
-        writer.imageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, version)
+        writer.writeImageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, version)
       }
     }
   }
 
-  static func history(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
-    let entries = try asked { () throws(EngineError) in try engine.history(of: name) }
+  static func imageHistory(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
+    let entries = try withAPIError { () throws(EngineError) in try engine.history(of: name) }
     return .json { writer in
       writer.array(entries) { writer, entry in
         writer.object { writer in
@@ -93,25 +93,25 @@ extension EngineAnswer {
           writer.field("Id", entry.image.map { "sha256:\($0)" } ?? "<missing>")
           writer.field("Size", entry.size)
           let tags = entry.image.map { engine.names(of: $0).tags } ?? []
-          writer.orNull("Tags", tags.isEmpty ? nil : tags)
+          writer.fieldOrNull("Tags", tags.isEmpty ? nil : tags)
         }
       }
     }
   }
 
-  static func saved(
+  static func saveImages(
     _ names: [String], on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     var archive = try ImageArchive(names, of: node.engine)
     let images = archive.images
-    node.tellEngine(at: now) { engine, out in
+    node.updateEngine(at: now) { engine, out in
       for image in images { engine.emitEvent("save", ofImage: image, at: now, into: &out) }
     }
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
-    return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.packed()))
+    return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.tarBytes()))
   }
 
-  static func prunedImages(
+  static func pruneImages(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     try filters.validate("dangling", "label", "label!", "until")
@@ -127,7 +127,7 @@ extension EngineAnswer {
       if view.containers > 0 || isDanglingOnly && isNamed || !isOld { continue }
       if !isNamed && !node.engine.children(of: view.image.id).isEmpty { continue }
       if !filters.hasLabels("label", view.labels) || !filters.lacksLabels(view.labels) { continue }
-      let done = try? node.ask(at: now) { engine, out throws(EngineError) in
+      let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)
       }
       guard let done else { continue }
@@ -139,7 +139,7 @@ extension EngineAnswer {
         if removals.isEmpty {
           writer.null("ImagesDeleted")
         } else {
-          writer.field("ImagesDeleted") { $0.removals(removals) }
+          writer.field("ImagesDeleted") { $0.writeRemovals(removals) }
         }
         writer.field("SpaceReclaimed", reclaimed)
       }

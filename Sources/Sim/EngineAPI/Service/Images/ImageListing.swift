@@ -25,7 +25,7 @@ struct ImageListing {
     do { before = [named, try filters.until(at: now)].compactMap { $0 }.min() } catch {
       throw APIError(.system, error.message)
     }
-    for text in filters["reference"] where Pattern.isOpenSet(text) {
+    for text in filters["reference"] where FilterPattern.hasUnclosedBracket(text) {
       throw APIError(.system, "syntax error in pattern")
     }
     since = try ImageListing.created(filters["since"].last, engine)
@@ -33,38 +33,38 @@ struct ImageListing {
 
   private static func created(_ name: String?, _ engine: Engine) throws(APIError) -> Instant? {
     guard let name else { return nil }
-    return try asked { () throws(EngineError) in try engine.image(name).created }
+    return try withAPIError { () throws(EngineError) in try engine.image(name).created }
   }
 
   /// The matching images. A `reference` filter also hides the names that it does not match.
   var images: [ImageView] {
-    let admitted = engine.images.map { ImageView($0, engine) }.filter(admits)
-    let shown = filters.contains("reference") ? admitted.map { $0.keeping(isReferred) } : admitted
+    let admitted = engine.images.map { ImageView($0, engine) }.filter(matches)
+    let shown = filters.contains("reference") ? admitted.map { $0.filteringNames(matchesReferenceFilter) } : admitted
     return shown.sorted { a, b in (b.image.created, a.image.id) < (a.image.created, b.image.id) }
   }
 
-  private func admits(_ view: ImageView) -> Bool {
+  private func matches(_ view: ImageView) -> Bool {
     if let before, view.image.created >= before { return false }
     if let since, view.image.created <= since { return false }
     let isNameless = view.tags.isEmpty && view.digests.isEmpty
     if isNameless && !showsAll && !engine.children(of: view.image.id).isEmpty { return false }
     if let isDangling, isDangling != isNameless { return false }
     return filters.hasLabels("label", view.labels)
-      && (!filters.contains("reference") || (view.tags + view.digests).contains(where: isReferred))
+      && (!filters.contains("reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))
   }
 
-  private func isReferred(_ name: String) -> Bool {
+  private func matchesReferenceFilter(_ name: String) -> Bool {
     guard let reference = try? ImageReference(name) else { return false }
     return filters["reference"].contains { text in
-      let glob = Pattern(glob: text)
+      let glob = FilterPattern(glob: text)
       return glob.isFound(in: reference.familiarName) || glob.isFound(in: reference.familiar)
     }
   }
 }
 
-extension Pattern {
+extension FilterPattern {
   /// Returns whether a glob pattern has an unclosed `[`.
-  static func isOpenSet(_ text: String) -> Bool {
+  static func hasUnclosedBracket(_ text: String) -> Bool {
     guard let open = text.firstIndex(of: "[") else { return false }
     return !text[open...].dropFirst().contains("]")
   }

@@ -11,9 +11,9 @@ import Workloads
 /// its name, if that is known, or otherwise one that fits its files: Alpine, busybox or Debian.
 ///
 /// Source: moby/moby `image/tarexport/load.go`.
-struct ImageLoading {
+struct ImageArchiveReader {
   /// An image archive that cannot be loaded.
-  struct Fault: Error {
+  struct LoadError: Error {
     var sentence: String
   }
 
@@ -22,10 +22,10 @@ struct ImageLoading {
   private let files: Table<String, [UInt8]>
   private let packed: [UInt8]
 
-  init(_ bytes: [UInt8], for engine: Engine) throws(Fault) {
+  init(_ bytes: [UInt8], for engine: Engine) throws(LoadError) {
     packed = bytes
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(bytes).archive } catch { throw Fault(sentence: error.message) }
+    do { archive = try TarArchive.unpack(bytes).archive } catch { throw LoadError(sentence: error.message) }
     var files = Table<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
     // A layer shared by several images is stored once and linked to.
@@ -39,24 +39,24 @@ struct ImageLoading {
     }
     self.files = files
     // Without `manifest.json`, Docker assumes the legacy format and looks for `repositories`.
-    guard let manifest = files["/manifest.json"] else { throw missing("repositories") }
+    guard let manifest = files["/manifest.json"] else { throw missingFileError("repositories") }
     let list: JSON
-    do { list = try JSON.parse(manifest) } catch { throw Fault(sentence: error.message) }
+    do { list = try JSON.parse(manifest) } catch { throw LoadError(sentence: error.message) }
     for entry in list.array ?? [] { images.append(try read(entry, engine)) }
   }
 
-  private func missing(_ name: String) -> Fault {
+  private func missingFileError(_ name: String) -> LoadError {
     let folder = "/var/lib/docker/tmp/docker-import-\(FNV.hash(packed) % 4_000_000_000)"
-    return Fault(sentence: "open \(folder)/\(name): no such file or directory")
+    return LoadError(sentence: "open \(folder)/\(name): no such file or directory")
   }
 
-  private func read(_ entry: JSON, _ engine: Engine) throws(Fault) -> (Image, [ImageReference]) {
+  private func read(_ entry: JSON, _ engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
     let name = entry["Config"].string ?? ""
-    guard let bytes = files["/" + name] else { throw missing(name) }
+    guard let bytes = files["/" + name] else { throw missingFileError(name) }
     let document: JSON
-    do { document = try JSON.parse(bytes) } catch { throw Fault(sentence: error.message) }
+    do { document = try JSON.parse(bytes) } catch { throw LoadError(sentence: error.message) }
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
-    let mark = ImageDocument.Mark(document)
+    let mark = ImageDocument.PersonaMetadata(document)
     if let mark, let digest = mark.digest,
       let image = engine.image(ofPersona: mark.persona, tag: mark.tag, digest: digest)
     {
@@ -65,7 +65,7 @@ struct ImageLoading {
     let layers = try self.layers(entry, document, mark)
     var config: ImageConfig
     do throws(DecodingFault) { config = try ImageConfig(document["config"]) } catch {
-      throw Fault(sentence: "invalid config")
+      throw LoadError(sentence: "invalid config")
     }
     if config.labels.isEmpty { config.labels = [] }
     var persona = (name: mark?.persona ?? "", tag: mark?.tag)
@@ -79,26 +79,26 @@ struct ImageLoading {
   }
 
   private func layers(
-    _ entry: JSON, _ document: JSON, _ mark: ImageDocument.Mark?
-  ) throws(Fault) -> [Image.Layer] {
+    _ entry: JSON, _ document: JSON, _ mark: ImageDocument.PersonaMetadata?
+  ) throws(LoadError) -> [Image.Layer] {
     let names = (entry["Layers"].array ?? []).compactMap(\.string)
     let digests = ImageDocument.layers(document)
     if names.count != digests.count {
-      throw Fault(sentence: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
+      throw LoadError(sentence: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
     }
     var layers: [Image.Layer] = []
     var size = 0
     for (name, digest) in zip(names, digests) {
-      guard let bytes = files["/" + name] else { throw missing(name) }
+      guard let bytes = files["/" + name] else { throw missingFileError(name) }
       let (archive, plain): (TarArchive, [UInt8])
-      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw Fault(sentence: error.message) }
+      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw LoadError(sentence: error.message) }
       size += plain.count
       if size > InputLimits.archiveBytes {
-        throw Fault(sentence: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
+        throw LoadError(sentence: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
       }
       let content = LayerContent(plain)
       if content.digest != digest {
-        throw Fault(
+        throw LoadError(
           sentence: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "
             + "\"sha256:\(content.digest)\"")
       }

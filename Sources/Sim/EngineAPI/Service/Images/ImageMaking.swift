@@ -36,12 +36,12 @@ public struct ImageCommit: Sendable {
     pauses = query.flag("pause", absent: true)
   }
 
-  func answer(
+  func execute(
     on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let key = ContainerKey.typed(container)
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
-    let known = try asked { () throws(EngineError) in try node.engine.container(key) }
+    let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
     let own = ImageConfig(known.config.value)
     let settled: ImageConfig
     do throws(DecodingFault) { settled = config.isNull ? own : try ImageConfig(config) } catch {
@@ -50,20 +50,20 @@ public struct ImageCommit: Sendable {
         throw APIError(.invalidParameter, text)
       }
     }
-    var change = ImageChange(settled)
-    try change.make(changes)
+    var change = ImageConfigEditor(settled)
+    try change.applyChanges(changes)
     let settings = change.config.filled(from: own)
     let isRunning = known.state.status == .running && pauses
     if isRunning {
-      try node.ask(at: now) { engine, out throws(EngineError) in try engine.pause(key, at: now, into: &out) }
+      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.pause(key, at: now, into: &out) }
     }
-    let made = try node.ask(at: now) { engine, out throws(EngineError) in
+    let made = try node.callEngine(at: now) { engine, out throws(EngineError) in
       let layer = try engine.layer(of: key, at: now)
       let parent = (try? engine.image(known.image.description)) ?? Image.scratch(at: now)
       let image = engine.withLayerContents(parent).child(
         layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
-        by: EngineBuild.version, at: now
-      ).sealed()
+        by: EngineBuildInfo.version, at: now
+      ).withComputedID()
       engine.storeImage(image)
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
       if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
@@ -75,7 +75,7 @@ public struct ImageCommit: Sendable {
       return image.id
     }
     if isRunning {
-      try node.ask(at: now) { engine, out throws(EngineError) in try engine.unpause(key, at: now, into: &out)
+      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.unpause(key, at: now, into: &out)
       }
     }
     return .json(201) { $0.object { $0.field("Id", "sha256:\(made)") } }
@@ -106,16 +106,16 @@ public struct ImageImport: Sendable {
     (message, platform, self.changes, self.archive) = (query["message"], query["platform"], changes, archive)
   }
 
-  func answer(
+  func execute(
     on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
     if let platform = try ImagePlatform.parse(platform), !platform.hasPrefix("linux/") {
       throw APIError(.invalidParameter, "operating system is not supported")
     }
-    if source != "-" { throw unreachable }
-    var change = ImageChange(ImageConfig())
-    try change.make(changes)
+    if source != "-" { throw unreachableSourceError }
+    var change = ImageConfigEditor(ImageConfig())
+    try change.applyChanges(changes)
     let (files, plain): (TarArchive, [UInt8])
     do { (files, plain) = try TarArchive.unpack(archive) } catch { throw APIError(.system, error.message) }
     let content = plain.isEmpty ? LayerContent(files.bytes) : LayerContent(plain)
@@ -124,9 +124,9 @@ public struct ImageImport: Sendable {
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
-      dockerVersion: EngineBuild.version, created: now
-    ).sealed()
-    try node.ask(at: now) { engine, out throws(EngineError) in
+      dockerVersion: EngineBuildInfo.version, created: now
+    ).withComputedID()
+    try node.callEngine(at: now) { engine, out throws(EngineError) in
       engine.storeImage(image)
       if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
       engine.emitEvent("import", ofImage: image.id, at: now, into: &out)
@@ -137,7 +137,7 @@ public struct ImageImport: Sendable {
   }
 
   /// The error for an archive at a URL. The simulation never reaches outside hosts.
-  private var unreachable: APIError {
+  private var unreachableSourceError: APIError {
     if source.isEmpty { return APIError(.system, "Get \"http:\": http: no Host in request URL") }
     let address = source.includes("://") ? source : "http://" + source
     let host = address.split(separator: "/").dropFirst().first ?? ""
@@ -145,9 +145,9 @@ public struct ImageImport: Sendable {
   }
 }
 
-extension ImageChange {
+extension ImageConfigEditor {
   /// Applies `--change` instructions. Source: moby/moby `daemon/builder/dockerfile/builder.go` (`BuildFromConfig`).
-  mutating func make(_ changes: [String]) throws(APIError) {
+  mutating func applyChanges(_ changes: [String]) throws(APIError) {
     let known = [
       "CMD", "ENTRYPOINT", "HEALTHCHECK", "ENV", "EXPOSE", "LABEL", "ONBUILD", "STOPSIGNAL", "USER", "VOLUME",
       "WORKDIR",
@@ -167,7 +167,7 @@ extension ImageChange {
       instructions.append(instruction)
     }
     for instruction in instructions {
-      do throws(ImageChange.Fault) { _ = try make(instruction) } catch {
+      do throws(ImageConfigEditor.InstructionError) { _ = try apply(instruction) } catch {
         throw APIError(.invalidParameter, error.sentence)
       }
     }

@@ -32,7 +32,7 @@ enum ImagePlatform {
 
   /// Throws if the named image is present but does not have the requested platform.
   static func check(_ text: String, of name: String, on engine: Engine) throws(APIError) {
-    guard let wanted = try parse(text), !isOwn(wanted), let reference = try? ImageReference(name).withDefaultTag,
+    guard let wanted = try parse(text), !isNative(wanted), let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.image(name)) != nil
     else { return }
     throw APIError(
@@ -42,7 +42,7 @@ enum ImagePlatform {
   }
 
   /// Returns the error in a platform given as a JSON object such as `{"os":"linux"}`; nil if it is valid.
-  static func fault(inJSON text: String) -> APIError? {
+  static func validationError(inJSON text: String) -> APIError? {
     if text.isEmpty { return nil }
     do {
       _ = try JSONFields(try JSON.parse(text), "v1.Platform")
@@ -56,7 +56,7 @@ enum ImagePlatform {
   }
 
   /// Returns whether a platform is that of the simulated engines.
-  static func isOwn(_ platform: String) -> Bool {
+  static func isNative(_ platform: String) -> Bool {
     ["linux/amd64", "linux/x86_64", "linux/x86-64"].contains(platform)
   }
 }

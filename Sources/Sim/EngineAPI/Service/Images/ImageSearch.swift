@@ -37,7 +37,7 @@ public struct ImageSearch: Sendable, Equatable {
   private static let defaultLimit = 25
 
   /// Returns the response that lists the matching images.
-  func answer() -> EngineAnswer {
+  func execute() -> EngineAnswer {
     let names = PersonaLibrary.builtInNames.filter { name in
       name.includes(term) && !name.hasPrefix("lab/") && (isOfficial.map { $0 == !name.includes("/") } ?? true)
     }

@@ -8,17 +8,17 @@ struct LoadOperation: EngineOperation {
   let archive: [UInt8]
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let now = turn.now
-    do throws(ImageLoading.Fault) {
-      for (image, names) in try ImageLoading(archive, for: node.engine).images {
-        node.tellEngine(at: now) { engine, out in
+    do throws(ImageArchiveReader.LoadError) {
+      for (image, names) in try ImageArchiveReader(archive, for: node.engine).images {
+        node.updateEngine(at: now) { engine, out in
           engine.storeImage(image)
           for name in names { engine.assignTag(image.id, name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
-        for name in names { turn.send(ProgressLine.said("Loaded image: \(name.familiar)\n")) }
-        if names.isEmpty { turn.send(ProgressLine.said("Loaded image ID: sha256:\(image.id)\n")) }
+        for name in names { turn.send(ProgressLine.streamText("Loaded image: \(name.familiar)\n")) }
+        if names.isEmpty { turn.send(ProgressLine.streamText("Loaded image ID: sha256:\(image.id)\n")) }
       }
     } catch {
       turn.send(ProgressLine.failure(error.sentence))
@@ -26,5 +26,5 @@ struct LoadOperation: EngineOperation {
     turn.finish()
   }
 
-  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {}
+  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {}
 }

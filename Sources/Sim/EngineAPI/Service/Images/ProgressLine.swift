@@ -41,21 +41,21 @@ struct ProgressLine {
       writer.field("status", status)
       if isOfLayer {
         writer.object("progressDetail") { writer in
-          writer.unlessZero("current", progress?.current ?? 0)
-          writer.unlessZero("total", progress?.total ?? 0)
+          writer.fieldUnlessZero("current", progress?.current ?? 0)
+          writer.fieldUnlessZero("total", progress?.total ?? 0)
         }
       }
       if let progress { writer.field("progress", ProgressLine.bar(progress.current, of: progress.total)) }
       if let id { writer.field("id", id) }
     }
-    return ProgressLine.ended(writer)
+    return ProgressLine.terminatedLine(writer)
   }
 
   /// Encodes a `stream` message, whose text clients print unchanged.
-  static func said(_ text: String) -> DatedBytes {
+  static func streamText(_ text: String) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { $0.field("stream", text) }
-    return ended(writer)
+    return terminatedLine(writer)
   }
 
   /// Encodes an error message within a stream, with the failed command's exit code if there is one.
@@ -68,20 +68,20 @@ struct ProgressLine {
       }
       writer.field("error", message)
     }
-    return ended(writer)
+    return terminatedLine(writer)
   }
 
   /// Encodes a machine-readable `aux` message. Those of a push also have an empty `progressDetail`.
-  static func facts(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
+  static func auxMessage(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       if ofPush { writer.object("progressDetail") { _ in } }
       writer.object("aux", write)
     }
-    return ended(writer)
+    return terminatedLine(writer)
   }
 
-  private static func ended(_ writer: JSONWriter) -> DatedBytes {
+  private static func terminatedLine(_ writer: JSONWriter) -> DatedBytes {
     var line = writer.content
     line.append("\r\n".utf8)
     return line

@@ -12,7 +12,7 @@ struct PushOperation: EngineOperation {
   private let wanted: ImageReference
   private let login: String
   /// The references still to push; the last is pushed next.
-  private var left: [ImageReference] = []
+  private var remaining: [ImageReference] = []
   private var reference: ImageReference
   private var push: PushID?
   private var image: Image?
@@ -22,23 +22,23 @@ struct PushOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let repository = "\(wanted.domain)/\(wanted.path)"
     turn.send(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
     if wanted.digest != nil { return fail("cannot push a digest reference", &turn) }
     let known = node.engine.tagged(wanted)
     if wanted.tag == nil {
-      left = known.isEmpty ? [wanted.withDefaultTag] : known.reversed()
+      remaining = known.isEmpty ? [wanted.withDefaultTag] : known.reversed()
     } else if !known.isEmpty, !known.contains(wanted) {
       return fail("tag does not exist: \(wanted.familiar)", &turn)
     } else {
-      left = [wanted]
+      remaining = [wanted]
     }
     pushNext(&turn, on: &node)
   }
 
   private mutating func pushNext(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    guard let next = left.popLast() else { return turn.finish() }
+    guard let next = remaining.popLast() else { return turn.finish() }
     reference = next
     let (now, login) = (turn.now, login)
     let digest = (try? node.engine.image(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
@@ -58,12 +58,12 @@ struct PushOperation: EngineOperation {
     turn.finish()
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = news else { return }
     let known = node.engine.push(push)?.known ?? []
-    node.tellEngine(at: turn.now) { engine, _ in engine.forgetPush(push) }
+    node.updateEngine(at: turn.now) { engine, _ in engine.forgetPush(push) }
     if let error { return fail(error.message, &turn) }
     for layer in layers { turn.send(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
     for layer in layers {
@@ -73,7 +73,7 @@ struct PushOperation: EngineOperation {
     let (tag, size) = (reference.tag ?? "", DistributionOperation.manifestSize(of: image))
     turn.send(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
     turn.send(
-      ProgressLine.facts { writer in
+      ProgressLine.auxMessage { writer in
         writer.field("Tag", tag)
         writer.field("Digest", image.digest)
         writer.field("Size", size)

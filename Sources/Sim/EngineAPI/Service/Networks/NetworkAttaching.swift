@@ -12,12 +12,12 @@ import SwarmWorker
 /// **Differs from Docker:** if the client disconnects meanwhile, the attachment stays until the network is removed.
 ///
 /// Source: moby/moby `daemon/network.go` (`findAndAttachNetwork`), `daemon/cluster/networks.go` (`AttachNetwork`).
-struct NetworkAttaching: Sendable {
+struct SwarmNetworkAttacher: Sendable {
   /// The state of the attempt.
   enum Outcome {
     case pending
     /// The container has been allocated this address, and the network now exists on this node.
-    case attached(NetworkPlace, IPv4Address)
+    case attached(StandaloneAttachment, IPv4Address)
     case failed(APIError)
   }
 
@@ -37,7 +37,7 @@ struct NetworkAttaching: Sendable {
     self.container = container
     self.name = name
     self.address = address
-    deadline = now + NetworkAttaching.patience
+    deadline = now + SwarmNetworkAttacher.patience
     nextDeadline = deadline
   }
 
@@ -63,10 +63,10 @@ struct NetworkAttaching: Sendable {
     guard let own = node.nodeID else { return }
     let request = AttachmentRequest(
       container: container.description, network: name, addresses: address.map { [$0.description] } ?? [], node: own)
-    node.askAsNode(.attachNetwork(request), for: id, at: now)
+    node.sendNodeRequest(.attachNetwork(request), for: id, at: now)
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: OperationTurn, on node: inout SwarmNode
   ) -> Outcome {
     switch news {
@@ -74,7 +74,7 @@ struct NetworkAttaching: Sendable {
       if turn.now >= deadline { return giveUp(turn, on: &node) }
       nextDeadline = deadline
       if let attachment {
-        node.askAsNode(.getTask(attachment.description), for: turn.id, at: turn.now)
+        node.sendNodeRequest(.getTask(attachment.description), for: turn.id, at: turn.now)
       }
     case .completion(let completion):
       switch completion.controlResult {
@@ -84,10 +84,10 @@ struct NetworkAttaching: Sendable {
         return failed(cause, error.message)
       case .success(.attached(let task)):
         attachment = task
-        nextDeadline = turn.now + NetworkAttaching.pollInterval
+        nextDeadline = turn.now + SwarmNetworkAttacher.pollInterval
       case .success(.task(let task)):
         if let outcome = join(task.value, on: &node, at: turn.now) { return outcome }
-        nextDeadline = min(deadline, turn.now + NetworkAttaching.pollInterval)
+        nextDeadline = min(deadline, turn.now + SwarmNetworkAttacher.pollInterval)
       case .success: break
       }
     case .notice, .store, .input, .inputEnded: break
@@ -104,12 +104,12 @@ struct NetworkAttaching: Sendable {
     else { return nil }
     let record = NetworkRecord(given.network.value)
     do throws(APIError) {
-      try node.ask(at: now) { engine, out throws(EngineError) in try engine.addSwarmNetwork(record, at: now, into: &out)
+      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.addSwarmNetwork(record, at: now, into: &out)
       }
     } catch {
       return .failed(error)
     }
-    return .attached(NetworkPlace(container: container, network: record.id, attachment: task.id), address)
+    return .attached(StandaloneAttachment(container: container, network: record.id, attachment: task.id), address)
   }
 
   /// Fails on timeout. With no reply, the swarm is unreachable; with no address, none is free, so the task is released.
@@ -117,7 +117,7 @@ struct NetworkAttaching: Sendable {
     _ turn: OperationTurn, on node: inout SwarmNode
   ) -> Outcome {
     guard let attachment, let own = node.nodeID else { return failed(.system, "context deadline exceeded") }
-    node.askAsNode(.detachNetwork(attachment: attachment, node: own), for: turn.id, at: turn.now)
+    node.sendNodeRequest(.detachNetwork(attachment: attachment, node: own), for: turn.id, at: turn.now)
     return .failed(
       APIError(
         .system,

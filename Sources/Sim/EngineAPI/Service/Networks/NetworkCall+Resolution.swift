@@ -7,7 +7,7 @@ import SwarmNode
 
 extension NetworkCall {
   /// Returns the operation that executes the network call. A manager queries the swarm first, whatever the network.
-  func resolve(for version: APIVersion) -> Resolution {
+  func resolve(for version: APIVersion) -> CallOutcome {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
     case .inspect(let term, let scope, let isVerbose):
@@ -28,11 +28,11 @@ extension SwarmNode {
   var networksByAge: [NetworkRecord] { engine.networks.sorted { ($0.created, $0.id) < ($1.created, $1.id) } }
 
   /// Requests the swarm's networks, including its own `bridge` and `host`. Returns false if this node is not a manager.
-  mutating func askForNetworks(
+  mutating func requestSwarmNetworks(
     _ filter: NetworkFilter, for id: RequestID, at now: Instant
   ) -> Bool {
-    if standing != .manager { return false }
-    control(.listNetworks(filter), for: id, at: now)
+    if swarmStatus != .manager { return false }
+    sendControlRequest(.listNetworks(filter), for: id, at: now)
     return true
   }
 }
@@ -46,7 +46,7 @@ extension NetworkFilter {
   }
 
   /// Returns a filter for the networks with this name, including predefined ones.
-  static func holding(_ name: String) -> NetworkFilter {
+  static func named(_ name: String) -> NetworkFilter {
     var filter = NetworkFilter.everything
     filter.names = [name]
     return filter

@@ -13,7 +13,7 @@ struct NetworkConnectOperation: EngineOperation {
   private let name: String
   private let sent: JSON
   private var settings: EndpointSettings?
-  private var attaching: NetworkAttaching?
+  private var attaching: SwarmNetworkAttacher?
 
   init(_ term: String, container: String, settings: JSON) {
     self.term = term
@@ -26,7 +26,7 @@ struct NetworkConnectOperation: EngineOperation {
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     do throws(APIError) {
       let (key, term) = (ContainerKey.typed(name), term)
-      let known = try asked { () throws(EngineError) in try node.engine.container(key) }
+      let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
       let record = try? node.engine.network(term)
       let isBridge = record?.name == "bridge"
       do { settings = try EndpointSettings(sent, of: nil, isDefaultBridge: isBridge) } catch { throw APIError(error) }
@@ -37,37 +37,37 @@ struct NetworkConnectOperation: EngineOperation {
         }
         let settings = settings
         if let record {
-          try asked { () throws(EngineError) in try node.engine.validateEndpoint(settings, on: record, atCreate: false) }
+          try withAPIError { () throws(EngineError) in try node.engine.validateEndpoint(settings, on: record, atCreate: false) }
         }
-        attaching = NetworkAttaching(known.id, to: record?.name ?? term, asking: settings?.address, at: turn.now)
+        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: turn.now)
         attaching?.begin(turn.id, on: &node, at: turn.now)
       } else {
         try connect(key, to: term, at: turn.now, on: &node)
-        turn.answer(.empty())
+        turn.respond(.empty())
       }
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    switch attaching?.hear(news, turn, on: &node) {
+    switch attaching?.handle(news, turn, on: &node) {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
-    case .failed(let error): turn.answer(.refusal(APIError(.system, error.message)))
+    case .failed(let error): turn.respond(.refusal(APIError(.system, error.message)))
     case .attached(let place, let address):
       if settings == nil { settings = EndpointSettings() }
       if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
-      node.hold(place)
+      node.addAttachment(place)
       do throws(APIError) {
         try connect(.id(place.container), to: place.network.description, at: turn.now, on: &node)
-        turn.answer(.empty())
+        turn.respond(.empty())
       } catch {
-        node.releasePlaces(of: place.container, on: place.network, at: turn.now)
-        turn.answer(.refusal(error))
+        node.releaseAttachments(of: place.container, on: place.network, at: turn.now)
+        turn.respond(.refusal(error))
       }
     }
   }
@@ -76,7 +76,7 @@ struct NetworkConnectOperation: EngineOperation {
     _ key: ContainerKey, to term: String, at now: Instant, on node: inout SwarmNode
   ) throws(APIError) {
     let settings = settings
-    try node.ask(at: now) { engine, out throws(EngineError) in
+    try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.connect(key, to: term, settings: settings, at: now, into: &out)
     }
   }

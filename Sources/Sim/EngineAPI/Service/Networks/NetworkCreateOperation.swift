@@ -12,64 +12,64 @@ import SwarmNode
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`postNetworkCreate`), `daemon/network.go`.
 struct NetworkCreateOperation: EngineOperation {
   private let creation: NetworkCreation
-  private var isBeingMade = false
+  private var isAwaitingCreation = false
 
   init(_ creation: NetworkCreation) { self.creation = creation }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.askForNetworks(.holding(creation.name), for: turn.id, at: turn.now) {
-      make(&turn, on: &node)
+    if !node.requestSwarmNetworks(.named(creation.name), for: turn.id, at: turn.now) {
+      createNetwork(&turn, on: &node)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
-    if isBeingMade {
-      turn.answer(EngineAnswer(completion.controlResult, as: .networkCreated))
+    if isAwaitingCreation {
+      turn.respond(EngineAnswer(completion.controlResult, as: .networkCreated))
     } else if completion.networks.isEmpty {
-      make(&turn, on: &node)
+      createNetwork(&turn, on: &node)
     } else {
-      turn.answer(.refusal(APIError(.network(.nameInUse(creation.name)))))
+      turn.respond(.refusal(APIError(.network(.nameInUse(creation.name)))))
     }
   }
 
-  private mutating func make(
+  private mutating func createNetwork(
     _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       if Engine.predefinedNetworkNames.contains(creation.name) {
         throw APIError(.network(.predefinedName(creation.name)))
       }
-      if creation.driver == "overlay" && node.standing != .manager {
-        throw APIError(.forbidden, SwarmStanding.inactive.managerRefusal?.message ?? "")
+      if creation.driver == "overlay" && node.swarmStatus != .manager {
+        throw APIError(.forbidden, NodeSwarmStatus.inactive.notManagerError?.message ?? "")
       }
       if node.engine.plugins.contains(.globalNetworks(creation.driver)) {
         let text = "legacy plugin \(creation.driver) of type NetworkDriver is not supported in swarm mode"
-        throw node.standing.managerRefusal ?? APIError(ControlError(.invalidArgument, text))
+        throw node.swarmStatus.notManagerError ?? APIError(ControlError(.invalidArgument, text))
       }
       let (spec, now) = (EngineNetworkSpec(creation), turn.now)
       if creation.isSwarmScoped {
-        try asked { () throws(EngineError) in try node.engine.validateNetwork(spec) }
-        try checkPlace(node)
-        isBeingMade = true
-        node.control(creation.control, for: turn.id, at: turn.now)
+        try withAPIError { () throws(EngineError) in try node.engine.validateNetwork(spec) }
+        try checkCanCreateSwarmNetwork(node)
+        isAwaitingCreation = true
+        node.sendControlRequest(creation.control, for: turn.id, at: turn.now)
         return
       }
       try creation.checkOptions(on: node.engine, at: now)
-      let id = try node.ask(at: now) { engine, out throws(EngineError) in
+      let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createNetwork(spec, at: now, into: &out)
       }
-      turn.answer(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
+      turn.respond(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
   /// Checks that this node can create the swarm network. The error status differs from that for other swarm objects.
-  private func checkPlace(_ node: SwarmNode) throws(APIError) {
-    if node.standing == .manager {
+  private func checkCanCreateSwarmNetwork(_ node: SwarmNode) throws(APIError) {
+    if node.swarmStatus == .manager {
       if creation.hasIPv4 { return }
       throw APIError(.invalidParameter, "IPv4 cannot be disabled in a Swarm scoped network")
     }

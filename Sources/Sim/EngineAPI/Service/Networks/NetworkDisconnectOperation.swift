@@ -23,27 +23,27 @@ struct NetworkDisconnectOperation: EngineOperation {
       if container.isEmpty { throw APIError(.emptyIdentifier) }
       let record = try? node.engine.network(term)
       if force && (try? node.engine.container(.typed(container))) == nil {
-        let record = try asked { () throws(EngineError) in try node.engine.network(term) }
+        let record = try withAPIError { () throws(EngineError) in try node.engine.network(term) }
         // With force, an endpoint without a container can be removed too: the routing mesh's or a load balancer's.
         guard node.sandbox(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
         }
-        try node.ask(at: now) { engine, _ throws(EngineError) in engine.removeSandbox(from: record.id) }
-        return turn.answer(.empty())
+        try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandbox(from: record.id) }
+        return turn.respond(.empty())
       }
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.disconnect(.typed(container), from: term, isForced: force, at: now, into: &out)
       }
       if let record, let known = try? node.engine.container(.typed(container)) {
-        node.releasePlaces(of: known.id, on: record.id, at: now)
+        node.releaseAttachments(of: known.id, on: record.id, at: now)
       }
-      turn.answer(.empty())
+      turn.respond(.empty())
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {}
 }

@@ -32,12 +32,12 @@ struct NetworkInspectOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.askForNetworks(.everything, for: turn.id, at: turn.now) {
+    if !node.requestSwarmNetworks(.everything, for: turn.id, at: turn.now) {
       find(among: [], &turn, on: &node)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     switch news {
@@ -50,7 +50,7 @@ struct NetworkInspectOperation: EngineOperation {
         if !isVerbose { return finish(&turn, on: node, tasks: []) }
         var filter = TaskFilter()
         filter.runtimes = []
-        node.askAsNode(.listTasks(filter), for: turn.id, at: turn.now)
+        node.sendNodeRequest(.listTasks(filter), for: turn.id, at: turn.now)
       case .success(.tasks(let tasks)): finish(&turn, on: node, tasks: tasks)
       case .success, .failure: finish(&turn, on: node, tasks: [])
       }
@@ -63,15 +63,15 @@ struct NetworkInspectOperation: EngineOperation {
   ) {
     let local = node.networksByAge.map { NetworkView($0, inUseOn: node) }
     do throws(APIError) {
-      let found = try NetworkResolution(local: local, swarm: swarm).inspect(term, scope: scope)
+      let found = try NetworkLookup(local: local, swarm: swarm).inspect(term, scope: scope)
       guard found.scope == "swarm" && found.containers != nil && found.driver == "overlay" else {
-        return turn.answer(.network(found))
+        return turn.respond(.network(found))
       }
       view = found
       nextDeadline = turn.now + NetworkInspectOperation.patience
-      node.askAsNode(.listNodes(NodeFilter()), for: turn.id, at: turn.now)
+      node.sendNodeRequest(.listNodes(NodeFilter()), for: turn.id, at: turn.now)
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 
@@ -79,6 +79,6 @@ struct NetworkInspectOperation: EngineOperation {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)
     if isVerbose { view.addServices(tasks, nodes: nodes ?? [], on: node) }
-    turn.answer(.network(view))
+    turn.respond(.network(view))
   }
 }

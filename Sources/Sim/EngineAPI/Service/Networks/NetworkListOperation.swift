@@ -17,26 +17,26 @@ struct NetworkListOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if node.standing == .manager {
-      node.control(filter.control, for: turn.id, at: turn.now)
+    if node.swarmStatus == .manager {
+      node.sendControlRequest(filter.control, for: turn.id, at: turn.now)
     } else {
-      answer([], &turn, node)
+      respondWithList([], &turn, node)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    if case .completion(let completion) = news { answer(completion.networks, &turn, node) }
+    if case .completion(let completion) = news { respondWithList(completion.networks, &turn, node) }
   }
 
-  private func answer(_ swarm: [Shared<Network>], _ turn: inout OperationTurn, _ node: SwarmNode) {
+  private func respondWithList(_ swarm: [Shared<Network>], _ turn: inout OperationTurn, _ node: SwarmNode) {
     var views = swarm.map { NetworkView($0.value) }
     for record in node.networksByAge where !views.contains(where: { $0.id == record.id.description }) {
       var view = version < APIVersion("1.28") ? NetworkView(record, inUseOn: node) : NetworkView(record)
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }
-    turn.answer(.networks(views.filter(filter.admits)))
+    turn.respond(.networks(views.filter(filter.matches)))
   }
 }

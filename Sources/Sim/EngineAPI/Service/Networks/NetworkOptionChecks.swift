@@ -36,7 +36,7 @@ extension NetworkCreation {
 
   private func checkBridgeOptions(on engine: Engine, at now: Instant) throws(APIError) {
     for (key, value) in options {
-      if let reason = NetworkCreation.fault(of: key, value) {
+      if let reason = NetworkCreation.validationError(of: key, value) {
         throw APIError(.invalidParameter, "failed to parse \(key) value: \(value) (\(reason))")
       }
       if NetworkCreation.modes.contains(key), value == "isolated", !isInternal {
@@ -58,7 +58,7 @@ extension NetworkCreation {
   }
 
   /// Returns the reason why a bridge option's value cannot be parsed; nil if it is valid.
-  private static func fault(of key: String, _ value: String) -> String? {
+  private static func validationError(of key: String, _ value: String) -> String? {
     if key == "com.docker.network.driver.mtu", case .failure(let failure) = GoNumber.parseInt(value) {
       return failure.message(of: "Atoi", value)
     }

@@ -23,14 +23,14 @@ struct NetworkPruneOperation: EngineOperation {
       try filters.validate("label", "label!", "until")
       until = try filters.until(at: turn.now)
     } catch {
-      return turn.answer(.refusal(error))
+      return turn.respond(.refusal(error))
     }
-    if !node.askForNetworks(NetworkFilter(), for: turn.id, at: turn.now) {
+    if !node.requestSwarmNetworks(NetworkFilter(), for: turn.id, at: turn.now) {
       finish(&turn, on: &node)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
@@ -38,21 +38,21 @@ struct NetworkPruneOperation: EngineOperation {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in
         let spec = candidate.value.spec
-        return !spec.isIngress && isOld(candidate.value.meta.createdAt) && admits(spec.annotations.labels)
+        return !spec.isIngress && isOld(candidate.value.meta.createdAt) && matchesLabelFilters(spec.annotations.labels)
       }
     } else if let tried = candidates.popLast(), case .success = completion.controlResult {
       // The swarm refuses to remove a network that is in use.
       removed.append(tried.value.spec.annotations.name)
     }
     if let next = candidates.last {
-      node.control(.removeNetwork(next.value.id.description), for: turn.id, at: turn.now)
+      node.sendControlRequest(.removeNetwork(next.value.id.description), for: turn.id, at: turn.now)
     } else {
       finish(&turn, on: &node)
     }
   }
 
   private func isOld(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
-  private func admits(_ labels: Labels) -> Bool { filters.hasLabels("label", labels) && filters.lacksLabels(labels) }
+  private func matchesLabelFilters(_ labels: Labels) -> Bool { filters.hasLabels("label", labels) && filters.lacksLabels(labels) }
 
   private mutating func finish(
     _ turn: inout OperationTurn, on node: inout SwarmNode
@@ -60,14 +60,14 @@ struct NetworkPruneOperation: EngineOperation {
     let now = turn.now
     for record in node.networksByAge
     where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && isOld(record.created)
-      && admits(record.labels) && node.gatewaySandbox(on: record.id.description) == nil
+      && matchesLabelFilters(record.labels) && node.gatewaySandbox(on: record.id.description) == nil
     {
-      let isGone: Void? = try? node.ask(at: now) { engine, out throws(EngineError) in
+      let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(record.id.description, at: now, into: &out)
       }
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
-    turn.answer(.json { writer in writer.object { $0.orNull("NetworksDeleted", removed) } })
+    turn.respond(.json { writer in writer.object { $0.fieldOrNull("NetworksDeleted", removed) } })
   }
 }

@@ -15,17 +15,17 @@ struct NetworkRemoveOperation: EngineOperation {
   init(_ term: String) { self.term = term }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.askForNetworks(.everything, for: turn.id, at: turn.now) {
+    if !node.requestSwarmNetworks(.everything, for: turn.id, at: turn.now) {
       remove(among: [], &turn, on: &node)
     }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if isBeingRemoved {
-      turn.answer(EngineAnswer(completion.controlResult, as: .noContent))
+      turn.respond(EngineAnswer(completion.controlResult, as: .noContent))
     } else {
       remove(among: completion.networks, &turn, on: &node)
     }
@@ -35,27 +35,27 @@ struct NetworkRemoveOperation: EngineOperation {
     among swarm: [Shared<Network>], _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     do throws(APIError) {
-      let found = try NetworkResolution(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).unique(term)
+      let found = try NetworkLookup(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).unique(term)
       let now = turn.now
       if found.scope == "swarm" {
         // A worker reports the ingress network as not found.
-        if let refusal = node.standing.managerRefusal {
+        if let refusal = node.swarmStatus.notManagerError {
           throw found.isIngress ? APIError(.noSuchNetwork(term)) : refusal
         }
         isBeingRemoved = true
-        node.control(.removeNetwork(found.id), for: turn.id, at: now)
+        node.sendControlRequest(.removeNetwork(found.id), for: turn.id, at: now)
         return
       }
       if let sandbox = node.gatewaySandbox(on: found.id) {
         let endpoint = "name:\"\(sandbox.name)\" id:\"\(sandbox.id.prefix(12))\""
         throw APIError(.network(.activeEndpoints(found.name, endpoints: [endpoint])))
       }
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(found.id, at: now, into: &out)
       }
-      turn.answer(.empty(204))
+      turn.respond(.empty(204))
     } catch {
-      turn.answer(.refusal(error))
+      turn.respond(.refusal(error))
     }
   }
 }

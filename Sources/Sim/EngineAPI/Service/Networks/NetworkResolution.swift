@@ -8,7 +8,7 @@ import SwarmModel
 /// engine's record is used, because it has the endpoints.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`, `findUniqueNetwork`).
-public struct NetworkResolution {
+public struct NetworkLookup {
   /// The engine's networks, including swarm networks in use on this node.
   private let local: [NetworkView]
   /// The swarm's networks, including predefined ones; empty except on managers.
@@ -28,12 +28,12 @@ public struct NetworkResolution {
       let id = hit.id.description
       return here.first { $0.id == id && ($0.name == term || $0.id.hasPrefix(term)) } ?? NetworkView(hit)
     }
-    return try unique(term, here + elsewhere(here).filter { scope.isEmpty || $0.scope == scope })
+    return try unique(term, here + swarmOnlyNetworks(here).filter { scope.isEmpty || $0.scope == scope })
   }
 
   /// Finds the one network that `term` identifies, for removal.
   public func unique(_ term: String) throws(APIError) -> NetworkView {
-    let all = local + elsewhere(local)
+    let all = local + swarmOnlyNetworks(local)
     if let hit = all.first(where: { $0.id == term }) { return hit }
     return try unique(term, all)
   }
@@ -47,31 +47,31 @@ public struct NetworkResolution {
   }
 
   /// Returns the swarm networks that are not on this engine, excluding predefined ones.
-  private func elsewhere(_ here: [NetworkView]) -> [NetworkView] {
+  private func swarmOnlyNetworks(_ here: [NetworkView]) -> [NetworkView] {
     swarm.filter { !$0.isPredefined }.map(NetworkView.init).filter { view in !here.contains { $0.id == view.id } }
   }
 
   private func unique(_ term: String, _ networks: [NetworkView]) throws(APIError) -> NetworkView {
     let named = networks.filter { $0.name == term }
     if named.count == 1 { return named[0] }
-    if named.count > 1 { throw ambiguous(term, named.count, "name") }
+    if named.count > 1 { throw ambiguityError(term, named.count, "name") }
     let begun = networks.filter { $0.id.hasPrefix(term) }
     if begun.count == 1 { return begun[0] }
-    if begun.count > 1 { throw ambiguous(term, begun.count, "ID prefix") }
+    if begun.count > 1 { throw ambiguityError(term, begun.count, "ID prefix") }
     throw APIError(.notFound, "network \(term) not found")
   }
 
-  private func ambiguous(_ term: String, _ count: Int, _ by: String) -> APIError {
+  private func ambiguityError(_ term: String, _ count: Int, _ by: String) -> APIError {
     APIError(.invalidParameter, "\(count) matches found based on \(by): network \(term) is ambiguous")
   }
 }
 
 extension EngineAnswer {
   /// Returns a JSON response with one network.
-  public static func network(_ network: NetworkView) -> EngineAnswer { .json { $0.network(network) } }
+  public static func network(_ network: NetworkView) -> EngineAnswer { .json { $0.writeNetwork(network) } }
 
   /// Returns a JSON response with a list of networks.
   public static func networks(_ networks: [NetworkView]) -> EngineAnswer {
-    .json { $0.array(networks) { $0.network($1) } }
+    .json { $0.array(networks) { $0.writeNetwork($1) } }
   }
 }

@@ -17,7 +17,7 @@ struct EventsOperation: EngineOperation {
   var nextDeadline: Instant? { isFollowing ? query.until : nil }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     if query.since == nil && query.until == nil {
       next = node.engine.eventEnd
     } else {
@@ -26,10 +26,10 @@ struct EventsOperation: EngineOperation {
     sendNew(&turn, node)
     if let until = query.until, until <= turn.now { return turn.finish() }
     isFollowing = true
-    node.tellEngine(at: turn.now) { engine, _ in engine.followEvents() }
+    node.updateEngine(at: turn.now) { engine, _ in engine.followEvents() }
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     switch news {
@@ -45,7 +45,7 @@ struct EventsOperation: EngineOperation {
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     if !isFollowing { return }
     isFollowing = false
-    node.tellEngine(at: now) { engine, _ in engine.unfollowEvents() }
+    node.updateEngine(at: now) { engine, _ in engine.unfollowEvents() }
   }
 
   private mutating func sendNew(_ turn: inout OperationTurn, _ node: SwarmNode) {
@@ -53,7 +53,7 @@ struct EventsOperation: EngineOperation {
     for event in node.engine.events(from: next) {
       if let until = query.until, event.instant > until { continue }
       let view = EventView(event)
-      if query.admits(view) { lines.append(view.line) }
+      if query.matches(view) { lines.append(view.line) }
     }
     next = node.engine.eventEnd
     turn.send(lines)

@@ -21,20 +21,20 @@ struct LoginOperation: EngineOperation {
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
-      return turn.answer(answer(to: .unknownHost))
+      return turn.respond(response(to: .unknownHost))
     }
     guard let login else {
       let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
-      return turn.answer(.refusal(APIError(.unauthorized, text)))
+      return turn.respond(.refusal(APIError(.unauthorized, text)))
     }
     call = node.changeEngine(at: turn.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = news, id == call { turn.answer(answer(to: reply)) }
+  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = news, id == call { turn.respond(response(to: reply)) }
   }
 
-  private func answer(to reply: RegistryReply) -> EngineAnswer {
+  private func response(to reply: RegistryReply) -> EngineAnswer {
     switch reply {
     case .unknownHost: .refusal(APIError(.registryUnreachable(host)))
     case .refused: .refusal(APIError(.registryRefused(host)))

@@ -8,7 +8,7 @@ extension SystemCall {
   /// Executes the system call and returns its response, or returns the operation that will complete it.
   ///
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
-  func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> Resolution {
+  func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> CallOutcome {
     switch self {
     case .events(let query): return .operation(EventsOperation(query))
     case .diskUsage(let kinds): return .answer(.diskUsage(kinds, node.engine, at: now, for: version))
@@ -19,7 +19,7 @@ extension SystemCall {
       }
       node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(archive, at: path, now) }
       return .answer(.empty())
-    case .pruneBuilds(let filters): return .answer(try .prunedBuilds(filters, on: &node, at: now))
+    case .pruneBuilds(let filters): return .answer(try .pruneBuildCache(filters, on: &node, at: now))
     }
   }
 }
@@ -32,39 +32,39 @@ extension EngineAnswer {
     let usage = engine.diskUsage
     return .json { writer in
       writer.object { writer in
-        if kinds.contains(.image) { writer.imageUsage(usage, engine, version) }
+        if kinds.contains(.image) { writer.writeImageUsage(usage, engine, version) }
         if kinds.contains(.container) {
           writer.field("Containers") { writer in
             writer.array(usage.containers) { writer, entry in
               let view = ContainerView(container: entry.container, engine: engine, now: now)
-              writer.containerSummary(view, sizes: (entry.own, entry.own + entry.image))
+              writer.writeContainerSummary(view, sizes: (entry.own, entry.own + entry.image))
             }
           }
         }
         if kinds.contains(.volume) {
-          writer.list("Volumes", usage.volumes) { writer, entry in
-            writer.volume(entry.volume)
+          writer.objectArrayField("Volumes", usage.volumes) { writer, entry in
+            writer.writeVolume(entry.volume)
             writer.object("UsageData") { writer in
               writer.field("RefCount", entry.users)
               writer.field("Size", entry.size)
             }
           }
         }
-        if kinds.contains(.buildCache) { writer.field("BuildCache") { $0.buildCache(engine.buildCache) } }
+        if kinds.contains(.buildCache) { writer.field("BuildCache") { $0.writeBuildCache(engine.buildCache) } }
       }
     }
   }
 }
 
 extension JSONWriter {
-  fileprivate mutating func imageUsage(_ usage: DiskUsage, _ engine: Engine, _ version: APIVersion) {
+  fileprivate mutating func writeImageUsage(_ usage: DiskUsage, _ engine: Engine, _ version: APIVersion) {
     field("LayersSize", usage.layers)
     let newestFirst = usage.images.sorted { a, b in
       (b.image.created, a.image.id) < (a.image.created, b.image.id)
     }
     field("Images") { writer in
       writer.array(newestFirst) { writer, entry in
-        writer.imageSummary(ImageView(entry.image, engine), sharedSize: Int64(entry.shared), version)
+        writer.writeImageSummary(ImageView(entry.image, engine), sharedSize: Int64(entry.shared), version)
       }
     }
   }

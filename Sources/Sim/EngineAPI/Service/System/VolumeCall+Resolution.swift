@@ -9,38 +9,38 @@ extension VolumeCall {
   /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/volume/service/service.go`.
   func resolve(
     on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> Resolution {
+  ) throws(APIError) -> CallOutcome {
     switch self {
     case .list(let filters, let knowsSwarm):
-      let volumes = try VolumeCall.listed(filters, node.engine)
-      if knowsSwarm && node.standing == .manager { return .operation(VolumeOperation(.list(volumes))) }
+      let volumes = try VolumeCall.matchingVolumes(filters, node.engine)
+      if knowsSwarm && node.swarmStatus == .manager { return .operation(VolumeOperation(.list(volumes))) }
       return .answer(.volumes(volumes, [], warnings: []))
     case .inspect(let name, let knowsSwarm):
-      if knowsSwarm && node.standing == .manager && !node.engine.has(volume: name) {
+      if knowsSwarm && node.swarmStatus == .manager && !node.engine.has(volume: name) {
         return .operation(VolumeOperation(.inspect(name)))
       }
-      let volume = try asked { () throws(EngineError) in try node.engine.volume(name) }
-      return .answer(.json { writer in writer.object { $0.volume(volume) } })
+      let volume = try withAPIError { () throws(EngineError) in try node.engine.volume(name) }
+      return .answer(.json { writer in writer.object { $0.writeVolume(volume) } })
     case .create(let wish):
       if let spec = wish.cluster { return .operation(VolumeOperation(.create(spec))) }
-      let volume = try node.ask(at: now) { engine, out throws(EngineError) in
+      let volume = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createVolume(
           wish.name, driver: wish.driver.isEmpty ? "local" : wish.driver, labels: wish.labels, options: wish.options,
           at: now, into: &out)
       }
-      return .answer(.json(201) { writer in writer.object { $0.volume(volume) } })
+      return .answer(.json(201) { writer in writer.object { $0.writeVolume(volume) } })
     case .update(let term, let version, let availability):
-      if node.standing != .manager {
+      if node.swarmStatus != .manager {
         throw APIError(.unavailable, "volume update only valid for cluster volumes, but swarm is unavailable")
       }
       return .operation(
         VolumeOperation(.update(term, version: try Query.version(version, of: "swarm object"), availability)))
     case .remove(let name, let force, let knowsSwarm):
-      let asksSwarm = knowsSwarm && node.standing == .manager
+      let asksSwarm = knowsSwarm && node.swarmStatus == .manager
       if asksSwarm && !force && !node.engine.has(volume: name) {
         return .operation(VolumeOperation(.remove(name, force: false)))
       }
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(name, force: force, at: now, into: &out)
       }
       // A forced local removal does not reveal whether the volume existed, so the swarm is asked too.
@@ -50,12 +50,12 @@ extension VolumeCall {
     }
   }
 
-  private static func listed(_ filters: FilterArguments, _ engine: Engine) throws(APIError) -> [Volume] {
+  private static func matchingVolumes(_ filters: FilterArguments, _ engine: Engine) throws(APIError) -> [Volume] {
     try filters.validate("dangling", "name", "driver", "label")
     let isDangling = try filters.flag("dangling")
     return engine.volumes.filter { volume in
       if let isDangling, isDangling != engine.users(ofVolume: volume.name).isEmpty { return false }
-      return filters.matches("name", volume.name) && filters.isAmong("driver", volume.driver)
+      return filters.matches("name", volume.name) && filters.matchesExactly("driver", volume.driver)
         && filters.hasLabels("label", volume.labels ?? [:])
     }
   }
@@ -74,7 +74,7 @@ extension VolumeCall {
     for usage in node.engine.diskUsage.volumes where usage.users == 0 {
       let (volume, labels) = (usage.volume, usage.volume.labels ?? [:])
       if !all && !volume.isAnonymous || !filters.hasLabels("label", labels) || !filters.lacksLabels(labels) { continue }
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(volume.name, at: now, into: &out)
       }
       removed.append(volume.name)
@@ -91,7 +91,7 @@ extension VolumeCall {
 
 extension JSONWriter {
   /// Writes the fields of a local volume. Source: moby/moby `api/types/volume/volume.go`.
-  mutating func volume(_ volume: Volume) {
+  mutating func writeVolume(_ volume: Volume) {
     field("CreatedAt") { $0.date(volume.created, as: .quotedSeconds) }
     field("Driver", volume.driver)
     if let labels = volume.labels { field("Labels", labels) } else { null("Labels") }

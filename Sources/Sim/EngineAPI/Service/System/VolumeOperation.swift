@@ -12,7 +12,7 @@ import SwarmNode
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
 struct VolumeOperation: EngineOperation {
   /// The requested cluster volume operation.
-  enum Wish: Sendable {
+  enum Action: Sendable {
     /// Lists the cluster volumes after these local ones.
     case list([Volume])
     case inspect(String)
@@ -21,40 +21,40 @@ struct VolumeOperation: EngineOperation {
     case remove(String, force: Bool)
   }
 
-  private let wish: Wish
+  private let action: Action
   private var isCreated = false
 
-  init(_ wish: Wish) { self.wish = wish }
+  init(_ wish: Action) { self.action = wish }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if let refusal = node.standing.managerRefusal { return turn.answer(.refusal(refusal)) }
-    node.control(wish.request, for: turn.id, at: turn.now)
+    if let refusal = node.swarmStatus.notManagerError { return turn.respond(.refusal(refusal)) }
+    node.sendControlRequest(action.request, for: turn.id, at: turn.now)
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
-    switch (wish, completion.controlResult) {
+    switch (action, completion.controlResult) {
     case (.list(let volumes), .success(.volumes(let cluster))):
-      turn.answer(.volumes(volumes, cluster.map(\.value), warnings: []))
+      turn.respond(.volumes(volumes, cluster.map(\.value), warnings: []))
     case (.list(let volumes), .failure(let error)):
-      turn.answer(.volumes(volumes, [], warnings: [error.message]))
+      turn.respond(.volumes(volumes, [], warnings: [error.message]))
     case (.create, .success(.created(let id, _))):
       isCreated = true
-      node.control(.getVolume(id), for: turn.id, at: turn.now)
+      node.sendControlRequest(.getVolume(id), for: turn.id, at: turn.now)
     case (_, .success(.volume(let volume))):
-      turn.answer(.json(isCreated ? 201 : 200) { writer in writer.object { $0.volume(volume.value) } })
-    case (.remove(_, force: true), .failure(let error)) where error.status == 404: turn.answer(.empty(204))
-    case (.remove, .success): turn.answer(.empty(204))
-    case (.update, .success): turn.answer(.empty(200))
-    case (_, .failure(let error)): turn.answer(.refusal(error))
+      turn.respond(.json(isCreated ? 201 : 200) { writer in writer.object { $0.writeVolume(volume.value) } })
+    case (.remove(_, force: true), .failure(let error)) where error.status == 404: turn.respond(.empty(204))
+    case (.remove, .success): turn.respond(.empty(204))
+    case (.update, .success): turn.respond(.empty(200))
+    case (_, .failure(let error)): turn.respond(.refusal(error))
     case (_, .success(let reply)): preconditionFailure("\(reply) answers nothing about volumes")
     }
   }
 }
 
-extension VolumeOperation.Wish {
+extension VolumeOperation.Action {
   fileprivate var request: ControlRequest {
     switch self {
     case .list: .listVolumes
@@ -73,8 +73,8 @@ extension EngineAnswer {
       writer.object { writer in
         writer.field("Volumes") { writer in
           writer.array { writer in
-            for volume in own { writer.object { $0.volume(volume) } }
-            for volume in cluster { writer.object { $0.volume(volume) } }
+            for volume in own { writer.object { $0.writeVolume(volume) } }
+            for volume in cluster { writer.object { $0.writeVolume(volume) } }
           }
         }
         if warnings.isEmpty { writer.null("Warnings") } else { writer.field("Warnings", warnings) }

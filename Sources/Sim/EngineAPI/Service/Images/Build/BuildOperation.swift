@@ -18,9 +18,9 @@ import Workloads
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
 struct BuildOperation: EngineOperation {
   /// The event that the build is waiting for.
-  private enum Wait: Sendable {
+  private enum PendingWork: Sendable {
     /// The pull of a base image or a `COPY --from` image.
-    case pull(PullID, PullStory, BuildPlan.Step)
+    case pull(PullID, PullProgressReporter, BuildPlan.Step)
     /// The exit of a `RUN` command.
     case run(ContainerID, Instruction.Command, words: [String])
   }
@@ -30,16 +30,16 @@ struct BuildOperation: EngineOperation {
   private let context: FileTree
   private var arguments: BuildArguments
   /// The number of steps started so far.
-  private var begun = 0
+  private var startedStepCount = 0
   /// The remaining work of the current step: the step itself, or the `ONBUILD` triggers of its base image.
   private var work: [BuildPlan.Step] = []
   /// The stages started so far, each with its latest image.
   private var stages: [(name: String?, image: Image?)] = []
-  private var change = ImageChange(ImageConfig())
+  private var change = ImageConfigEditor(ImageConfig())
   private var missesCache = false
-  private var wait: Wait?
+  private var wait: PendingWork?
   /// The output that a quiet build has suppressed; it is sent if the build fails.
-  private var unsaid = DatedBytes()
+  private var suppressedOutput = DatedBytes()
 
   init(_ wish: ImageBuild, _ context: BuildContext) {
     (self.wish, plan, self.context) = (wish, context.plan, context.files)
@@ -47,22 +47,22 @@ struct BuildOperation: EngineOperation {
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
-    for warning in plan.warnings { say(BuildOperation.red(warning), &turn) }
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    for warning in plan.warnings { sendText(BuildOperation.red(warning), &turn) }
     goOn(&turn, on: &node)
   }
 
-  mutating func hear(
+  mutating func handle(
     _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     guard let wait, case .notice(let notice) = news else { return }
     switch wait {
-    case .pull(let pull, let story, let step): hear(notice, of: pull, story, step, &turn, on: &node)
+    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, story, step, &turn, on: &node)
     case .run(let container, let command, let words):
       switch notice {
       case .output(container, let stream, let bytes):
         let text = String(decoding: bytes, as: UTF8.self)
-        say(stream == .error ? BuildOperation.red(text) : text, &turn)
+        sendText(stream == .error ? BuildOperation.red(text) : text, &turn)
       case .died(container, let code):
         self.wait = nil
         do throws(BuildFault) {
@@ -76,8 +76,8 @@ struct BuildOperation: EngineOperation {
     }
   }
 
-  private mutating func hear(
-    _ notice: EngineNotice, of pull: PullID, _ known: PullStory, _ step: BuildPlan.Step, _ turn: inout OperationTurn,
+  private mutating func handlePullNotice(
+    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step, _ turn: inout OperationTurn,
     on node: inout SwarmNode
   ) {
     var story = known
@@ -90,7 +90,7 @@ struct BuildOperation: EngineOperation {
       wait = nil
       if let error { return fail(BuildFault(pulling: step, APIError(error).message), &turn, on: &node) }
       if let image = try? node.engine.image(story.reference.familiar) {
-        for line in story.success(image) { send(line, &turn) }
+        for line in story.successLines(image) { send(line, &turn) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
@@ -101,9 +101,9 @@ struct BuildOperation: EngineOperation {
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     switch wait {
-    case .pull(let pull, _, _): node.tellEngine(at: now) { engine, _ in engine.cancelPull(pull) }
+    case .pull(let pull, _, _): node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
     case .run(let container, _, _):
-      node.tellEngine(at: now) { engine, out in
+      node.updateEngine(at: now) { engine, out in
         try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out)
       }
     case nil: break
@@ -119,16 +119,16 @@ struct BuildOperation: EngineOperation {
       while wait == nil {
         if let next = work.first {
           work.removeFirst()
-          try carryOut(next, &turn, on: &node)
+          try execute(next, &turn, on: &node)
           if work.isEmpty && wait == nil { endStep(&turn, on: node) }
-        } else if begun < plan.steps.count {
-          let step = plan.steps[begun]
+        } else if startedStepCount < plan.steps.count {
+          let step = plan.steps[startedStepCount]
           if let name = step.stage, stages.contains(where: { $0.name == name }) {
             throw BuildFault("\(name) stage name already used")
           }
-          begun += 1
-          say("Step \(begun)/\(plan.steps.count) : \(step.text)", &turn)
-          say("\n", &turn)
+          startedStepCount += 1
+          sendText("Step \(startedStepCount)/\(plan.steps.count) : \(step.text)", &turn)
+          sendText("\n", &turn)
           work = [step]
         } else {
           return try finish(&turn, on: &node)
@@ -142,43 +142,43 @@ struct BuildOperation: EngineOperation {
   private mutating func endStep(_ turn: inout OperationTurn, on node: SwarmNode) {
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
-    if begun == plan.steps.count, let image {
+    if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = wish.tags.compactMap { try? ImageReference($0) }
       if let behaviour = node.engine.behaviour(of: image, named: names) {
-        say(" ---> \(behaviour.sentence)\n", &turn)
+        sendText(" ---> \(behaviour.sentence)\n", &turn)
       }
     }
-    say(" ---> \(image?.id.short ?? "")\n", &turn)
-    let endsStage = begun == plan.steps.count || plan.steps[begun].isStage
+    sendText(" ---> \(image?.id.short ?? "")\n", &turn)
+    let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
-    if !wish.isQuiet { turn.send(ProgressLine.facts(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
+    if !wish.isQuiet { turn.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
   }
 
-  private mutating func carryOut(
+  private mutating func execute(
     _ step: BuildPlan.Step, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
     let instruction = step.instruction
-    if let flag = instruction.modernFlag { throw BuildFault(modernFlag: flag) }
+    if let flag = instruction.buildKitOnlyFlag { throw BuildFault(modernFlag: flag) }
     switch instruction.kind {
-    case .from(let name, let stage, let platform): try from(name, stage, platform, step, &turn, on: &node)
-    case .arg(let pairs): try declare(pairs, instruction, &turn, on: &node)
+    case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &turn, on: &node)
+    case .arg(let pairs): try declareArguments(pairs, instruction, &turn, on: &node)
     case .run(let command): try run(command, &turn, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
       let copy = try BuildCopy(sources, target, from, owner, isAddition: isAddition, change, instruction)
       try self.copy(copy, step, &turn, on: &node)
     default:
       let said: String?
-      do throws(ImageChange.Fault) {
-        said = try step.isLiteral ? change.makeLiterally(instruction) : change.make(instruction)
+      do throws(ImageConfigEditor.InstructionError) {
+        said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.apply(instruction)
       } catch {
         throw BuildFault(error.sentence)
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
-        try settle(change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &turn, on: &node)
+        try commitConfigStep(change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &turn, on: &node)
       } else {
-        try settle(change.shell + ["#(nop) ", note], &turn, on: &node)
+        try commitConfigStep(change.shell + ["#(nop) ", note], &turn, on: &node)
       }
     }
   }
@@ -187,11 +187,11 @@ struct BuildOperation: EngineOperation {
 
   // MARK: Stages
 
-  private mutating func from(
+  private mutating func beginStage(
     _ name: String, _ stage: String?, _ platform: String?, _ step: BuildPlan.Step, _ turn: inout OperationTurn,
     on node: inout SwarmNode
   ) throws(BuildFault) {
-    var globals = ImageChange(ImageConfig())
+    var globals = ImageConfigEditor(ImageConfig())
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
       // The platform is only validated: simulated images always have the engine's platform.
@@ -206,20 +206,20 @@ struct BuildOperation: EngineOperation {
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
       base = earlier.image
     } else if expanded != "scratch" {
-      guard let found = try find(expanded, for: step, at: turn.now, on: &node) else { return }
+      guard let found = try findOrPullImage(expanded, for: step, at: turn.now, on: &node) else { return }
       base = found
     }
     arguments.beginStage()
     missesCache = false
     stages.append((stage, base))
-    change = ImageChange(base?.config ?? ImageConfig())
-    if !change.config.env.contains(where: { $0.hasPrefix("PATH=") }) { change.config.env.append(Self.usualPath) }
+    change = ImageConfigEditor(base?.config ?? ImageConfig())
+    if !change.config.env.contains(where: { $0.hasPrefix("PATH=") }) { change.config.env.append(Self.defaultPath) }
     change.author = base?.author ?? ""
     let triggers = change.config.triggers
     change.config.triggers = []
     if triggers.isEmpty { return }
-    say("# Executing \(triggers.count) build trigger\(triggers.count > 1 ? "s" : "")", &turn)
-    say("\n", &turn)
+    sendText("# Executing \(triggers.count) build trigger\(triggers.count > 1 ? "s" : "")", &turn)
+    sendText("\n", &turn)
     for text in triggers {
       do throws(DockerfileFault) {
         work.append(BuildPlan.Step(instruction: try Instruction(text), text: text))
@@ -230,7 +230,7 @@ struct BuildOperation: EngineOperation {
   }
 
   /// Returns a local image, or starts pulling it and returns nil.
-  private mutating func find(
+  private mutating func findOrPullImage(
     _ name: String, for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildFault) -> Image? {
     let reference: ImageReference?
@@ -244,14 +244,14 @@ struct BuildOperation: EngineOperation {
     pulled.append(name)
     let known = (try? node.engine.image(name))?.id
     let pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
-    wait = .pull(pull, PullStory(reference, known: known), step)
+    wait = .pull(pull, PullProgressReporter(reference, known: known), step)
     return nil
   }
 
   /// The image names that this build has already tried to pull.
   private var pulled: [String] = []
 
-  private mutating func declare(
+  private mutating func declareArguments(
     _ pairs: [Instruction.Pair], _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
     var noted: [String] = []
@@ -267,32 +267,32 @@ struct BuildOperation: EngineOperation {
     }
     if stages.isEmpty { return }
     change.arguments = arguments.locals
-    try settle(change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &turn, on: &node)
+    try commitConfigStep(change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &turn, on: &node)
   }
 
   // MARK: Images
 
-  private mutating func isCached(_ words: [String], _ turn: inout OperationTurn, _ node: SwarmNode) -> Bool {
+  private mutating func reuseCachedImage(_ words: [String], _ turn: inout OperationTurn, _ node: SwarmNode) -> Bool {
     if wish.ignoresCache || missesCache { return false }
     let known = node.engine.children(of: image?.id).first { child in
-      child.step == words && child.config == change.config && wish.mayUse(child, node.engine)
+      child.step == words && child.config == change.config && wish.allowsCachedImage(child, node.engine)
     }
     guard let known else {
       missesCache = true
       return false
     }
-    say(" ---> Using cache\n", &turn)
-    become(known)
+    sendText(" ---> Using cache\n", &turn)
+    setCurrentImage(known)
     return true
   }
 
-  private mutating func become(_ image: Image) { stages[stages.count - 1].image = image }
+  private mutating func setCurrentImage(_ image: Image) { stages[stages.count - 1].image = image }
 
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
-  private mutating func settle(
+  private mutating func commitConfigStep(
     _ words: [String], makes directory: String? = nil, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
-    if isCached(words, &turn, node) { return }
+    if reuseCachedImage(words, &turn, node) { return }
     let now = turn.now
     var layer: Image.Layer?
     if let directory {
@@ -305,9 +305,9 @@ struct BuildOperation: EngineOperation {
       }
       layer = Image.Layer(from: before, to: after)
     }
-    let container = try create(words, &turn, on: &node)
+    let container = try createStepContainer(words, &turn, on: &node)
     commit(layer, words, at: now, on: &node)
-    if wish.removes { remove(container, &turn, on: &node) }
+    if wish.removes { removeStepContainer(container, &turn, on: &node) }
   }
 
   private mutating func commit(
@@ -315,44 +315,44 @@ struct BuildOperation: EngineOperation {
   ) {
     let (config, author) = (change.config, change.author)
     let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
-    let made = base.child(layer, config: config, step: words, author: author, by: EngineBuild.version, at: now)
-    let sealed = made.sealed()
-    node.tellEngine(at: now) { engine, out in
+    let made = base.child(layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
+    let sealed = made.withComputedID()
+    node.updateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
       engine.emitEvent("create", ofImage: sealed.id, at: now, into: &out)
     }
-    become(sealed)
+    setCurrentImage(sealed)
   }
 
   /// Creates the container for a step. A stage on `scratch` without an image gets only a fake container ID.
-  private mutating func create(
+  private mutating func createStepContainer(
     _ words: [String], environment: [String] = [], _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) -> ContainerID {
     let now = turn.now
-    var container = ContainerID(hashOf: "\(begun) \(words.joined(separator: " "))")
+    var container = ContainerID(hashOf: "\(startedStepCount) \(words.joined(separator: " "))")
     if let image {
       let spec = EngineContainerSpec(
         step: words, on: image, environment, network: wish.networkMode, hosts: wish.extraHosts)
       do throws(APIError) {
-        container = try node.ask(at: now) { engine, out throws(EngineError) in
+        container = try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.createBuildStep(spec, at: now, into: &out)
         }
       } catch {
         throw BuildFault(error.message)
       }
     }
-    say(" ---> Running in \(container.short)\n", &turn)
+    sendText(" ---> Running in \(container.short)\n", &turn)
     return container
   }
 
-  private mutating func remove(
+  private mutating func removeStepContainer(
     _ container: ContainerID, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     let now = turn.now
-    node.tellEngine(at: now) { engine, out in
+    node.updateEngine(at: now) { engine, out in
       try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out)
     }
-    say(" ---> Removed intermediate container \(container.short)\n", &turn)
+    sendText(" ---> Removed intermediate container \(container.short)\n", &turn)
   }
 
   // MARK: Commands
@@ -360,20 +360,20 @@ struct BuildOperation: EngineOperation {
   private mutating func run(
     _ command: Instruction.Command, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
-    var words = change.words(of: command)
+    var words = change.commandArguments(of: command)
     if command.words.isEmpty { words = change.shell }
     change.arguments = arguments.locals
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
-    let counted = arguments.counted(given).map { "\($0.name)=\($0.value ?? "")" }
+    let counted = arguments.affectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
-    if isCached(noted, &turn, node) { return }
+    if reuseCachedImage(noted, &turn, node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
-    let container = try create(words, environment: environment, &turn, on: &node)
+    let container = try createStepContainer(words, environment: environment, &turn, on: &node)
     let now = turn.now
     do throws(APIError) {
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         _ = try engine.attach(.id(container), at: now, into: &out)
         try engine.start(.id(container), at: now, into: &out)
       }
@@ -390,7 +390,7 @@ struct BuildOperation: EngineOperation {
     _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(BuildFault) {
     if code != 0 {
-      let line = change.words(of: command).filter { !$0.isEmpty }.joined(separator: " ")
+      let line = change.commandArguments(of: command).filter { !$0.isEmpty }.joined(separator: " ")
       throw BuildFault("The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
     }
     let now = turn.now
@@ -398,7 +398,7 @@ struct BuildOperation: EngineOperation {
       try? engine.layer(of: .id(container), at: now)
     }
     commit(layer, words, at: now, on: &node)
-    if wish.removes { remove(container, &turn, on: &node) }
+    if wish.removes { removeStepContainer(container, &turn, on: &node) }
     if work.isEmpty { endStep(&turn, on: node) }
   }
 
@@ -409,19 +409,19 @@ struct BuildOperation: EngineOperation {
   ) throws(BuildFault) {
     var source = context
     if let from = copy.from {
-      guard let tree = try self.tree(of: from, with: copy.sources, for: step, at: turn.now, on: &node) else { return }
+      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: turn.now, on: &node) else { return }
       source = tree
     }
     let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
     var after = before
-    let digest = try copy.make(from: source, into: &after, in: change.config.workingDirectory, at: turn.now)
+    let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: turn.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
-    if isCached(words, &turn, node) { return }
+    if reuseCachedImage(words, &turn, node) { return }
     commit(Image.Layer(from: before, to: after), words, at: turn.now, on: &node)
   }
 
   /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
-  private mutating func tree(
+  private mutating func sourceFiles(
     of name: String, with sources: [String], for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildFault) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
@@ -437,7 +437,7 @@ struct BuildOperation: EngineOperation {
       }
       throw BuildFault("invalid from flag value \(name): index out of bounds")
     }
-    guard let image = try find(name, for: step, at: now, on: &node) else { return nil }
+    guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
     var files = node.engine.freshFiles(of: image)
     BuildProducts(of: image)?.add(sources, to: &files, at: now)
     return files
@@ -451,41 +451,41 @@ struct BuildOperation: EngineOperation {
     guard let image else { throw BuildFault("No image was generated. Is your Dockerfile empty?") }
     let unused = arguments.unused
     if !unused.isEmpty {
-      say("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &turn)
+      sendText("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &turn)
     }
-    say("Successfully built \(image.id.short)\n", &turn)
+    sendText("Successfully built \(image.id.short)\n", &turn)
     let now = turn.now
     for tag in wish.tags {
       guard let reference = try? ImageReference(tag) else { continue }
       do throws(APIError) {
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.tag(image.id.description, as: reference, at: now, into: &out)
         }
       } catch {
         throw BuildFault(error.message)
       }
-      say("Successfully tagged \(reference.withDefaultTag.familiar)\n", &turn)
+      sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &turn)
     }
-    if wish.isQuiet { turn.send(ProgressLine.said("sha256:\(image.id)\n")) }
+    if wish.isQuiet { turn.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
     turn.finish()
   }
 
   private mutating func fail(
     _ failure: BuildFault, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
-    if let container = failure.container, wish.alwaysRemoves { remove(container, &turn, on: &node) }
-    if wish.isQuiet { turn.send(unsaid) }
+    if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &turn, on: &node) }
+    if wish.isQuiet { turn.send(suppressedOutput) }
     turn.send(ProgressLine.failure(failure.sentence, code: failure.code))
     turn.finish()
   }
 
-  private mutating func say(_ text: String, _ turn: inout OperationTurn) { send(ProgressLine.said(text), &turn) }
+  private mutating func sendText(_ text: String, _ turn: inout OperationTurn) { send(ProgressLine.streamText(text), &turn) }
 
   private mutating func send(_ line: DatedBytes, _ turn: inout OperationTurn) {
-    if wish.isQuiet { unsaid.append(line) } else { turn.send(line) }
+    if wish.isQuiet { suppressedOutput.append(line) } else { turn.send(line) }
   }
 
   private static func red(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
 
-  static let usualPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+  static let defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }

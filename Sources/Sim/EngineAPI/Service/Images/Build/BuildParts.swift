@@ -43,13 +43,13 @@ struct BuildContext {
   let plan: BuildPlan
 
   init(_ wish: ImageBuild) throws(APIError) {
-    if !wish.remote.isEmpty { throw BuildContext.unreachable(wish.remote) }
+    if !wish.remote.isEmpty { throw BuildContext.unreachableRemoteError(wish.remote) }
     let archive: TarArchive
     do { archive = try TarArchive.unpack(wish.context, limit: InputLimits.buildContextBytes).archive } catch {
       throw APIError(.system, error.message)
     }
     var files = try FileTree(buildContext: archive)
-    if FileCopy.leadsOut(wish.dockerfile) {
+    if FileCopy.escapesRoot(wish.dockerfile) {
       throw APIError(.system, "forbidden path outside the build context: \(wish.dockerfile) ()")
     }
     var path = FileTree.normalized("/" + wish.dockerfile)
@@ -61,7 +61,7 @@ struct BuildContext {
     guard let text = (try? files.read(path)).map(Dockerfile.text) else {
       throw APIError(.system, "unexpected error reading Dockerfile: read \(path): is a directory")
     }
-    do throws(BuildPlan.Fault) {
+    do throws(BuildPlan.PlanError) {
       plan = try BuildPlan(
         text, named: wish.dockerfile, target: wish.target, labels: wish.labels.map { ($0.key, $0.value) })
     } catch {
@@ -76,7 +76,7 @@ struct BuildContext {
     self.files = files
   }
 
-  private static func unreachable(_ remote: String) -> APIError {
+  private static func unreachableRemoteError(_ remote: String) -> APIError {
     let host = remote.split(separator: "/").dropFirst().first.map(String.init) ?? remote
     if remote.hasPrefix("git") || remote.hasSuffix(".git") {
       return APIError(
@@ -98,7 +98,7 @@ struct BuildCopy {
   private let owner: String?
 
   init(
-    _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool, _ change: ImageChange,
+    _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool, _ change: ImageConfigEditor,
     _ instruction: Instruction
   ) throws(BuildFault) {
     name = isAddition ? "ADD" : "COPY"
@@ -134,13 +134,13 @@ struct BuildCopy {
   }
 
   /// Copies the files and returns a digest of what was copied.
-  func make(
+  func copyFiles(
     from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
   ) throws(BuildFault) -> String {
     var user: UserIdentity?
     if let owner { user = try BuildCopy.owner(owner, in: tree) }
     let copy = FileCopy(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
-    do throws(FileCopy.Fault) {
+    do throws(FileCopy.CopyError) {
       let directory = directory.isEmpty ? "/" : directory
       return try copy.copy(sources, to: target, in: directory, into: &tree, at: now)
     } catch {
@@ -149,10 +149,10 @@ struct BuildCopy {
   }
 }
 
-extension ImageChange {
+extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction.
   func expanded(_ word: String, _ instruction: Instruction) throws(BuildFault) -> String {
-    do throws(Fault) { return try expansion(of: word, instruction) } catch { throw BuildFault(error.sentence) }
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildFault(error.sentence) }
   }
 }
 
@@ -178,7 +178,7 @@ extension EngineContainerSpec {
 
 extension ImageBuild {
   /// Returns whether a step may be served from this cached image: any image, unless `--cache-from` restricts it.
-  func mayUse(_ image: Image, _ engine: Engine) -> Bool {
+  func allowsCachedImage(_ image: Image, _ engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in
       var ancestor = try? engine.image(name)

@@ -8,7 +8,7 @@ import SwarmNode
 
 extension JSONWriter {
   /// Writes the build cache records as `GET /system/df` lists them.
-  mutating func buildCache(_ cache: BuildCache) {
+  mutating func writeBuildCache(_ cache: BuildCache) {
     array(cache.records) { writer, entry in
       let record = entry.value
       writer.object { writer in
@@ -28,7 +28,7 @@ extension JSONWriter {
 
 extension EngineAnswer {
   /// Prunes the build cache for `POST /build/prune`.
-  static func prunedBuilds(
+  static func pruneBuildCache(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let until = try filters.until(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
@@ -36,7 +36,7 @@ extension EngineAnswer {
       let facts = [("id", BuildCache.id(of: key)), ("type", record.type), ("description", record.description)]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
     }
-    node.tellEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
+    node.updateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
     let ids = expired.map { BuildCache.id(of: $0.key) }
     return .json { writer in
       writer.object { writer in

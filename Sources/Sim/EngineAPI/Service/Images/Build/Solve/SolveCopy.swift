@@ -6,13 +6,13 @@ import SimBase
 /// another stage keep their owners, and a pattern may match nothing.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchCopy`).
-struct SolveCopy {
+struct BuildKitCopyStep {
   /// The source paths, with variables expanded.
   private(set) var paths: [String] = []
   /// The files of the stage.
   private(set) var files: FileTree
   /// The inputs of the step's cache key.
-  private(set) var facts: [String]
+  private(set) var cacheKeyInputs: [String]
   /// The step's entry in the image history.
   let history: String
 
@@ -23,30 +23,30 @@ struct SolveCopy {
 
   init(
     _ instruction: Instruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
-    _ change: ImageChange, _ files: FileTree
+    _ change: ImageConfigEditor, _ files: FileTree
   ) throws(SolveFault) {
     self.files = files
-    let place = try change.meaning(of: place, instruction)
+    let place = try change.expandForBuildKit(of: place, instruction)
     let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
-    target = change.directory(place) + (saysDirectory ? "/" : "")
+    target = change.absolutePath(place) + (saysDirectory ? "/" : "")
     keepsParents = instruction.values(of: "parents") == ["true"]
-    for path in written { paths.append(try change.meaning(of: path, instruction)) }
+    for path in written { paths.append(try change.expandForBuildKit(of: path, instruction)) }
     for document in instruction.documents { documents.append((document.name, try change.content(of: document))) }
     let words = paths + documents.map { "<<" + $0.name } + [place]
     history = "\(isAddition ? "ADD" : "COPY") \(words.joined(separator: " ")) # buildkit"
-    facts = [change.title(of: instruction), target]
+    cacheKeyInputs = [change.title(of: instruction), target]
 
     copy = FileCopy(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)
     copy.keepsOwners = true
     copy.excluded = IgnoreFile(instruction.values(of: "exclude").joined(separator: "\n"))
     if let owner {
-      let name = try change.meaning(of: owner, instruction)
+      let name = try change.expandForBuildKit(of: owner, instruction)
       do throws(BuildFault) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
         throw SolveFault(error.sentence)
       }
     }
     for written in instruction.values(of: "chmod") where !written.isEmpty {
-      let mode = try change.meaning(of: written, instruction)
+      let mode = try change.expandForBuildKit(of: written, instruction)
       if FileEntry.mode(mode, from: 0) == nil {
         throw SolveFault("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
@@ -54,7 +54,7 @@ struct SolveCopy {
     }
   }
 
-  mutating func make(from source: FileTree, at now: Instant) throws(SolveFault) {
+  mutating func copyFiles(from source: FileTree, at now: Instant) throws(SolveFault) {
     copy.source = source
     for pattern in paths {
       if ["http://", "https://", "git@"].contains(where: pattern.hasPrefix) {
@@ -64,13 +64,13 @@ struct SolveCopy {
       let dropped = pattern.firstRange(of: "/./").map { FileTree.normalized("/" + pattern[..<$0.lowerBound]) } ?? ""
       for path in copy.matches(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
-        facts += [path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now)]
+        cacheKeyInputs += [path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now)]
       }
     }
     for (name, text) in documents {
       copy.source = FileTree()
       try? copy.source.write("/" + name, Array(text.utf8), mode: 0o644, at: now)
-      facts.append(try copy.copy("/" + name, to: target, into: &files, at: now))
+      cacheKeyInputs.append(try copy.copy("/" + name, to: target, into: &files, at: now))
     }
   }
 }

@@ -8,38 +8,38 @@ import Workloads
 
 extension SolveOperation {
   /// Executes an instruction of the current stage, or starts its command.
-  mutating func take(
+  mutating func executeInstruction(
     _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(SolveFault) {
     switch instruction.kind {
     case .run(let command): try run(command, of: instruction, &turn, on: &node)
     case .copy(let paths, let target, let from, let owner, let isAddition):
       let before = stage.files
-      var copy = try SolveCopy(
+      var copy = try BuildKitCopyStep(
         instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
       let source = try sources.files(of: try graph.source(from: from, in: number), with: copy.paths, node.engine)
-      try copy.make(from: source, at: turn.now)
-      let key = stage.key(after: copy.facts)
-      if isCached(key, copy.history, &turn, on: &node) { return }
+      try copy.copyFiles(from: source, at: turn.now)
+      let key = stage.key(after: copy.cacheKeyInputs)
+      if reuseCachedLayer(key, copy.history, &turn, on: &node) { return }
       commit(Image.Layer(from: before, to: copy.files), key, copy.history, &turn, on: &node)
     case .arg(let pairs):
       for pair in pairs {
         var value = stage.change.arguments.first { $0.name == pair.name }?.value
-        if let written = pair.value { value = try stage.change.meaning(of: written, instruction) }
+        if let written = pair.value { value = try stage.change.expandForBuildKit(of: written, instruction) }
         arguments.declare(pair.name, value, isGlobal: false)
         stage.change.arguments = arguments.locals
-        stage.note("ARG \(pair.name)" + (stage.change.variables[pair.name].map { "=" + $0 } ?? ""))
+        stage.recordHistory("ARG \(pair.name)" + (stage.change.variables[pair.name].map { "=" + $0 } ?? ""))
       }
     default:
       let history: String
-      do throws(ImageChange.Fault) { history = try stage.change.make(instruction) ?? "" } catch {
+      do throws(ImageConfigEditor.InstructionError) { history = try stage.change.apply(instruction) ?? "" } catch {
         throw SolveFault(error.sentence)
       }
       if case .expose = instruction.kind {
         let ports = history.split(separator: " ").dropFirst().map { $0.contains("/") ? $0 : $0 + "/tcp" }
-        return stage.note("EXPOSE [\(ports.joined(separator: " "))]")
+        return stage.recordHistory("EXPOSE [\(ports.joined(separator: " "))]")
       }
-      guard case .workdir = instruction.kind else { return stage.note(history) }
+      guard case .workdir = instruction.kind else { return stage.recordHistory(history) }
       try makeWorkingDirectory(history, &turn, on: &node)
     }
   }
@@ -49,7 +49,7 @@ extension SolveOperation {
   ) throws(SolveFault) {
     let config = stage.change.config
     let key = stage.key(after: [history, config.user])
-    if isCached(key, history, &turn, on: &node) { return }
+    if reuseCachedLayer(key, history, &turn, on: &node) { return }
     let before = stage.files
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
@@ -63,9 +63,9 @@ extension SolveOperation {
   private mutating func run(
     _ command: Instruction.Command, of instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) throws(SolveFault) {
-    var run = SolveRun(command, of: instruction, on: stage, arguments, at: turn.now)
+    var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: turn.now)
     for text in instruction.values(of: "mount") {
-      let mount = try RunMount(try stage.change.meaning(of: text, instruction))
+      let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
       var files = FileTree()
       if mount.kind == .bind {
         files = try sources.files(of: try graph.source(from: mount.from, in: number), with: [mount.source], node.engine)
@@ -76,7 +76,7 @@ extension SolveOperation {
       }
       try run.mount(mount, files, secret: order.secrets[mount.id], at: turn.now)
     }
-    if isCached(run.key, run.history, &turn, on: &node) { return }
+    if reuseCachedLayer(run.key, run.history, &turn, on: &node) { return }
     // A command that fails to start also needs cleaning up.
     defer { running = run }
     try run.start(order.options, at: turn.now, on: &node)
@@ -85,7 +85,7 @@ extension SolveOperation {
   /// Commits the result of the running command, if it has exited.
   mutating func finishRun(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
     guard let run = running, let layer = try run.result(at: turn.now, on: &node) else { return }
-    run.clearAway(at: turn.now, on: &node)
+    run.cleanUp(at: turn.now, on: &node)
     running = nil
     commit(layer, run.key, run.history, &turn, on: &node)
   }
@@ -98,7 +98,7 @@ extension SolveOperation {
     return names.isEmpty || names.lowercased().split(separator: ",").contains(graph.stages[number].name[...])
   }
 
-  private mutating func isCached(
+  private mutating func reuseCachedLayer(
     _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) -> Bool {
     let now = turn.now
@@ -106,7 +106,7 @@ extension SolveOperation {
       case .layer(let layer) = record.content
     else { return false }
     stage.add(layer, key: key, history, madeAt: record.created)
-    turn.tell(.done(isCached: true))
+    turn.sendBuildEvents(.done(isCached: true))
     return true
   }
 
@@ -114,8 +114,8 @@ extension SolveOperation {
     _ layer: Image.Layer, _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
   ) {
     let now = turn.now
-    node.tellEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
+    node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
     stage.add(layer, key: key, history, madeAt: now)
-    turn.tell(.done())
+    turn.sendBuildEvents(.done())
   }
 }

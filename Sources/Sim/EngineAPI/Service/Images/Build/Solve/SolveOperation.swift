@@ -17,7 +17,7 @@ import Workloads
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`; moby/moby
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
 struct SolveOperation: EngineOperation {
-  private enum Chore: Sendable {
+  private enum WorkItem: Sendable {
     case tell([BuildNews])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
@@ -30,100 +30,100 @@ struct SolveOperation: EngineOperation {
     case endStage
     case export
 
-    static func transfer(_ title: String, of folder: String, _ bytes: Int) -> Chore {
+    static func transfer(_ title: String, of folder: String, _ bytes: Int) -> WorkItem {
       // Even an empty transfer takes a client two bytes.
       .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
     }
   }
 
-  let order: BuildOrder
+  let order: BuildKitRequest
   let graph: StageGraph
-  var sources: SolveSources
+  var sources: BuildKitSources
   var arguments: BuildArguments
   /// The current stage; `number` is its index.
-  var stage = SolveStage(on: .scratch(at: .zero))
+  var stage = BuildKitStage(on: .scratch(at: .zero))
   private(set) var number = 0
   /// The `RUN` step in progress.
-  var running: SolveRun?
+  var running: BuildKitRunStep?
   private(set) var begunAt = Instant.zero
 
-  private var chores: [(chore: Chore, lines: [Int])] = []
+  private var workQueue: [(chore: WorkItem, lines: [Int])] = []
   /// The Dockerfile line numbers of the current work item, for error reports.
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
   private var announced: [StageGraph.Source] = []
 
   init(_ body: [UInt8]) throws(APIError) {
-    guard let order = BuildOrder(body) else {
+    guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
     do throws(SolveFault) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
     self.order = order
-    sources = try SolveSources(order.folders)
+    sources = try BuildKitSources(order.folders)
     arguments = graph.arguments
   }
 
   mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     begunAt = turn.now
-    turn.stream(headers: [HTTPHeader("Content-Type", "application/json")])
+    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
-      sources.ask(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: turn.now, on: &node)
-      chores.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
-      chores.append((.resolve(reference), lines))
+      sources.requestImage(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: turn.now, on: &node)
+      workQueue.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
+      workQueue.append((.resolve(reference), lines))
     }
-    chores.append((.transfer("[internal] load .dockerignore", of: BuildOrder.context, order.ignoreFileBytes), []))
-    chores += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
-    chores.append((.export, []))
+    workQueue.append((.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
+    workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
+    workQueue.append((.export, []))
     goOn(&turn, on: &node)
   }
 
-  mutating func hear(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
     guard case .notice(let notice) = news else { return }
-    if sources.hear(notice) || running?.hear(notice, &turn) == true { goOn(&turn, on: &node) }
+    if sources.handle(notice) || running?.handle(notice, &turn) == true { goOn(&turn, on: &node) }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     sources.cancelPulls(at: now, on: &node)
-    running?.clearAway(at: now, on: &node)
+    running?.cleanUp(at: now, on: &node)
   }
 
   private mutating func goOn(_ turn: inout OperationTurn, on node: inout SwarmNode) {
     do throws(SolveFault) {
       try finishRun(&turn, on: &node)
       while running == nil, !turn.isFinished {
-        let next = chores.removeFirst()
+        let next = workQueue.removeFirst()
         lines = next.lines
-        if let rest = try carryOut(next.chore, &turn, on: &node) { return doNext(rest) }
+        if let rest = try execute(next.chore, &turn, on: &node) { return pushFront(rest) }
       }
     } catch {
       end(.failed(SolveFault(error.sentence, lines: lines)), &turn, on: &node)
     }
   }
 
-  private mutating func doNext(_ chore: Chore) { chores.insert((chore, lines), at: 0) }
+  private mutating func pushFront(_ chore: WorkItem) { workQueue.insert((chore, lines), at: 0) }
 
   /// Executes a work item. Returns the item to retry if it has to wait.
-  private mutating func carryOut(
-    _ chore: Chore, _ turn: inout OperationTurn, on node: inout SwarmNode
-  ) throws(SolveFault) -> Chore? {
+  private mutating func execute(
+    _ chore: WorkItem, _ turn: inout OperationTurn, on node: inout SwarmNode
+  ) throws(SolveFault) -> WorkItem? {
     switch chore {
-    case .tell(let news): for news in news { turn.tell(news) }
+    case .tell(let news): for news in news { turn.sendBuildEvents(news) }
     case .resolve(let reference):
-      if try sources.isOnItsWay(reference), sources.pull(of: reference, node.engine)?.image == nil { return chore }
-      turn.tell(.done())
+      if try sources.isPulling(reference), sources.pull(of: reference, node.engine)?.image == nil { return chore }
+      turn.sendBuildEvents(.done())
     case .fetch(let reference, let told): return try fetch(reference, told: told, &turn, node.engine)
     case .beginStage(let number): try beginStage(number, &turn, node.engine)
     case .enterStage: try enterStage(&turn, on: &node)
     case .step(let instruction, let isTrigger):
       if let missing = try graph.sources(of: instruction, in: number).first(where: isUnannounced) {
-        doNext(chore)
+        pushFront(chore)
         announce(missing, as: "FROM", &turn, node.engine)
         break
       }
       if instruction.changesFiles {
-        turn.tell(.step(numbered((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
+        turn.sendBuildEvents(.step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
       }
-      try take(instruction, &turn, on: &node)
+      try executeInstruction(instruction, &turn, on: &node)
     case .endStage: sources.stages[number] = stage
     case .export: end(.built(try export(&turn, on: &node)), &turn, on: &node)
     }
@@ -132,7 +132,7 @@ struct SolveOperation: EngineOperation {
 
   private mutating func end(_ news: BuildNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
     abandon(at: turn.now, on: &node)
-    turn.tell(news)
+    turn.sendBuildEvents(news)
     turn.finish()
   }
 
@@ -145,16 +145,16 @@ struct SolveOperation: EngineOperation {
     }
     self.number = number
     count = (0, plan.steps.count(where: \.instruction.changesFiles))
-    doNext(.endStage)
-    chores.insert(contentsOf: plan.steps.map { (.step($0.instruction, isTrigger: false), $0.lines) }, at: 0)
-    doNext(.enterStage)
+    pushFront(.endStage)
+    workQueue.insert(contentsOf: plan.steps.map { (.step($0.instruction, isTrigger: false), $0.lines) }, at: 0)
+    pushFront(.enterStage)
     for (name, files) in sources.folders where number == graph.needed.first {
-      let title = name == BuildOrder.context ? "[internal] load build context" : "[context \(name)] load from client"
-      doNext(.transfer(title, of: name, files.size()))
+      let title = name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
+      pushFront(.transfer(title, of: name, files.size()))
     }
     guard case .image = plan.base else { return }
     count.total += 1
-    let title = numbered("FROM")
+    let title = nextStepTitle("FROM")
     if isUnannounced(plan.base) { announce(plan.base, as: title, &turn, engine) }
   }
 
@@ -172,12 +172,12 @@ struct SolveOperation: EngineOperation {
       let instruction: Instruction
       do throws(DockerfileFault) { instruction = try Instruction(text) } catch { throw SolveFault(error.reason) }
       if instruction.changesFiles { count.total += 1 }
-      doNext(.step(instruction, isTrigger: true))
+      pushFront(.step(instruction, isTrigger: true))
     }
   }
 
   /// Returns the title of the next step, with its number: `[build  2/12] RUN make`.
-  private mutating func numbered(_ title: String) -> String {
+  private mutating func nextStepTitle(_ title: String) -> String {
     count.begun += 1
     let blanks = String(repeating: " ", count: "\(count.total)".count - "\(count.begun)".count)
     return "[\(graph.showsNames ? graph.stages[number].name + " " : "")\(blanks)\(count.begun)/\(count.total)] \(title)"
@@ -196,15 +196,15 @@ struct SolveOperation: EngineOperation {
     guard case .image(var reference) = source else { return }
     announced.append(source)
     let coming = sources.pull(of: reference, engine)?.image
-    doNext(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
+    pushFront(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
     reference.digest = reference.digest ?? coming?.digest
-    turn.tell(.step("\(title) \(reference.canonical)"))
+    turn.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
   private func fetch(
     _ reference: ImageReference, told: Int, _ turn: inout OperationTurn, _ engine: Engine
-  ) throws(SolveFault) -> Chore? {
-    let isOnItsWay = try sources.isOnItsWay(reference)
+  ) throws(SolveFault) -> WorkItem? {
+    let isOnItsWay = try sources.isPulling(reference)
     let layers =
       sources.pull(of: reference, engine)?.progress(at: turn.now)
       ?? ((try? engine.image(reference.familiar))?.layers ?? []).map { ($0, .complete) }
@@ -212,55 +212,55 @@ struct SolveOperation: EngineOperation {
     for (layer, state) in layers.dropFirst(told) {
       let (name, size) = ("sha256:" + layer.digest, Int(layer.downloadSize))
       if case .downloading(let bytes) = state {
-        turn.tell(.progress(name, current: Int(bytes), total: size, isDone: false))
+        turn.sendBuildEvents(.progress(name, current: Int(bytes), total: size, isDone: false))
       }
       guard state == .complete || state == .alreadyExists else { break }
       told += 1
-      if state == .complete { turn.tell(.progress(name, current: size, total: size), .progress("extracting " + name)) }
+      if state == .complete { turn.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name)) }
     }
     if isOnItsWay { return .fetch(reference, told: told) }
-    turn.tell(.done())
+    turn.sendBuildEvents(.done())
     return nil
   }
 
   /// Stores the built image in the engine and returns its ID.
   private mutating func export(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) -> String {
-    for (key, value) in order.options("label") { _ = stage.change.label(key, value) }
+    for (key, value) in order.options("label") { _ = stage.change.setLabel(key, value) }
     let (image, now) = (stage.image, turn.now)
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.tellEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now) }
+      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now) }
       return id
     }
-    turn.tell(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
-    node.tellEngine(at: now) { engine, out in
+    turn.sendBuildEvents(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
+    node.updateEngine(at: now) { engine, out in
       if (try? engine.image(id)) == nil { engine.storeImage(image) }
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
     }
     for name in written {
       do throws(APIError) {
         let reference = try ImageReference(name, tag: "")
-        try node.ask(at: now) { engine, out throws(EngineError) in
+        try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.tag(id, as: reference, at: now, into: &out)
         }
-        turn.tell(.progress("naming to \(reference.canonical)"))
+        turn.sendBuildEvents(.progress("naming to \(reference.canonical)"))
       } catch {
         throw SolveFault(error.message)
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
-    if let platform = order.options["platform"], !ImagePlatform.isOwn(platform) {
-      turn.tell(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
+    if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
+      turn.sendBuildEvents(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviour(of: image, named: []) { turn.tell(.progress(behaviour.sentence)) }
-    turn.tell(.done())
+    if let behaviour = node.engine.behaviour(of: image, named: []) { turn.sendBuildEvents(.progress(behaviour.sentence)) }
+    turn.sendBuildEvents(.done())
     return id
   }
 }
 
 extension OperationTurn {
   /// Sends build progress events to the client.
-  mutating func tell(_ news: BuildNews...) {
+  mutating func sendBuildEvents(_ news: BuildNews...) {
     for news in news { send(DatedBytes(news.json.text + "\n")) }
   }
 }

@@ -14,16 +14,16 @@ import Workloads
 /// The step's result is the changes outside the mounts.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`), `convert_runmount.go`.
-struct SolveRun: Sendable {
+struct BuildKitRunStep: Sendable {
   /// The step's entry in the image history.
   let history: String
 
-  private let stage: SolveStage
+  private let stage: BuildKitStage
   private let words: [String]
   private let network: String?
   private var environment: [String]
   /// The inputs of the step's cache key. Secrets and cache mounts are excluded.
-  private var facts: [String]
+  private var cacheKeyInputs: [String]
   /// The file system that the command sees.
   private var files: FileTree
   private var mounts: [(path: String, mount: RunMount)] = []
@@ -35,26 +35,26 @@ struct SolveRun: Sendable {
   private static let outputLimitBytes = 2 << 20
 
   init(
-    _ command: Instruction.Command, of instruction: Instruction, on stage: SolveStage, _ arguments: BuildArguments,
+    _ command: Instruction.Command, of instruction: Instruction, on stage: BuildKitStage, _ arguments: BuildArguments,
     at now: Instant
   ) {
     func entries(_ pairs: [Instruction.Pair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
-    let (launch, config) = (stage.change.launch(command, of: instruction), stage.change.config)
+    let (launch, config) = (stage.change.runCommand(command, of: instruction), stage.change.config)
     let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
-    let counted = entries(arguments.counted(given))
+    let counted = entries(arguments.affectingCache(given))
     (self.stage, files, words) = (stage, stage.files, launch.words)
     network = instruction.values(of: "network").first { $0 != "default" }
     environment = config.env + entries(given)
     history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
       .joined(separator: " ")
-    facts = [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
+    cacheKeyInputs = [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
     if let (path, text) = launch.file {
       try? files.extract(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o755), under: "", at: now)
     }
   }
 
   /// The step's cache key.
-  var key: String { stage.key(after: facts) }
+  var key: String { stage.key(after: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
   mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveFault) {
@@ -69,12 +69,12 @@ struct SolveRun: Sendable {
       try? copy.source.write(origin, secret, mode: 0o400, at: now)
     }
     if mount.target.isEmpty { return }
-    let target = stage.change.directory(mount.target)
+    let target = stage.change.absolutePath(mount.target)
     if target == "/" { throw SolveFault("invalid mount target \"/\"") }
     try? files.remove(files.realPath(target) ?? target, recursive: true)
     let digest = try copy.copy(origin, to: target, into: &files, at: now)
     mounts.append((files.realPath(target) ?? target, mount))
-    if mount.kind == .bind { return facts.append(digest) }
+    if mount.kind == .bind { return cacheKeyInputs.append(digest) }
     try? files.setOwner(target, user: mount.owner.user, group: mount.owner.group)
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
   }
@@ -90,12 +90,12 @@ struct SolveRun: Sendable {
       step: words, on: image, environment, network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
       hostname: "buildkitsandbox")
     do throws(APIError) {
-      let container = try node.ask(at: now) { engine, out throws(EngineError) in
+      let container = try node.callEngine(at: now) { engine, out throws(EngineError) in
         engine.storeImage(image)
         return try engine.createBuildStep(spec, at: now, into: &out)
       }
       self.container = container
-      try node.ask(at: now) { engine, out throws(EngineError) in
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
         _ = try engine.attach(.id(container), at: now, into: &out)
         try engine.start(.id(container), at: now, into: &out)
       }
@@ -105,13 +105,13 @@ struct SolveRun: Sendable {
   }
 
   /// Handles an engine event. Returns whether the command has exited.
-  mutating func hear(_ notice: EngineNotice, _ turn: inout OperationTurn) -> Bool {
+  mutating func handle(_ notice: EngineNotice, _ turn: inout OperationTurn) -> Bool {
     switch notice {
-    case .output(let id, _, let bytes) where id == container && printedBytes < SolveRun.outputLimitBytes:
-      turn.tell(.output(String(decoding: bytes, as: UTF8.self)))
+    case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:
+      turn.sendBuildEvents(.output(String(decoding: bytes, as: UTF8.self)))
       printedBytes += bytes.count
-      if printedBytes >= SolveRun.outputLimitBytes {
-        turn.tell(.output("\n[output clipped, log limit 2MiB reached]\n"))
+      if printedBytes >= BuildKitRunStep.outputLimitBytes {
+        turn.sendBuildEvents(.output("\n[output clipped, log limit 2MiB reached]\n"))
       }
     case .died(let id, let code) where id == container: exitCode = code
     default: break
@@ -132,7 +132,7 @@ struct SolveRun: Sendable {
       copy.keepsOwners = true
       var kept = FileTree()
       _ = try? copy.copy(path, to: "/", into: &kept, at: now)
-      node.tellEngine(at: now) { engine, _ in
+      node.updateEngine(at: now) { engine, _ in
         engine.buildCache.insert(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
       }
     }
@@ -147,8 +147,8 @@ struct SolveRun: Sendable {
   }
 
   /// Removes the step's container and temporary image.
-  func clearAway(at now: Instant, on node: inout SwarmNode) {
-    node.tellEngine(at: now) { engine, out in
+  func cleanUp(at now: Instant, on node: inout SwarmNode) {
+    node.updateEngine(at: now) { engine, out in
       if let container { try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out) }
       if let image { _ = try? engine.removeImage(image.description, at: now, into: &out) }
     }

@@ -7,38 +7,38 @@ import SimBase
 import SwarmNode
 
 /// The sources that build steps read files from: images (some still being pulled), stages and the client's directories.
-struct SolveSources: Sendable {
+struct BuildKitSources: Sendable {
   /// The completed stages, by index.
-  var stages = Table<Int, SolveStage>()
+  var stages = Table<Int, BuildKitStage>()
   private(set) var folders = Table<String, FileTree>()
   private var pulls = Table<String, PullID>()
   /// The error messages of failed pulls, by image name.
-  private var refusals = Table<String, String>()
+  private var pullErrors = Table<String, String>()
 
   init(_ archives: Table<String, TarArchive>) throws(APIError) {
     for (name, archive) in archives { folders[name] = try FileTree(buildContext: archive) }
   }
 
   /// Starts pulling an image, unless it is present and `anew` is false.
-  mutating func ask(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
+  mutating func requestImage(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
     if !anew, (try? node.engine.image(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
 
   /// Handles an engine event. Returns whether it concerned one of this build's pulls.
-  mutating func hear(_ notice: EngineNotice) -> Bool {
+  mutating func handle(_ notice: EngineNotice) -> Bool {
     if case .pullProgressed(let pull) = notice { return pulls.values.contains(pull) }
     guard case .pulled(let pull, let error) = notice, let name = pulls.first(where: { $0.value == pull })?.key else {
       return false
     }
     pulls[name] = nil
-    refusals[name] = error.map { APIError($0).message }
+    pullErrors[name] = error.map { APIError($0).message }
     return true
   }
 
   /// Returns whether an image is still being pulled. Throws if the pull has failed.
-  func isOnItsWay(_ reference: ImageReference) throws(SolveFault) -> Bool {
-    guard let reason = refusals[reference.familiar] else { return pulls.contains(reference.familiar) }
+  func isPulling(_ reference: ImageReference) throws(SolveFault) -> Bool {
+    guard let reason = pullErrors[reference.familiar] else { return pulls.contains(reference.familiar) }
     throw SolveFault("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
   }
 
@@ -46,26 +46,26 @@ struct SolveSources: Sendable {
   func pull(of reference: ImageReference, _ engine: Engine) -> Pull? { pulls[reference.familiar].flatMap(engine.pull) }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
-    for pull in pulls.values { node.tellEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
+    for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
   }
 
   /// Returns a new stage based on a source.
-  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveFault) -> SolveStage {
+  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveFault) -> BuildKitStage {
     switch source {
-    case .scratch: return SolveStage(on: .scratch(at: .zero))
+    case .scratch: return BuildKitStage(on: .scratch(at: .zero))
     case .stage(let number):
       if let stage = stages[number] { return stage }
       throw SolveFault(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
-      if let image = try? engine.image(reference.familiar) { return SolveStage(on: engine.withLayerContents(image)) }
+      if let image = try? engine.image(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
       throw SolveFault("No such image: \(reference.familiar)")
     case .result(let id):
-      if case .image(let image)? = engine.buildCache.records[id]?.content { return SolveStage(on: image) }
-      if let image = try? engine.image(id) { return SolveStage(on: image) }
+      if case .image(let image)? = engine.buildCache.records[id]?.content { return BuildKitStage(on: image) }
+      if let image = try? engine.image(id) { return BuildKitStage(on: image) }
       throw SolveFault("No such image: \(id)")
     case .folder(let name):
-      var stage = SolveStage(on: .scratch(at: .zero))
+      var stage = BuildKitStage(on: .scratch(at: .zero))
       stage.add(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
       return stage
     }

@@ -6,9 +6,9 @@ import SimBase
 import Workloads
 
 /// The current state of a stage in a BuildKit build.
-struct SolveStage: Sendable {
+struct BuildKitStage: Sendable {
   /// The stage's image config.
-  var change: ImageChange
+  var change: ImageConfigEditor
   /// A digest of all inputs of the stage's files. Settings that no step depends on are excluded.
   private(set) var key: String
   private let base: Image
@@ -21,9 +21,9 @@ struct SolveStage: Sendable {
   init(on base: Image) {
     (self.base, layers, history, changedAt) = (base, base.layers, base.history, base.created)
     key = layers.map(\.digest).joined()
-    change = ImageChange(base.config)
+    change = ImageConfigEditor(base.config)
     change.author = base.author
-    if change.variables["PATH"] == nil { change.config.env.append(BuildOperation.usualPath) }
+    if change.variables["PATH"] == nil { change.config.env.append(BuildOperation.defaultPath) }
   }
 
   var files: FileTree { FileTree(layers) }
@@ -42,7 +42,7 @@ struct SolveStage: Sendable {
   func key(after facts: [String]) -> String { SHA256.hex(([key] + facts).joined(separator: "\0")) }
 
   /// Adds a history entry, by default for a step that only changes the config.
-  mutating func note(_ text: String, isEmpty: Bool = true) {
+  mutating func recordHistory(_ text: String, isEmpty: Bool = true) {
     history.append(.init(created: changedAt, createdBy: text, comment: "buildkit.dockerfile.v0", isEmpty: isEmpty))
   }
 
@@ -51,7 +51,7 @@ struct SolveStage: Sendable {
     // A step that runs again may give a different result, which must invalidate the cache of later steps.
     (self.key, changedAt) = (key + layer.digest, instant)
     if !layer.isEmpty { layers.append(layer) }
-    note(text, isEmpty: layer.isEmpty)
+    recordHistory(text, isEmpty: layer.isEmpty)
   }
 
   /// The image that the stage has produced so far.
@@ -59,6 +59,6 @@ struct SolveStage: Sendable {
     Image(
       persona: base.persona, tag: base.personaTag, config: change.config, layers: layers, history: history,
       author: change.author, dockerVersion: "", created: changedAt
-    ).sealed()
+    ).withComputedID()
   }
 }
