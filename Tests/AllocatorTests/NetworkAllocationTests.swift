@@ -59,11 +59,11 @@ import Testing
     #expect(rig.subnet(2) == nil)
     #expect(rig.network(2)?.driverState == nil)
     #expect(
-      rig.component.refusal(of: networkID(2))?.description
+      rig.component.allocationError(of: networkID(2))?.description
         == "invalid pool request: Pool overlaps with other one on this address space")
     rig.also([.removeNetwork(networkID(1))])
     #expect(rig.subnet(2) == "10.9.7.0/24 10.9.7.1 4098")
-    #expect(rig.component.refusal(of: networkID(2)) == nil)
+    #expect(rig.component.allocationError(of: networkID(2)) == nil)
   }
 
   @Test("a VXLAN ID in use, an unknown driver or an unknown IPAM driver leaves a network unallocated") func refusals() {
@@ -80,7 +80,7 @@ import Testing
     ])
     #expect((1...3).compactMap { rig.subnet($0) } == [])
     #expect(
-      (1...3).compactMap { rig.component.refusal(of: networkID($0)).map(String.init(describing:)) } == [
+      (1...3).compactMap { rig.component.allocationError(of: networkID($0)).map(String.init(describing:)) } == [
         "could not assign vxlan id to pool 10.0.1.0/24: requested bit is already allocated",
         "network driver weave not found", "could not resolve IPAM driver infoblox",
       ])
@@ -171,8 +171,8 @@ import Testing
     rig.also([attach(1, "10.0.1.77"), attach(2, "10.0.1.77/24"), attach(3, "10.9.9.9")])
     #expect(rig.addresses(1) == ["1:10.0.1.77/24"])
     #expect(rig.task(2)?.status.state == .new)
-    #expect(rig.component.refusal(of: taskID(2))?.description == "Address already in use")
-    #expect(rig.component.refusal(of: taskID(3))?.description == "could not find an available IP")
+    #expect(rig.component.allocationError(of: taskID(2))?.description == "Address already in use")
+    #expect(rig.component.allocationError(of: taskID(3))?.description == "could not find an available IP")
     rig.also([.removeTask(taskID(1))])
     #expect(rig.addresses(2) == ["1:10.0.1.77/24"])
   }
@@ -183,10 +183,10 @@ import Testing
     rig.also([.put(network(1, subnet: "10.0.0.128/25")), .put(web), .put(task(1, of: web))])
     #expect(rig.task(1)?.status.state == .new)
     #expect(
-      rig.component.refusal(of: taskID(1))
+      rig.component.allocationError(of: taskID(1))
         == .servicePending(serviceID(1), task: taskID(1)))
     #expect(
-      rig.component.refusal(of: taskID(1))?.description
+      rig.component.allocationError(of: taskID(1))?.description
         == "service \(serviceID(1)) to which task \(taskID(1)) belongs has pending allocations")
   }
 
@@ -211,7 +211,7 @@ import Testing
     rig.also([.put(web)] + (1...6).map { .put(task($0, of: web)) })
     #expect((1...6).map { rig.task($0)?.status.state } == [.pending, .pending, .pending, .pending, .new, .new])
     #expect(rig.task(5)?.status.error == "")
-    #expect(rig.component.refusal(of: taskID(5)) == .noAddress)
+    #expect(rig.component.allocationError(of: taskID(5)) == .noAddress)
     rig.move(2, to: .running, node: 1)
     #expect(rig.task(5)?.status.state == .new)
     rig.move(2, to: .shutdown)
@@ -226,7 +226,7 @@ import Testing
     let web = service(1, on: [1])
     rig.also([.put(web), .put(task(1, of: web))])
     #expect(rig.task(1)?.status.state == .new)
-    #expect(rig.component.refusal(of: serviceID(1)) == .unknownNetwork(networkID(1)))
+    #expect(rig.component.allocationError(of: serviceID(1)) == .unknownNetwork(networkID(1)))
     rig.also([.put(network(1))])
     #expect(rig.task(1)?.status.state == .new, "nothing was freed")
     rig.run(for: .minutes(5) + .seconds(1))
@@ -254,7 +254,7 @@ import Testing
     let web = service(1, on: [1])
     rig.also([.put(web), .put(task(1, of: web))])
     rig.also([.removeTask(taskID(1)), .put(network(1))])
-    #expect(rig.component.refusal(of: taskID(1)) == nil)
+    #expect(rig.component.allocationError(of: taskID(1)) == nil)
   }
 
   @Test("tasks that exceed the batch size are allocated in several batches") func batches() {

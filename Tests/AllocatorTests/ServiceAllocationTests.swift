@@ -68,7 +68,7 @@ extension Rig<Allocator> {
     rig.also([.put(first), .put(second), .put(task(1, of: second))])
     #expect(rig.service(2)?.endpoint == nil)
     #expect(rig.task(1)?.status.state == .new)
-    #expect(rig.component.refusal(of: serviceID(2))?.description == "requested bit is already allocated")
+    #expect(rig.component.allocationError(of: serviceID(2))?.description == "requested bit is already allocated")
     rig.also([.removeService(serviceID(1))])
     #expect(rig.ports(2) == ["30001:80/tcp", "8080:80/tcp"])
     #expect(rig.task(1)?.status.state == .pending)
@@ -148,7 +148,7 @@ extension Rig<Allocator> {
   @Test("a service whose allocation fails on one network keeps no addresses on the others") func partial() {
     var rig = Rig.fresh()
     rig.also([.put(network(1, subnet: "10.1.0.0/29")), .put(service(1, on: [1, 7]))])
-    #expect(rig.component.refusal(of: serviceID(1)) == .unknownNetwork(networkID(7)))
+    #expect(rig.component.allocationError(of: serviceID(1)) == .unknownNetwork(networkID(7)))
     rig.also((2...6).map { .put(service($0, on: [1])) })
     #expect((2...6).allSatisfy { rig.vips($0).count == 1 })
   }

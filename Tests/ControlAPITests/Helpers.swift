@@ -56,7 +56,7 @@ final class Leader {
       api.transact(&tx, dice: &dice)
       if tx.changes.isEmpty { continue }
       apply(tx)
-      api.written(in: store, at: now)
+      api.didCommitWrite(in: store, at: now)
     }
   }
 

@@ -66,7 +66,7 @@ import Testing
     let leader = Leader()
     #expect(leader.make(creation("web")) != nil)
     #expect(leader.refusal(.getService("WEB", insertDefaults: false))?.status == 404)
-    var draft = SecretDraft()
+    var draft = SecretOrConfigSpec()
     draft.annotations.name = "pw"
     draft.data = [1]
     #expect(leader.make(.createSecret(draft)) != nil)

@@ -133,8 +133,8 @@ import Testing
 
 /// Secrets and configs. Source: moby/swarmkit `manager/controlapi/secret.go`, `config.go`.
 @Suite struct SecretTests {
-  private func draft(_ name: String, _ data: [UInt8]? = [1], labels: Labels = Labels()) -> SecretDraft {
-    var draft = SecretDraft()
+  private func draft(_ name: String, _ data: [UInt8]? = [1], labels: Labels = Labels()) -> SecretOrConfigSpec {
+    var draft = SecretOrConfigSpec()
     draft.annotations = Annotations(name: name, labels: labels)
     draft.data = data
     return draft
@@ -240,8 +240,8 @@ import Testing
       hidden.isInternal = true
       tx.put(hidden)
     }
-    func names(_ change: (inout NamedFilter) -> Void) -> [String] {
-      var filter = NamedFilter()
+    func names(_ change: (inout SecretOrConfigFilter) -> Void) -> [String] {
+      var filter = SecretOrConfigFilter()
       change(&filter)
       guard case .success(.secrets(let secrets)) = leader.ask(.listSecrets(filter)) else { return [] }
       return secrets.map(\.value.annotations.name).sorted()
@@ -250,7 +250,7 @@ import Testing
     #expect(names { $0.namePrefixes = ["DB_P"] } == ["db_pass"])
     #expect(names { $0.names = ["db_user"] } == ["db_user"])
     #expect(names { $0.names = ["db"] } == [])
-    let mixed: (inout NamedFilter) -> Void = { filter in
+    let mixed: (inout SecretOrConfigFilter) -> Void = { filter in
       filter.namePrefixes = ["db"]
       filter.labels = ["a": ""]
     }
@@ -413,7 +413,7 @@ import Testing
     #expect(!leader.api.wantsToWrite, "one proposal is under way")
     #expect(leader.api.takeAnswers().isEmpty)
     for change in tx.changes { _ = leader.store.apply(change) }
-    leader.api.written(in: leader.store, at: .zero)
+    leader.api.didCommitWrite(in: leader.store, at: .zero)
     #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(1)])
     leader.settle()
     #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(2)])

@@ -119,7 +119,7 @@ import Testing
 
   @Test("secrets and configs must exist under the ID and the name that are given") func references() throws {
     let leader = Leader()
-    var draft = SecretDraft()
+    var draft = SecretOrConfigSpec()
     draft.annotations.name = "pw"
     draft.data = [1]
     let id = try #require(leader.make(.createSecret(draft)))

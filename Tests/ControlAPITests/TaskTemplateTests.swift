@@ -47,7 +47,7 @@ import Testing
 
   @Test("a templated secret can read only the secrets and configs given to its own task")
   func payload() throws {
-    var payload = TaskPayload(environment: ["A=1", "B"])
+    var payload = TaskPayloadFunctions(environment: ["A=1", "B"])
     payload.secrets = [("pw", Array("hush".utf8))]
     payload.configs = [("/etc/site", Array("listen".utf8))]
     func expanded(_ text: String) throws -> String {

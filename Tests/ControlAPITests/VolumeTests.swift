@@ -74,7 +74,7 @@ struct VolumeTests {
     let wish = spec("v") { spec in
       spec.group = "g"
       spec.topology = ClusterVolumeSpec.Topology()
-      var place = ClusterVolumeSpec.Place()
+      var place = ClusterVolumeSpec.TopologySegments()
       place.segments["zone"] = "a"
       spec.topology?.requisite = [place]
       spec.capacity = ClusterVolumeSpec.Capacity()

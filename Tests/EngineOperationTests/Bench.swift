@@ -20,7 +20,7 @@ struct Bench {
 
   /// Returns a swarm of one manager and the given number of workers.
   static func swarm(workers: Int = 0) throws -> Bench {
-    Bench(lab: try Simulation.formed(managers: 1, workers: workers, seed: 5))
+    Bench(lab: try Simulation.makeSwarm(managers: 1, workers: workers, seed: 5))
   }
 
   /// Sends a request and returns its response.

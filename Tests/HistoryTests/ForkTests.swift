@@ -30,19 +30,19 @@ import World
   }
 
   @Test("changing a world does not affect its copy") func apart() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 2, seed: 1)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 1)
     var other = lab
     other.apply(.kill(HostID(0)))
     other.advance(by: .seconds(30))
     lab.advance(by: .seconds(30))
-    var again = try Simulation.formed(managers: 3, workers: 2, seed: 1)
+    var again = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 1)
     again.advance(by: .seconds(30))
     #expect(lab.world.traceHash == again.world.traceHash && lab.world.traceHash != other.world.traceHash)
   }
 
   @Test("replaying recorded inputs at their original times reproduces the history") func replay() throws {
     for seed in Self.seeds {
-      let lab = try StandardHistory.run(seed: seed, recorder: Recorder(keepsLines: false))
+      let lab = try StandardHistory.run(seed: seed, recorder: TraceRecorder(keepsLines: false))
       let recorder = try #require(lab.recorder)
       #expect(recorder.inputs.count > 8)
       var world = World(lab.world.plan)
@@ -55,9 +55,9 @@ import World
   @Test("a diverging history is detected at the first event that differs") func difference()
     throws
   {
-    let mine = try #require(StandardHistory.run(seed: 1, recorder: Recorder()).recorder)
-    let same = try #require(StandardHistory.run(seed: 1, recorder: Recorder()).recorder)
-    let other = try #require(StandardHistory.run(seed: 2, recorder: Recorder()).recorder)
+    let mine = try #require(StandardHistory.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let same = try #require(StandardHistory.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let other = try #require(StandardHistory.run(seed: 2, recorder: TraceRecorder()).recorder)
     #expect(mine.lines == same.lines && mine.firstDifference(from: same) == nil)
     let first = try #require(mine.firstDifference(from: other))
     #expect(first.mine.number == first.theirs.number && first.mine.number < 50)

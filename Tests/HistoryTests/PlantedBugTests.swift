@@ -63,7 +63,7 @@ import Testing
     },
     Bug(testDescription: "a reaper that deletes what runs", invariant: .taskMoves) { storm, harm in
       guard let task = harm.store.tasks.values.first(where: { $0.value.status.state == .running }) else { return }
-      storm.change(harm.leader) { $0.reaper.doomed.insert(task.value.id) }
+      storm.change(harm.leader) { $0.reaper.tasksToDelete.insert(task.value.id) }
     },
     Bug(testDescription: "a reaper that keeps everything", invariant: .history) { storm, harm in
       storm.change(harm.leader) { $0.reaper.limit = 1_000 }

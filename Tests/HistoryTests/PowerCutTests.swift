@@ -13,7 +13,7 @@ import World
   func comesBack() throws {
     for (managers, away) in [(1, 1), (1, 40), (3, 1), (3, 12), (3, 40)] as [(Int, Int64)] {
       for victim in 0..<managers {
-        var lab = try Simulation.formed(managers: managers, workers: 1, seed: 20 + UInt64(victim))
+        var lab = try Simulation.makeSwarm(managers: managers, workers: 1, seed: 20 + UInt64(victim))
         lab.advance(by: .seconds(3))
         let host = HostID(victim)
         lab.apply(.powerCut(host))

@@ -24,7 +24,7 @@ import Testing
 
   @Test("a manager that comes back with an empty log is another member of Raft, and the old one is gone")
   func emptyLog() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 1, seed: 5)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 5)
     let leader = try #require(lab.leader)
     let victim = try #require(lab.world.hosts.first { $0 != leader && lab.world[$0].isManager })
     let (node, old) = (lab.world[victim].nodeID, try #require(lab.world[victim].raftID))
@@ -40,7 +40,7 @@ import Testing
 
   @Test("a wiped machine restarts with no swarm or containers, and the remaining two continue without it")
   func wiped() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 0, seed: 5)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 5)
     let service: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]], "Mode": ["Global": [:]],
     ]
@@ -62,7 +62,7 @@ import Testing
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`); a real engine's two managers do the same.
   @Test("a demoted manager that cannot reach the CA for 30 s leaves a stale Raft member, which costs the quorum")
   func leftOver() throws {
-    var lab = try Simulation.formed(managers: 2, workers: 0, seed: 5)
+    var lab = try Simulation.makeSwarm(managers: 2, workers: 0, seed: 5)
     let leader = try #require(lab.leader)
     let other = try #require(lab.world.hosts.first { $0 != leader })
     let found = try lab.call("GET", "/nodes/\(lab.world[leader].nodeID?.description ?? "")", nil, at: other).json

@@ -45,7 +45,7 @@ extension Simulation {
   static func idle(managers: Int, workers: Int, seed: UInt64) throws -> Simulation {
     var lab = Simulation(plan(managers: managers, workers: workers, seed: seed))
     lab.checker = InvariantChecker()
-    try lab.form(managers: managers)
+    try lab.setUpSwarm(managers: managers)
     lab.advance(by: .seconds(10))
     return lab
   }

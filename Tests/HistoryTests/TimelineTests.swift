@@ -62,7 +62,7 @@ import World
 
   /// Changes a node's availability or role over the API.
   private func update(_ host: HostID, _ key: String, _ value: String, in lab: inout Simulation) throws
-    -> Simulation.Said
+    -> Simulation.JSONResponse
   {
     let id = try #require(lab.world[host].nodeID?.description)
     let asked = lab.leader ?? HostID(0)

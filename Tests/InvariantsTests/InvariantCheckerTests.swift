@@ -12,7 +12,7 @@ import World
 
 @Suite struct WatchTests {
   /// A service created over the API.
-  static func create(_ name: String, replicas: Int64, in lab: inout Simulation) throws -> Simulation.Said {
+  static func create(_ name: String, replicas: Int64, in lab: inout Simulation) throws -> Simulation.JSONResponse {
     try lab.call(
       "POST", "/services/create",
       [
@@ -24,10 +24,10 @@ import World
 
   @Test("a healthy swarm with a service violates no invariant, converges, and is fully observed by the checker")
   func healthy() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
     #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
-    #expect(Convergence.unmet(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
-    #expect(lab.advance(upTo: .seconds(30)) { Convergence.unmet(in: $0).isEmpty })
+    #expect(Convergence.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
+    #expect(lab.advance(upTo: .seconds(30)) { Convergence.unmetConditions(in: $0).isEmpty })
     lab.advance(by: .seconds(5))
     let checker = try #require(lab.checker)
     #expect(checker.violations.isEmpty)
@@ -37,7 +37,7 @@ import World
 
   @Test("invariant checking does not change the history's hash") func passive() throws {
     let hashes = try [nil, InvariantChecker()].map { checker in
-      var lab = try Simulation.formed(managers: 3, workers: 1, seed: 5, checker: checker)
+      var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 5, checker: checker)
       _ = try Self.create("web", replicas: 2, in: &lab)
       lab.advance(by: .seconds(20))
       return lab.world.traceHash
@@ -46,40 +46,40 @@ import World
   }
 
   @Test("a swarm that lacks a node, a leader or a container has not converged") func unmet() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 1, seed: 6)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 6)
     lab.apply(.kill(HostID(3)))
-    #expect(Convergence.unmet(in: lab.world).contains("worker1 is down"))
+    #expect(Convergence.unmetConditions(in: lab.world).contains("worker1 is down"))
     for host in [0, 1] { lab.apply(.kill(HostID(host))) }
     lab.advance(by: .seconds(40))
-    #expect(Convergence.unmet(in: lab.world).contains("no manager leads"))
+    #expect(Convergence.unmetConditions(in: lab.world).contains("no manager leads"))
   }
 
   @Test("acknowledging a write that was never committed is reported as a violation") func acknowledged() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8, checker: InvariantChecker())
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 8, checker: InvariantChecker())
     let id = try #require(ServiceID(Self.create("web", replicas: 1, in: &lab).json["ID"].string ?? ""))
     let cluster = try #require(lab.world[HostID(0)].clusterID)
     var checker = try #require(lab.checker)
-    checker.heard(.made(.service(id)), in: cluster, at: lab.now)
+    checker.checkAcknowledged(.made(.service(id)), in: cluster, at: lab.now)
     #expect(checker.violations.isEmpty)
-    checker.heard(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    checker.checkAcknowledged(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
     #expect(checker.violations.map(\.invariant) == [.acknowledged])
     // What is there as it was before cannot have been changed or removed.
     let version = try #require(checker.committedStore(of: cluster)?.services[id]?.value.meta.version)
-    for promise in [Promise.changed(.service(id), from: version), .removed(.service(id))] {
+    for promise in [AcknowledgedWrite.changed(.service(id), from: version), .removed(.service(id))] {
       let before = checker.violations.count
-      checker.heard(promise, in: cluster, at: lab.now)
+      checker.checkAcknowledged(promise, in: cluster, at: lab.now)
       #expect(checker.violations.count == before + 1 && checker.violations.last?.invariant == .acknowledged)
     }
     let before = checker.violations.count
-    checker.heard(.changed(.service(id), from: version - 1), in: cluster, at: lab.now)
-    checker.heard(.removed(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    checker.checkAcknowledged(.changed(.service(id), from: version - 1), in: cluster, at: lab.now)
+    checker.checkAcknowledged(.removed(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
     #expect(checker.violations.count == before)
   }
 
   @Test("every lab checks invariants, including that its swarm keeps the writes it acknowledged") func labsAreWatched()
     throws
   {
-    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 8)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 8)
     #expect(lab.checker != nil)
     lab.checker = InvariantChecker()
     let id = try #require(Self.create("web", replicas: 1, in: &lab).json["ID"].string)
@@ -88,8 +88,8 @@ import World
   }
 
   @Test("two leaders of one term, and a leader without a committed entry, are reported") func raft() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 0, seed: 9, checker: InvariantChecker())
-    var other = try Simulation.formed(managers: 3, workers: 0, seed: 9)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 9, checker: InvariantChecker())
+    var other = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 9)
     // Two copies of one swarm that elect different leaders in the same term make a world that no swarm may come to.
     #expect(lab.checker?.violations.isEmpty == true)
     lab.apply(.kill(HostID(0)))

@@ -11,7 +11,7 @@ import Testing
 @Suite struct LawTests {
   /// A swarm's record and the log that is fed to it.
   struct Rig {
-    var record = SwarmRecord.empty
+    var record = SwarmCheckerState.empty
     private var index: UInt64 = 0
 
     init(_ changes: [StoreChange] = []) { _ = commit(changes) }
@@ -264,7 +264,7 @@ import Testing
     var cluster = Cluster()
     cluster.spec.taskHistoryRetentionLimit = 2
     var rig = Rig(basis + [.putCluster(Shared(cluster))])
-    rig.record.noteLeader(RaftID(1), term: 1, at: .zero)
+    rig.record.recordLeader(RaftID(1), term: 1, at: .zero)
     for n in 1...4 {
       var ended = Self.placed(Self.task(n, of: web), on: here, n == 4 ? .running : .failed)
       ended.meta.createdAt = .zero + .seconds(1)

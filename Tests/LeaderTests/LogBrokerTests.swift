@@ -89,8 +89,8 @@ import Testing
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(), ref: CallRef(7), in: rig.store)
     rig.component.publish([], isDone: true, for: 7, from: nodeID(1))
-    rig.component.hangUp(CallRef(101))
-    rig.component.hangUp(CallRef(102))
+    rig.component.handleDisconnect(CallRef(101))
+    rig.component.handleDisconnect(CallRef(102))
     #expect(Self.heard(&rig) == [Self.incomplete + "node \(nodeID(2)) disconnected unexpectedly"])
   }
 
@@ -106,7 +106,7 @@ import Testing
     rig.commit([.put(Self.task(4, on: 3, state: .assigned))])
     #expect(Self.told(&rig) == [], "node 3 knows already")
     for node in 1...3 { rig.component.publish([], isDone: true, for: 7, from: nodeID(node)) }
-    rig.component.hangUp(CallRef(101))
+    rig.component.handleDisconnect(CallRef(101))
     #expect(Self.heard(&rig) == [])
   }
 
@@ -114,7 +114,7 @@ import Testing
     var rig = Self.swarm()
     rig.component.subscribe(Self.selector(follow: true), ref: CallRef(7), in: rig.store)
     _ = Self.told(&rig)
-    rig.component.hangUp(CallRef(7))
+    rig.component.handleDisconnect(CallRef(7))
     #expect(Self.told(&rig) == ["1-7", "2-7"])
     rig.component.publish([Self.line(1, "late")], isDone: false, for: 7, from: nodeID(1))
     #expect(Self.heard(&rig) == [])

@@ -63,9 +63,9 @@ struct DelayedStartsTests {
   func lostNode() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
-    starts.lost(NodeID(raw: 8))
+    starts.handleNodeLost(NodeID(raw: 8))
     #expect(!starts.hasDue)
-    starts.lost(NodeID(raw: 7))
+    starts.handleNodeLost(NodeID(raw: 7))
     #expect(drain(&starts) == [new])
   }
 

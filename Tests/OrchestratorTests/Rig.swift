@@ -97,9 +97,9 @@ struct Rig {
   private mutating func commit(_ changes: [StoreChange], by author: Int?) {
     if let author {
       if author == leaders.count {
-        platform.written(in: store, at: now)
+        platform.didCommitWrite(in: store, at: now)
       } else {
-        leaders[author].written(in: store, at: now)
+        leaders[author].didCommitWrite(in: store, at: now)
       }
     }
     // `store` holds the whole commit before anybody hears of its first change.

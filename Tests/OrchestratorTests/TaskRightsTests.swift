@@ -27,7 +27,7 @@ import Testing
       for from in TaskState.allCases {
         for to in TaskState.allCases where to != from {
           let may = row[from]?.contains(to) ?? false
-          #expect(writer.rights.mayMove(from: from, to: to) == may, "\(writer): \(from) to \(to)")
+          #expect(writer.permissions.allowsTransition(from: from, to: to) == may, "\(writer): \(from) to \(to)")
         }
       }
     }

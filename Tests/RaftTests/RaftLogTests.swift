@@ -98,7 +98,7 @@ import Testing
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {
         let place = (1...max(index, 1)).last { $0 <= index && terms[Int($0) - 1] <= term }
-        let found = log.lastPlace(upTo: index, termAtMost: term)
+        let found = log.findConflictByTerm(upTo: index, termAtMost: term)
         #expect(found.index == place ?? 0 && found.term == (place.map { terms[Int($0) - 1] } ?? 0))
       }
     }

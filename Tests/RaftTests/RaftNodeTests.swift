@@ -85,8 +85,8 @@ import Testing
     var member = Lone(of: 3)
     member.node.membership = RaftMembership(members: [RaftMember(id: 2, payload: nil)], removed: [8])
     let vote = Message.Kind.vote(lastIndex: 1, lastTerm: 1, isTransfer: false)
-    func reception(_ from: RaftID, _ to: RaftID, _ kind: Message.Kind) -> RaftReception {
-      member.node.reception(of: Message(from: from, to: to, term: 5, kind: kind))
+    func reception(_ from: RaftID, _ to: RaftID, _ kind: Message.Kind) -> RaftMessageDisposition {
+      member.node.disposition(of: Message(from: from, to: to, term: 5, kind: kind))
     }
     #expect(reception(8, 1, .heartbeatReply) == .senderIsRemoved)
     #expect(reception(2, 3, .heartbeatReply) == .misaddressed)
@@ -108,8 +108,8 @@ import Testing
   @Test("the last voter cannot be removed, and a removed leader takes no proposals") func lastVoter() {
     var member = Lone(of: 1, term: 1)
     member.becomeLeader()
-    #expect(member.step(.proposeChange(RaftChange(.remove, 1), nil, size: 0)) == .dropped)
-    #expect(member.step(.proposeChange(RaftChange(.add, 2), nil, size: 0)) == .appended(index: 2, term: 2))
+    #expect(member.step(.proposeChange(RaftMembershipChange(.remove, 1), nil, size: 0)) == .dropped)
+    #expect(member.step(.proposeChange(RaftMembershipChange(.add, 2), nil, size: 0)) == .appended(index: 2, term: 2))
     member.drain()
     #expect(member.node.voters == [1, 2])
   }
@@ -124,7 +124,7 @@ import Testing
     member.step(.transferLeadership(to: 2))
     #expect(member.node.transferee == 2 && !member.node.isReadyForProposals)
     #expect(member.propose("late") == .dropped)
-    #expect(member.step(.proposeChange(RaftChange(.remove, 3), nil, size: 0)) == .dropped)
+    #expect(member.step(.proposeChange(RaftMembershipChange(.remove, 3), nil, size: 0)) == .dropped)
     #expect(member.node.status.lastIndex == last)
     // The heir says nothing for an election timeout.
     for _ in 0..<10 {
@@ -149,7 +149,7 @@ import Testing
 
   @Test("a member with a committed change that is not applied does not campaign") func unappliedChange() {
     var member = Lone(of: 3, term: 1)
-    let change = Entry(term: 1, index: 1, kind: .change(RaftChange(.add, 4)))
+    let change = Entry(term: 1, index: 1, kind: .change(RaftMembershipChange(.add, 4)))
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: [change], commit: 1)
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: append)))
     member.step(.campaign)

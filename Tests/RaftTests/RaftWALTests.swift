@@ -17,7 +17,7 @@ import Testing
     .hardState(RaftHardState(term: 2, vote: 1, commit: 3)),
     .entry(Entry(4, 2, "a")), .entry(Entry(5, 2, "b")), .entry(Entry(6, 2)),
     .hardState(RaftHardState(term: 3, vote: nil, commit: 4)),
-    .entry(RaftEntry(term: 3, index: 5, kind: .change(RaftChange(.remove, 1)), size: 4, payload: Shared(Note("bye")))),
+    .entry(RaftEntry(term: 3, index: 5, kind: .change(RaftMembershipChange(.remove, 1)), size: 4, payload: Shared(Note("bye")))),
     .truncation(after: 4),
     .entry(Entry(5, 3, "c")),
   ]
@@ -38,25 +38,25 @@ import Testing
   }
 
   @Test("a write-ahead log reads back what was written to it") func roundTrip() throws {
-    let (durable, whole) = try RaftWAL.read(RaftWAL.file(Self.records), of: Note.self)
-    #expect(whole == RaftWAL.file(Self.records).count)
+    let (durable, whole) = try RaftWAL.read(RaftWAL.encodeFile(Self.records), of: Note.self)
+    #expect(whole == RaftWAL.encodeFile(Self.records).count)
     #expect(describe(durable) == describe(sum(Self.records[...])))
     #expect(durable.entries.map(\.text) == ["4/2 \"a\"", "5/3 \"c\""] && durable.commit == 4)
     #expect(durable.snapshot?.payload?.value == Note("state"))
     // A tidied file says the same.
-    let tidy = try RaftWAL.read(RaftWAL.file(durable.records), of: Note.self).durable
+    let tidy = try RaftWAL.read(RaftWAL.encodeFile(durable.records), of: Note.self).durable
     #expect(describe(tidy) == describe(durable))
   }
 
   @Test("a write-ahead log truncated at any offset yields exactly its complete records") func tornAnywhere() throws {
     var ends: [Int] = []
-    for count in 0...Self.records.count { ends.append(RaftWAL.file(Array(Self.records[..<count])).count) }
-    let bytes = RaftWAL.file(Self.records)
+    for count in 0...Self.records.count { ends.append(RaftWAL.encodeFile(Array(Self.records[..<count])).count) }
+    let bytes = RaftWAL.encodeFile(Self.records)
     for cut in 0..<bytes.count {
       let torn = Array(bytes[..<cut])
       let count = ends.lastIndex { $0 <= cut } ?? 0
       if count == 0 {
-        #expect(throws: RaftWAL.Damage.noOwner) { try RaftWAL.read(torn, of: Note.self) }
+        #expect(throws: RaftWAL.ReadError.noOwner) { try RaftWAL.read(torn, of: Note.self) }
       } else {
         let (durable, whole) = try RaftWAL.read(torn, of: Note.self)
         #expect(whole == ends[count] && describe(durable) == describe(sum(Self.records[..<count])))
@@ -65,8 +65,8 @@ import Testing
   }
 
   @Test("a flipped bit is noticed, unless it is in the last record, which then counts as torn") func bitRot() throws {
-    let bytes = RaftWAL.file(Self.records)
-    let last = RaftWAL.file(Array(Self.records.dropLast())).count
+    let bytes = RaftWAL.encodeFile(Self.records)
+    let last = RaftWAL.encodeFile(Array(Self.records.dropLast())).count
     for place in bytes.indices {
       var rotten = bytes
       rotten[place] ^= 1 << UInt8(place % 8)
@@ -78,23 +78,23 @@ import Testing
   }
 
   @Test("the version 1 binary format of the write-ahead log is unchanged") func goldenBytes() {
-    let bytes = RaftWAL.file([Record.owner(7), .hardState(RaftHardState(term: 2, vote: 1, commit: 300))])
+    let bytes = RaftWAL.encodeFile([Record.owner(7), .hardState(RaftHardState(term: 2, vote: 1, commit: 300))])
     let head = "5241465401" + "02000000fdffffff"
     #expect(hexText(bytes).hasPrefix(head) && hexText(bytes).hasSuffix("020201ac02") && bytes.count == 5 + 14 + 17)
     #expect(RaftEntry(4, 2, "a").archived() == [2, 4, 0, 2, 1, 1, 97])
   }
 
   @Test("a write-ahead log with another version, wrong magic bytes or a gap is rejected") func refusals() {
-    var bytes = RaftWAL.file(Self.records)
+    var bytes = RaftWAL.encodeFile(Self.records)
     bytes[4] = 2
-    #expect(throws: RaftWAL.Damage.notAWAL) { try RaftWAL.read(bytes, of: Note.self) }
-    #expect(throws: RaftWAL.Damage.notAWAL) { try RaftWAL.read(Array("hello".utf8), of: Note.self) }
-    let gap = RaftWAL.file([Record.owner(7), .entry(Entry(2, 1))])
-    #expect(throws: RaftWAL.Damage.outOfOrder(offset: 19)) { try RaftWAL.read(gap, of: Note.self) }
-    let stranger = RaftWAL.file([Record.owner(7), .owner(8)])
-    #expect(throws: RaftWAL.Damage.outOfOrder(offset: 19)) { try RaftWAL.read(stranger, of: Note.self) }
-    let orphan = RaftWAL.file([Record.entry(Entry(1, 1))])
-    #expect(throws: RaftWAL.Damage.outOfOrder(offset: 5)) { try RaftWAL.read(orphan, of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(bytes, of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(Array("hello".utf8), of: Note.self) }
+    let gap = RaftWAL.encodeFile([Record.owner(7), .entry(Entry(2, 1))])
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(gap, of: Note.self) }
+    let stranger = RaftWAL.encodeFile([Record.owner(7), .owner(8)])
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(stranger, of: Note.self) }
+    let orphan = RaftWAL.encodeFile([Record.entry(Entry(1, 1))])
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) { try RaftWAL.read(orphan, of: Note.self) }
   }
 
   @Test("a snapshot keeps the entries after it if the log agrees, and drops them if not")
@@ -115,8 +115,8 @@ import Testing
 
   @Test("forcing a new cluster removes the other members and adds the local one if it is missing")
   func forceNewCluster() throws {
-    let change = { (index: UInt64, action: RaftChange.Action, member: RaftID) in
-      Record.entry(Entry(term: 1, index: index, kind: .change(RaftChange(action, member))))
+    let change = { (index: UInt64, action: RaftMembershipChange.Action, member: RaftID) in
+      Record.entry(Entry(term: 1, index: index, kind: .change(RaftMembershipChange(action, member))))
     }
     let hard = Record.hardState(RaftHardState(term: 2, vote: 3, commit: 4))
     var durable = sum(
@@ -124,7 +124,7 @@ import Testing
         change(1, .add, 3), change(2, .add, 2), change(3, .add, 5), change(4, .remove, 2),
         .entry(Entry(5, 2, "uncommitted")), hard,
       ], owner: 9)
-    var file = RaftWAL.file(durable.records)
+    var file = RaftWAL.encodeFile(durable.records)
     RaftWAL.append(durable.forceNewCluster(payload: Shared(Note("me")), size: 2), to: &file)
     let read = try RaftWAL.read(file, of: Note.self).durable
     #expect(describe(read) == describe(durable) && read.commit == 7)

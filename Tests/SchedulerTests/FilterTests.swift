@@ -272,9 +272,9 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
   func verdicts(filter: FilterCase) throws {
     let rig = Rig(filter.changes(nodes: 2))
     let task = try #require(rig.task(1))
-    #expect(rig.component.verdicts(on: task).map(\.failed) == [filter.filter, filter.filter])
+    #expect(rig.component.filterResults(on: task).map(\.failed) == [filter.filter, filter.filter])
     let plain = SwarmTask()
     let expected: PlacementFilter? = filter.filter == .ready ? .ready : nil
-    #expect(rig.component.verdicts(on: plain).map(\.failed) == [expected, expected])
+    #expect(rig.component.filterResults(on: plain).map(\.failed) == [expected, expected])
   }
 }

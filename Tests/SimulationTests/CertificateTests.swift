@@ -16,7 +16,7 @@ import World
 
   /// A manager and two workers with certificates that live for an hour.
   private static func shortLived(seed: UInt64) throws -> Simulation {
-    var lab = try Simulation.formed(managers: 1, workers: 2, seed: seed)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: seed)
     let cluster = try JSON.parse(lab.send(EngineRequest("GET", "/swarm"), to: leader).body)
     let spec: JSON = [
       "Name": "default", "Raft": ["SnapshotInterval": 10_000, "ElectionTick": 10, "HeartbeatTick": 1],
@@ -39,7 +39,7 @@ import World
   }
 
   @Test("a rotation ends with every certificate from the new root and with new join tokens") func rotation() throws {
-    let before = try Simulation.formed(managers: 1, workers: 2, seed: 3).world.node(CertificateTests.leader).manager?
+    let before = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3).world.node(CertificateTests.leader).manager?
       .store
       .cluster?.value
     let lab = try CertificateTests.shortLived(seed: 3)

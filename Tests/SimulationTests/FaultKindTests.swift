@@ -17,7 +17,7 @@ import World
 
   /// One manager and two workers, with nginx on worker1 at port 8080.
   private func swarm(_ container: JSON = ["Image": "nginx"], managers: Int = 1) throws -> Simulation {
-    var lab = try Simulation.formed(managers: managers, workers: 2, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: managers, workers: 2, seed: 3)
     let spec: JSON = [
       "Name": "web", "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 8080]]],
       "TaskTemplate": ["ContainerSpec": container, "Placement": ["Constraints": ["node.hostname==worker1"]]],
@@ -128,7 +128,7 @@ import World
   @Test("a manager on a full disk stops when Raft's reserve is used up, and leads again after a restart") func fullLog()
     throws
   {
-    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 3, checker: nil)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 3, checker: nil)
     try chaos("fill-disk manager1", &lab)
     let data = JSON.string(Base64.text([UInt8](repeating: 65, count: 450_000)))
     let stored = try (1...200).prefix {
@@ -184,7 +184,7 @@ import World
 
   @Test("a label selector matches both node labels and engine labels") func labels() throws {
     let daemons: Table<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
-    var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3, daemons: daemons)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3, daemons: daemons)
     let node = try lab.call("GET", "/nodes/worker1", at: manager).json
     let spec: JSON = ["Role": "worker", "Availability": "active", "Labels": ["zone": "a"]]
     _ = try lab.call(

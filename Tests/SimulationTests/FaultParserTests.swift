@@ -89,7 +89,7 @@ import Testing
   }
 
   @Test("a link cut by two faults stays down until both are healed") func layers() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3)
     let (manager, worker) = (HostID(0), HostID(1))
     try apply("cut worker1", to: &lab)
     try apply("partition worker1 | manager1", to: &lab)
@@ -101,7 +101,7 @@ import Testing
   }
 
   @Test("a fault with a duration heals automatically, and not before it expires") func timed() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     try apply("cut worker1 --for 5s", to: &lab)
     try apply("kill manager1 --for 8s", to: &lab)
     lab.advance(by: .milliseconds(4_999))
@@ -115,7 +115,7 @@ import Testing
 
   @Test("a frozen worker is down after its heartbeats are missed, and Ready again with the same tasks when it resumes")
   func frozen() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     let worker = try #require(lab.world[HostID(1)].nodeID)
     func state(_ lab: Simulation) -> String? { lab.world[HostID(0)].store?.nodes[worker]?.value.status.state.word }
     try apply("freeze workers", to: &lab)
@@ -129,7 +129,7 @@ import Testing
   }
 
   @Test("a manager whose port is blocked loses its workers, which can still talk to each other") func ports() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 2, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3)
     try apply("block-port leader 2377", to: &lab)
     lab.advance(by: .seconds(40))
     let states = lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.word).sorted()
@@ -143,7 +143,7 @@ import Testing
 
   @Test("a slow link delays traffic both ways, a lossy one only sometimes, and both recover when healed")
   func badCables() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 1, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     try apply("slow worker1 300ms", to: &lab)
     let slow = try #require(lab.world.faults.active.first)
     #expect(lab.world.effect(of: slow).text == "all takes 300ms longer each way")
@@ -164,7 +164,7 @@ import Testing
   }
 
   @Test("the leader, followers, workers and task selectors resolve against the current state") func roles() throws {
-    var lab = try Simulation.formed(managers: 3, workers: 1, seed: 3)
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 3)
     var targets = FaultTargets(lab.world)
     let leader = try #require(lab.leader)
     #expect(try targets.hosts("leader") == [leader] && targets.hosts("followers").count == 2)

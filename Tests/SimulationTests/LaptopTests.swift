@@ -15,7 +15,7 @@ import World
 
   @Test("a lab's nodes appear as laptop containers running since the lab started, without affecting the swarm")
   func adopted() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 2, seed: 7)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 7)
     #expect(!lab.world.hasLaptop)
     lab.advance(by: .seconds(60))
     #expect(try containers(in: &lab) == ["/manager1 running", "/worker1 running", "/worker2 running"])
@@ -27,7 +27,7 @@ import World
 
   @Test("a machine's state changes are mirrored in its container, and vice versa")
   func bothWays() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 1, seed: 7)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 7)
     lab.apply(.kill(HostID(1)))
     lab.advance(by: .seconds(1))
     #expect(try containers(in: &lab) == ["/manager1 running", "/worker1 exited"])
@@ -42,7 +42,7 @@ import World
   @Test(
     "a machine that was added is there after a restart, with its swarm and its container; one that was removed is not")
   func kept() throws {
-    var lab = try Simulation.formed(managers: 1, workers: 0, seed: 7)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 7)
     for name in ["one", "two"] {
       let made = try lab.call(
         "POST", "/containers/create?name=\(name)",

@@ -10,7 +10,7 @@ import World
   func forcedNewCluster() throws {
     var longest = Duration.zero
     for seed: UInt64 in 1...40 where longest <= .seconds(20) {
-      var lab = try Simulation.formed(managers: 3, workers: 0, seed: seed)
+      var lab = try Simulation.makeSwarm(managers: 3, workers: 0, seed: seed)
       // With a log that is not applied in one piece, the survivor waits out its election timeout.
       let config: JSON = ["Name": "long", "Data": .string(String(repeating: "A", count: 100_000))]
       _ = try lab.call("POST", "/configs/create", config, at: HostID(0))

@@ -8,7 +8,7 @@ import World
 @Suite struct TraceHashTests {
   private let world: World
 
-  init() throws { world = try Simulation.formed(managers: 1, workers: 2, seed: 7).world }
+  init() throws { world = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 7).world }
 
   private func accepting(_ input: Input) -> World {
     var copy = world

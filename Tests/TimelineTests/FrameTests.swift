@@ -6,7 +6,7 @@ import World
 @testable import Timeline
 
 @Suite struct FrameTests {
-  private static let kinds: [Scene.Kind] = [
+  private static let kinds: [DashboardScene.Kind] = [
     .nodes, .members, .services, .tasks, .networks, .faults, .obstacles, .beliefs,
   ]
 
@@ -24,7 +24,7 @@ import World
       let verb = ["kill", "power-cut", "freeze", "cut"][dice.int(in: 0..<4)]
       try lab.chaos("\(verb) one(all) --for \(dice.int(in: 5..<50))s")
       lab.wait(seconds: Int64(dice.int(in: 25..<40)))
-      let fresh = [TimelineRecorder(lab.world).whole(at: lab.world.now)]
+      let fresh = [TimelineRecorder(lab.world).fullFrame(at: lab.world.now)]
       for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
     }
     #expect(lab.world.traceHash == lab.twin.traceHash)
@@ -53,7 +53,7 @@ import World
     try lab.deploy(replicas: 5)
     try lab.chaos("kill managers")
     lab.wait(seconds: 5)
-    let fresh = [TimelineRecorder(lab.world).whole(at: lab.world.now)]
+    let fresh = [TimelineRecorder(lab.world).fullFrame(at: lab.world.now)]
     for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
   }
 
@@ -63,7 +63,7 @@ import World
     try lab.deploy()
     let count = lab.frames.count
     lab.wait(seconds: 120)
-    #expect(lab.frames.count == count && lab.chronicler.eventsUntilNews(in: lab.world) == nil)
+    #expect(lab.frames.count == count && lab.chronicler.eventsUntilNextNotable(in: lab.world) == nil)
   }
 
   @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")
@@ -73,7 +73,7 @@ import World
     lab.run("load http://worker2:8080/ --rate 5 --for 60s")
     lab.wait(seconds: 61)
     for (limit, isShortened) in [(150, false), (10, true)] {
-      var film = Film(opening: lab.frames[0], limit: limit)
+      var film = TimelineRecording(opening: lab.frames[0], limit: limit)
       for frame in lab.frames.dropFirst() { film.append(frame) }
       #expect(film.all.dropFirst().reduce(0) { $0 + $1.weight } <= limit && film.hasLostBeginning == isShortened)
       #expect(isShortened || film.all.requests("answered") == 300)

@@ -15,19 +15,19 @@ struct Onlooker {
   private(set) var twin: World
   private(set) var chronicler: TimelineRecorder
   /// The first scene, and all frames since.
-  private(set) var frames: [Frame]
+  private(set) var frames: [TimelineFrame]
   private var lastRequest: UInt64 = 1_000_000
 
   init(seed: UInt64 = 1) throws {
-    world = try Simulation.formed(managers: 3, workers: 2, seed: seed, checker: nil).world
+    world = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: nil).world
     (twin, chronicler) = (world, TimelineRecorder(world))
-    frames = [chronicler.whole(at: world.now)]
+    frames = [chronicler.fullFrame(at: world.now)]
   }
 
   var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }
 
   /// Returns the rows of a kind, as a client has them after applying all frames.
-  func rows(_ kind: Scene.Kind) -> Table<String, JSON> { frames.rows(kind) }
+  func rows(_ kind: DashboardScene.Kind) -> Table<String, JSON> { frames.rows(kind) }
 
   /// Returns the last event message that contains this text, preceded by the messages of its causes.
   func story(of words: String) throws -> [String] {
@@ -91,9 +91,9 @@ struct Onlooker {
   }
 }
 
-extension [Frame] {
+extension [TimelineFrame] {
   /// Returns the rows of a kind after applying all frames.
-  func rows(_ kind: Scene.Kind) -> Table<String, JSON> {
+  func rows(_ kind: DashboardScene.Kind) -> Table<String, JSON> {
     Table((joined(atMost: 1)[0].rows[kind] ?? Table()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
   }
 

@@ -46,7 +46,7 @@ struct Worker {
   /// The connection to the manager breaks; the agent finds another one by itself.
   mutating func disconnect() {
     var out = Outbox<AgentOrder>()
-    agent.disconnected(at: now, dice: &dice, into: &out)
+    agent.handleDisconnected(at: now, dice: &dice, into: &out)
     obey(&out)
   }
 
@@ -101,7 +101,7 @@ struct Worker {
       var notices = Outbox<EngineNotice>()
       engine.advance(to: now, into: &notices)
       var out = Outbox<AgentOrder>()
-      for notice in notices.drain() { agent.noticed(notice, at: now, engine: &engine, dice: &dice, into: &out) }
+      for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, dice: &dice, into: &out) }
       agent.wakeTasks(at: now, engine: &engine, into: &out)
       agent.wakeSession(at: now, dice: &dice, into: &out)
       obey(&out)
@@ -115,7 +115,7 @@ struct Worker {
       case .connect:
         if !isManagerUp { continue }
         var next = Outbox<AgentOrder>()
-        agent.connected(at: now, into: &next)
+        agent.handleConnected(at: now, into: &next)
         obey(&next)
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
       case .record(let bytes): disk.append(bytes)
@@ -125,7 +125,7 @@ struct Worker {
     }
   }
 
-  private mutating func serve(_ activity: AgentSession.Activity, _ call: DispatcherCall) {
+  private mutating func serve(_ activity: AgentSession.CallKind, _ call: DispatcherCall) {
     switch call {
     case .session:
       registrations += 1
@@ -149,11 +149,11 @@ struct Worker {
     }
   }
 
-  private mutating func answer(_ activity: AgentSession.Activity, _ reply: DispatcherReply) {
+  private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
     var orders = Outbox<AgentSession.Order>()
-    agent.answered(activity, reply, at: now, dice: &dice, into: &orders)
+    agent.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
     var out = Outbox<AgentOrder>()
-    agent.heed(&orders, at: now, engine: &engine, into: &out)
+    agent.perform(&orders, at: now, engine: &engine, into: &out)
     obey(&out)
   }
 

@@ -13,7 +13,7 @@ extension InProcessBackend {
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let words):
-      defer { simulation.collect() }
+      defer { simulation.collectOutputs() }
       do { return .fault(try simulation.inject(words)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHead] + FaultParser.listing(of: simulation.world))

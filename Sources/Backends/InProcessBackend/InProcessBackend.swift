@@ -27,7 +27,7 @@ package final class InProcessBackend: ClusterBackend {
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
-  package convenience init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(FormingFailure) {
+  package convenience init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(SwarmSetupError) {
     let nodes = document.nodes.all.map {
       WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
@@ -39,14 +39,14 @@ package final class InProcessBackend: ClusterBackend {
 
   package init(
     _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, shelf: PersonaShelf, checker: InvariantChecker? = nil,
-    recorder: Recorder? = nil
-  ) throws(FormingFailure) {
+    recorder: TraceRecorder? = nil
+  ) throws(SwarmSetupError) {
     var plan = WorldPlan(seed: seed, nodes: nodes)
     plan.engine = shelf.engine
     plan.engine.commands = .docker
     (simulation, firstNodeNames) = (Simulation(plan, checker: checker), nodes.map(\.name))
     simulation.recorder = recorder
-    if managers > 0 { try simulation.form(managers: managers) }
+    if managers > 0 { try simulation.setUpSwarm(managers: managers) }
   }
 
   /// Restores a snapshot of the simulation, and resumes the clock.

@@ -75,13 +75,13 @@ package struct StormCommand: ParsableArguments {
   }
 
   private func raise(_ plan: StormPlan) throws -> StormReport {
-    do throws(FormingFailure) {
+    do throws(SwarmSetupError) {
       var storm = try Storm(plan)
       return storm.run()
     } catch { throw ValidationError("the swarm could not be formed: \(error.reason)") }
   }
 
   private func smallest(_ plan: StormPlan) throws -> StormPlan? {
-    do throws(FormingFailure) { return try Storm.smallest(plan) } catch { return nil }
+    do throws(SwarmSetupError) { return try Storm.smallest(plan) } catch { return nil }
   }
 }

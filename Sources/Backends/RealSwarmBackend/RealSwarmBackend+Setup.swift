@@ -76,7 +76,7 @@ extension RealSwarmBackend {
     if members.contains(where: \.engine.wasInSwarm) { return try checkSwarm(managers: managers) }
     ledger?.joined.formUnion(members.map(\.engine.name))
     var client = FormingRequests(backend: self)
-    do { try Forming(members.map { ($0.name, $0.realAddress) }, managers: managers).run(through: &client) } catch {
+    do { try SwarmSetup(members.map { ($0.name, $0.realAddress) }, managers: managers).run(through: &client) } catch {
       throw failure ?? .refused("the lab's swarm could not be formed: \(error.reason)")
     }
   }
@@ -95,15 +95,15 @@ extension RealSwarmBackend {
   }
 }
 
-private struct FormingRequests: FormingClient {
+private struct FormingRequests: SwarmSetupClient {
   let backend: RealSwarmBackend
 
-  func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
+  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
     backend.failure == nil ? try? backend.members[node].engine.send(request) : nil
   }
 
-  func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    requests.map { ask($0.node, $0.request) }
+  func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
+    requests.map { sendAndWait($0.node, $0.request) }
   }
   func pause() { backend.scheduler.wait(atMost: .milliseconds(50)) { backend.failure != nil } }
 }

@@ -56,7 +56,7 @@ import World
   }
 
   private static func events(_ seed: UInt64) throws {
-    let lab = try StandardHistory.run(seed: seed, recorder: Recorder())
+    let lab = try StandardHistory.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 

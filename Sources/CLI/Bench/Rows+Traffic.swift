@@ -33,7 +33,7 @@ extension Rows {
 
   /// Measures the seconds taken by 2,000 requests, each on a new connection.
   static func requests(workers: Int) throws -> Double {
-    var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: workers, seed: 1, checker: nil)
     let service: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],
       "Mode": ["Replicated": ["Replicas": .int(Int64(workers + 1))]],

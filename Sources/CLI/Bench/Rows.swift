@@ -24,7 +24,7 @@ enum Rows {
       Table.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) { try measure() / per }
     }
     func ready(_ managers: Int, _ workers: Int) throws -> Double {
-      try Clock.time { _ = try Simulation.formed(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
+      try Clock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
     }
     func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> Table.Row {
       Table.Row(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
@@ -93,7 +93,7 @@ enum Rows {
 
   /// Returns a swarm running the given number of replicas of one service.
   private static func running(_ replicas: Int, workers: Int) throws -> Simulation {
-    var lab = try Simulation.formed(managers: 1, workers: workers, seed: 1, checker: nil)
+    var lab = try Simulation.makeSwarm(managers: 1, workers: workers, seed: 1, checker: nil)
     _ = try lab.call("POST", "/services/create", service("web", replicas: replicas), at: HostID(0))
     var runs = false
     while !runs {
@@ -108,9 +108,9 @@ enum Rows {
   private static var memoryPerWorker: Double {
     get throws {
       let before = Clock.resident ?? 0
-      let small = try Simulation.formed(managers: 1, workers: 10, seed: 1, checker: nil)
+      let small = try Simulation.makeSwarm(managers: 1, workers: 10, seed: 1, checker: nil)
       let middle = Clock.resident ?? 0
-      let large = try Simulation.formed(managers: 1, workers: 1_010, seed: 1, checker: nil)
+      let large = try Simulation.makeSwarm(managers: 1, workers: 1_010, seed: 1, checker: nil)
       let after = Clock.resident ?? 0
       precondition(small.now < large.now + .seconds(3_600))
       return Double((after - middle) - (middle - before)) / 1_000
@@ -131,7 +131,7 @@ enum Rows {
 
   private static var replicas: Double {
     get throws {
-      let idle = try Simulation.formed(managers: 1, workers: 3, seed: 1, checker: nil)
+      let idle = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
       return try best(of: 3) {
         var lab = idle
         _ = try lab.call("POST", "/services/create", service("web", replicas: 200), at: HostID(0))
@@ -157,13 +157,13 @@ enum Rows {
   }
 
   private static func idle(_ span: Duration, managers: Int, workers: Int) throws -> Double {
-    var lab = try Simulation.formed(managers: managers, workers: workers, seed: 1, checker: nil)
+    var lab = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
     return try Clock.time { lab.advance(by: span) }.wall
   }
 
   private static var failover: Double {
     get throws {
-      let healthy = try Simulation.formed(managers: 3, workers: 0, seed: 3, checker: nil)
+      let healthy = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 3, checker: nil)
       return try best(of: 5) {
         var lab = healthy
         lab.apply(.kill(HostID(0)))
@@ -185,7 +185,7 @@ enum Rows {
 
   private static var creation: Double {
     get throws {
-      var lab = try Simulation.formed(managers: 1, workers: 3, seed: 1, checker: nil)
+      var lab = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
       return try median(
         (0..<50).map { number in
           try Clock.time {
@@ -208,7 +208,7 @@ enum Rows {
 
   private static var snapshots: Double {
     get throws {
-      let start = try Simulation.formed(managers: 3, workers: 997, seed: 1, checker: nil)
+      let start = try Simulation.makeSwarm(managers: 3, workers: 997, seed: 1, checker: nil)
       var plain = start
       let without = try Clock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
       var kept: [Simulation] = []

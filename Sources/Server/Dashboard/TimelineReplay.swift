@@ -20,7 +20,7 @@ public struct TimelineReplay {
     // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
     let reached = instant ?? TimelineReplay.reached(in: folder, plan)
     let past = try PastEpoch(folder, plan)
-    var film = Film(opening: past.world.scene())
+    var film = TimelineRecording(opening: past.world.scene())
     let replay = Replay(world: past.world, build: past.journal.header.build, report: report) {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }

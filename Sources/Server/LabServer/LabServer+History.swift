@@ -69,7 +69,7 @@ extension LabServer {
 
   func scene(_ connection: HTTPConnection) {
     let world = world.simulation.world
-    answer(connection, Array(TimelineRecorder(world).whole(at: world.now).json.text.utf8))
+    answer(connection, Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
   }
 
   func specs(_ connection: HTTPConnection) {
@@ -78,7 +78,7 @@ extension LabServer {
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {
-    do throws(UnknownSubject) {
+    do throws(UnknownSubjectError) {
       answer(connection, Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
     } catch { refuse(connection, 404, error.message) }
   }

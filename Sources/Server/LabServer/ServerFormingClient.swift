@@ -5,12 +5,12 @@ import SimBase
 import Simulation
 
 /// Sends the requests that form a new lab's swarm, running the world at full speed before any client connects.
-struct ServerFormingClient: FormingClient {
+struct ServerFormingClient: SwarmSetupClient {
   let server: LabServer
 
-  func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.ask(node, request) }
+  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.ask(node, request) }
 
-  func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
+  func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     server.askAll(requests, patience: .seconds(120))
   }
 
@@ -24,8 +24,8 @@ extension LabServer {
     isForming = true
     defer { isForming = false }
     var endpoint = ServerFormingClient(server: self)
-    do throws(FormingFailure) {
-      try Forming(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers).run(through: &endpoint)
+    do throws(SwarmSetupError) {
+      try SwarmSetup(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers).run(through: &endpoint)
     } catch {
       throw .refused(error.reason)
     }

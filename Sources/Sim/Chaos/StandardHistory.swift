@@ -11,9 +11,9 @@ import World
 public enum StandardHistory {
   /// Runs three managers and two workers for 150 virtual seconds, and returns the final simulation.
   public static func run(
-    seed: UInt64, checker: InvariantChecker? = nil, recorder: Recorder? = nil
-  ) throws(FormingFailure) -> Simulation {
-    var lab = try Simulation.formed(managers: 3, workers: 2, seed: seed, checker: checker, recorder: recorder)
+    seed: UInt64, checker: InvariantChecker? = nil, recorder: TraceRecorder? = nil
+  ) throws(SwarmSetupError) -> Simulation {
+    var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: checker, recorder: recorder)
     attempt("POST", "/services/create", service(replicas: 4), of: &lab)
     lab.advance(by: .seconds(10))
     let first = lab.leader ?? HostID(0)

@@ -7,7 +7,7 @@ extension Storm {
   /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
-  public static func smallest(_ plan: StormPlan) throws(FormingFailure) -> StormPlan? {
+  public static func smallest(_ plan: StormPlan) throws(SwarmSetupError) -> StormPlan? {
     guard let wanted = try outcome(plan) else { return nil }
     var best = plan
     var kept = plan.only ?? Array(1...plan.steps)
@@ -31,7 +31,7 @@ extension Storm {
 
   /// Runs a storm and returns the first violated invariant, an empty string if the swarm does not recover, or nil if
   /// clean.
-  private static func outcome(_ plan: StormPlan) throws(FormingFailure) -> String? {
+  private static func outcome(_ plan: StormPlan) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()
     return report.isClean ? nil : report.violations.first?.invariant.rawValue ?? ""

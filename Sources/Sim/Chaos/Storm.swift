@@ -44,9 +44,9 @@ public struct Storm: Sendable {
   var visits: [RequestID] = []
 
   /// Forms a swarm and creates its initial services.
-  public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(FormingFailure) {
+  public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(SwarmSetupError) {
     self.plan = plan
-    lab = try Simulation.formed(managers: plan.managers, workers: plan.workers, seed: plan.seed, checker: checker)
+    lab = try Simulation.makeSwarm(managers: plan.managers, workers: plan.workers, seed: plan.seed, checker: checker)
     report = StormReport(plan)
     users.startsFirst = plan.startsFirst
     users.isWide = plan.isWide
@@ -97,7 +97,7 @@ public struct Storm: Sendable {
   public mutating func heal() {
     while let last = broken.popLast() { mend(last) }
     for brief in lab.world.faults.active { lab.apply(.mend(brief.id)) }
-    lab.sweep()
+    lab.checkAllInvariants()
     write("all is mended")
   }
 
@@ -114,14 +114,14 @@ public struct Storm: Sendable {
       users.repair(&lab)
       noteRescues()
       unmet = users.unmet(lab)
-      if unmet.isEmpty { unmet = Convergence.unmet(in: lab.world) }
+      if unmet.isEmpty { unmet = Convergence.unmetConditions(in: lab.world) }
       if unmet.isEmpty { unmet = lostRequests() }
     }
     // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
-      for fact in Convergence.unmet(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
+      for fact in Convergence.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
-    lab.sweep()
+    lab.checkAllInvariants()
     report.finish(lab, unmet: unmet, acknowledged: users.acknowledged, recovery: lab.now - start, diary: diary)
   }
 

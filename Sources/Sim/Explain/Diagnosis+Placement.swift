@@ -17,7 +17,7 @@ extension Diagnosis {
     }
     guard let stuck else { return }
     let obstacles = swarm.obstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
-    for obstacle in obstacles { note(obstacle.sentence) }
+    for obstacle in obstacles { addCause(obstacle.sentence) }
     let placement = stuck.spec.placement
     for obstacle in obstacles {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
@@ -70,13 +70,13 @@ extension Diagnosis {
     var flags: [String] = []
     if let memory = fitting(\.memoryBytes, least: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
-      note(
+      addCause(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
     if let cpus = fitting(\.nanoCPUs, least: 10_000_000) {
       let (each, most) = (Double(reserved.nanoCPUs) / 1e9, Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9)
-      note("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
+      addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
       flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
     }
     if flags.isEmpty { flags = reserved.generic.flatMap { ["--generic-resource-rm", $0.kind] } }

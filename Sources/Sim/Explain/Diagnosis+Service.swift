@@ -24,7 +24,7 @@ extension Diagnosis {
         "Task \(name) is \(task.status.state.word)\(node.map { " on \($0)" } ?? ""), and its desired state is "
         + "\(task.desiredState.word)\(error). \(state)"
     }
-    if tally.desired == 0 { note("It is scaled to 0 replicas.") }
+    if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
     let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isThere).sorted()
     let isShort = !tally.isFull || service.isUpdating
     examineMachines(hosts.filter { isShort || !world[$0].isUp })
@@ -52,14 +52,14 @@ extension Diagnosis {
     let done = tally.good.count { $0.spec == spec.task }
     let progress = "\(done) of \(tally.desired) tasks are new"
     if status.state == .paused || status.state == .rollbackPaused {
-      note("Its \(word) is paused, and goes on only with another update; \(progress): \(status.message).")
+      addCause("Its \(word) is paused, and goes on only with another update; \(progress): \(status.message).")
     } else if let next = tally.wanted.first(where: { $0.spec == spec.task && $0.status.state < .running }) {
-      note("Its \(word) waits for a new task to run, which is \(next.status.state.word); \(progress).")
+      addCause("Its \(word) waits for a new task to run, which is \(next.status.state.word); \(progress).")
     } else if config.delay > .zero, done < tally.desired {
-      note("Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress).")
+      addCause("Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress).")
       suggestUpdate(of: service, "--update-delay", "0s")
     } else {
-      note("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
+      addCause("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
       suggestUpdate(of: service, "--update-monitor", "5s")
     }
     examineFaults { if case .registry = $0 { true } else { false } }
@@ -80,13 +80,13 @@ extension Diagnosis {
     for (error, tasks) in groups.prefix(5) {
       let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.name) }).sorted()
       let what = error.isEmpty ? "the program ended with exit code 0, and a service's must keep running" : error
-      note("\(tasks.count) of its last tasks ended on \(nodes.inWords): \(what).")
+      addCause("\(tasks.count) of its last tasks ended on \(nodes.englishList): \(what).")
       suggest(forError: error, of: service, in: swarm)
     }
     if ended.isEmpty || tally.wanted.count(where: { !$0.status.state.isTerminal }) >= tally.desired { return }
     if let policy = spec.task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0 {
       let limit = policy.maxAttempts.flatMap { $0 > 0 ? ", at most \($0) attempts" : nil } ?? ""
-      note("Its restart policy (\(policy.condition.word)\(limit)) makes no new task.")
+      addCause("Its restart policy (\(policy.condition.word)\(limit)) makes no new task.")
       suggestUpdate(of: service, "--force")
     }
   }
@@ -115,7 +115,7 @@ extension Diagnosis {
     if error.includes("unhealthy") { suggestUpdate(of: service, "--no-healthcheck") }
     if error.includes("logging driver") { suggestUpdate(of: service, "--log-driver", "json-file") }
     if error.includes("(137)"), let limit = task.resources?.limits?.memoryBytes, limit > 0 {
-      note("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
+      addCause("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
       suggestUpdate(of: service, "--limit-memory", "0")
     }
   }
@@ -128,10 +128,10 @@ extension Diagnosis {
     ]
     for (state, reason) in waits {
       let count = tally.wanted.count { $0.status.state == state }
-      if count > 0 { note("\(count) \(count == 1 ? "task waits" : "tasks wait") \(reason).") }
+      if count > 0 { addCause("\(count) \(count == 1 ? "task waits" : "tasks wait") \(reason).") }
     }
     if tally.wanted.contains(where: { $0.status.state == .ready }), service.spec.value.task.restartDelay > .minutes(1) {
-      note("Its restart delay is \(service.spec.value.task.restartDelay).")
+      addCause("Its restart delay is \(service.spec.value.task.restartDelay).")
       suggestUpdate(of: service, "--restart-delay", "5s")
     }
     if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, "--no-healthcheck") }

@@ -14,12 +14,12 @@ struct Diagnosis {
   var name: String = ""
   var state: String = ""
   private(set) var causes: [String] = []
-  private(set) var remedies: [[Step]] = []
+  private(set) var remedies: [[RemedyStep]] = []
   let world: World
   /// The node on which docker commands are to run.
   private var manager: String?
 
-  init(of subject: Subject, in world: World) {
+  init(of subject: ExplanationSubject, in world: World) {
     self.world = world
     let swarms = TimelineRecorder(world).swarms(in: world)
     switch subject {
@@ -34,8 +34,8 @@ struct Diagnosis {
     }
   }
 
-  mutating func note(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
-  mutating func suggest(_ steps: [Step]) { if !remedies.contains(steps) { remedies.append(steps) } }
+  mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
+  mutating func suggest(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
   /// Suggests a docker command on the leader, if there is one.
   mutating func suggestDocker(_ words: [String]) {
@@ -68,18 +68,18 @@ struct Diagnosis {
     guard let swarm, let node = Self.member(host, in: swarm) else { return }
     state = "Node \(name) is a \(node.role.word): \(node.status.state.word), \(node.spec.availability.word)."
     if node.status.state != .ready {
-      note("The leader has it as \(node.status.state.word): \(node.status.message).")
+      addCause("The leader has it as \(node.status.state.word): \(node.status.message).")
       // The cause of the missing heartbeats may be on the managers' side.
       examineMachines(managers(of: swarm))
     }
     if node.spec.availability != .active {
-      note("Its availability is \(node.spec.availability.word), so it gets no new tasks.")
+      addCause("Its availability is \(node.spec.availability.word), so it gets no new tasks.")
       suggestUpdate(of: node, "--availability", "active", in: swarm)
     }
   }
 
   private mutating func suggestJoining(_ host: HostID, _ swarm: SwarmRows?) {
-    note("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
+    addCause("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
     let leader = manager.flatMap(world.host(named:))
     guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
       if swarm == nil {
@@ -95,18 +95,18 @@ struct Diagnosis {
   mutating func examineMachines(_ hosts: [HostID]) {
     let off = hosts.filter { !world.isOn($0) }.map(world.name)
     if !off.isEmpty {
-      note("\(off.inWords) \(off.count == 1 ? "is" : "are") switched off.")
+      addCause("\(off.englishList) \(off.count == 1 ? "is" : "are") switched off.")
       suggest([.chaos(["restart"] + off)])
     }
     for host in hosts where world.isOn(host) {
       let name = world.name(of: host)
       if !world[host].isUp {
-        note("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
+        addCause("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
         suggest([.command(on: name, ["systemctl", "start", "docker"])])
       } else if world[host].localState == .locked {
-        note("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
+        addCause("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
       } else if case .error(let reason) = world[host].localState {
-        note("\(name) cannot get into its swarm: \(reason).")
+        addCause("\(name) cannot get into its swarm: \(reason).")
       }
     }
     let involved = Set(hosts)
@@ -118,10 +118,10 @@ struct Diagnosis {
     for active in faults.prefix(5) {
       let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
       let words = FaultParser.words(for: active.fault, in: world)
-      note("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
+      addCause("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
       suggest([.chaos(["heal", active.id.description])])
     }
-    if faults.count > 5 { note("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
+    if faults.count > 5 { addCause("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
     if faults.count > 1 { suggest([.chaos(["heal", "all"])]) }
   }
 
@@ -139,7 +139,7 @@ struct Diagnosis {
     if running.count > count / 2, let leader = running.first(where: { world[$0].isLeading }) {
       return manager = world.name(of: leader)
     }
-    note(
+    addCause(
       "The swarm has no leader, so nothing is scheduled or changed: a quorum is \(count / 2 + 1) of \(count) managers "
         + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
     examineMachines(hosts)

@@ -9,15 +9,15 @@ public struct Explanation {
   private let diagnosis: Diagnosis
   private var isHealthy: Bool = false
   private var outlook: String
-  private var steps: [Step] = []
+  private var steps: [RemedyStep] = []
 
   /// Explains the service, task or node with this name or ID. The simulation is not changed.
-  public init(of name: String, in simulation: Simulation) throws(UnknownSubject) {
-    let subject = try Subject(name, in: simulation.world)
+  public init(of name: String, in simulation: Simulation) throws(UnknownSubjectError) {
+    let subject = try ExplanationSubject(name, in: simulation.world)
     diagnosis = Diagnosis(of: subject, in: simulation.world)
     outlook = "No command was tried: real containers do not run in a copy of the lab."
     if simulation.world.plan.engine.real != nil { return }
-    var trials = Trials(of: subject, from: simulation.scratchCopy)
+    var trials = RemedyTester(of: subject, from: simulation.scratchCopy)
     let goal = diagnosis.kind == "node" ? "the node is Ready and active" : "the service has all its tasks"
     if let wait = trials.run([]).recovery {
       isHealthy = wait == .zero
@@ -28,13 +28,13 @@ public struct Explanation {
     } else if trials.isExhausted {
       outlook = "The lab is too busy to try every remedy in a copy; none that was tried has helped."
     } else {
-      outlook = "In a copy of the lab, neither waiting \(Trials.patience.seconds) s nor a known command has helped."
+      outlook = "In a copy of the lab, neither waiting \(RemedyTester.patience.seconds) s nor a known command has helped."
     }
   }
 
   /// Returns only the causes, without trying any remedy.
   public static func causes(of name: String, in world: World) -> [String] {
-    (try? Subject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
+    (try? ExplanationSubject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
   }
 
   /// The explanation in the JSON format that docs/REWIND.md describes.

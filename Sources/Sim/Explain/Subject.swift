@@ -8,42 +8,42 @@ import Timeline
 import World
 
 /// The error for a name that matches no service, task or node, or is ambiguous.
-public struct UnknownSubject: Error {
+public struct UnknownSubjectError: Error {
   /// The error message, which lists the existing services and nodes.
   public let message: String
 }
 
 /// The service, task or node that `explain` examines.
-enum Subject {
+enum ExplanationSubject {
   /// A service, optionally with the task that the user asked about.
   case service(ServiceID, task: TaskID? = nil)
   case node(HostID)
 
   /// Finds the subject by name, or else by ID prefix.
-  init(_ name: String, in world: World) throws(UnknownSubject) {
+  init(_ name: String, in world: World) throws(UnknownSubjectError) {
     let swarms = TimelineRecorder(world).swarms(in: world)
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
     // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
       swarm.store.tasks.values.map { (task: $0.value, label: $0.value.label(on: $0.value.nodeID.map(swarm.name))) }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
-    func subject(_ task: SwarmTask) -> Subject? { task.serviceID.map { .service($0, task: task.id) } }
+    func subject(_ task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }
     let named =
-      services.first { $0.name == name }.map { Subject.service($0.id) }
-      ?? world.machines.first { world.name(of: $0) == name || world[$0].hostname == name }.map(Subject.node)
+      services.first { $0.name == name }.map { ExplanationSubject.service($0.id) }
+      ?? world.machines.first { world.name(of: $0) == name || world[$0].hostname == name }.map(ExplanationSubject.node)
       ?? tasks.first { $0.label == name || $0.task.name == name }.flatMap { subject($0.task) }
-    let byID: [Subject] =
+    let byID: [ExplanationSubject] =
       services.filter { $0.id.description.hasPrefix(name) }.map { .service($0.id) }
       + tasks.filter { $0.task.id.description.hasPrefix(name) }.compactMap { subject($0.task) }
       + swarms.flatMap { swarm in
-        swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(Subject.node)
+        swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(ExplanationSubject.node)
       }
     guard let found = named ?? (byID.count == 1 && name.count >= 3 ? byID[0] : nil) else {
-      let known = services.isEmpty ? "There is no service" : "Services: \(services.map(\.name).sorted().inWords)"
+      let known = services.isEmpty ? "There is no service" : "Services: \(services.map(\.name).sorted().englishList)"
       let nodes = world.machines.map(world.name)
-      throw UnknownSubject(
+      throw UnknownSubjectError(
         message:
-          "'\(name)' is no service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.inWords)."
+          "'\(name)' is no service, task or node of this lab. \(known); nodes: \(nodes.isEmpty ? "none" : nodes.englishList)."
       )
     }
     self = found

@@ -4,7 +4,7 @@ import Simulation
 import World
 
 /// One command of a remedy.
-enum Step: Equatable {
+enum RemedyStep: Equatable {
   case chaos([String])
   case command(on: String, [String])
   case wait(Duration)
@@ -22,8 +22,8 @@ enum Step: Equatable {
 }
 
 /// Tries remedies, each in a copy of the simulation. A remedy works if the subject becomes healthy and stays healthy.
-struct Trials {
-  private let subject: Subject
+struct RemedyTester {
+  private let subject: ExplanationSubject
   private let start: Simulation
   /// The remaining budget of simulation events, which is limited because the lab cannot respond while trials run.
   private var eventsLeft: Int = 1_500_000
@@ -32,12 +32,12 @@ struct Trials {
   static let patience: Duration = .minutes(3)
   private static let steadyTime: Duration = .minutes(1)
 
-  init(of subject: Subject, from start: Simulation) { (self.subject, self.start) = (subject, start) }
+  init(of subject: ExplanationSubject, from start: Simulation) { (self.subject, self.start) = (subject, start) }
 
   var isExhausted: Bool { eventsLeft <= 0 }
 
   /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
-  mutating func search(_ remedies: [[Step]]) -> (steps: [Step], recovery: Duration)? {
+  mutating func search(_ remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
     var (queue, seen) = (remedies, remedies)
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
       let steps = queue.removeFirst()
@@ -48,14 +48,14 @@ struct Trials {
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
       seen += uncovered
       // Managers that come back need time to elect a leader.
-      let pause: [Step] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
+      let pause: [RemedyStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
       queue += uncovered.map { steps + pause + $0 }
     }
     return nil
   }
 
   /// Runs a remedy. Returns the time until the subject was healthy, if ever, and the final world unless a step failed.
-  mutating func run(_ steps: [Step]) -> (recovery: Duration?, world: World?) {
+  mutating func run(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func spent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
     defer { eventsLeft -= spent() }
@@ -74,7 +74,7 @@ struct Trials {
 
 extension Simulation {
   /// Performs a step and returns whether it succeeded. Commands run as by `docker exec` in the node's container.
-  fileprivate mutating func perform(_ step: Step) -> Bool {
+  fileprivate mutating func perform(_ step: RemedyStep) -> Bool {
     switch step {
     case .chaos(let words): return (try? inject(words)) != nil
     case .wait(let span):

@@ -4,10 +4,10 @@ import SwarmModel
 import SwarmStore
 
 /// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
-extension SwarmRecord {
+extension SwarmCheckerState {
   func check(_ event: StoreEvent, at now: Instant, _ findings: inout Findings) {
     guard case .task(let old, let new?) = event else { return }
-    checkMove(from: old?.value, to: new.value, &findings)
+    checkTransition(from: old?.value, to: new.value, &findings)
     if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned {
       findings.placements += 1
       checkPlacement(new.value, at: now, &findings)
@@ -18,7 +18,7 @@ extension SwarmRecord {
   /// leader's own transaction checks the actual writer.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
-  private func checkMove(from old: SwarmTask?, to new: SwarmTask, _ findings: inout Findings) {
+  private func checkTransition(from old: SwarmTask?, to new: SwarmTask, _ findings: inout Findings) {
     guard let old else {
       if new.status.state != .new {
         findings.broken.append((.taskStates, "task \(new.name) was made \(new.status.state.word)"))
@@ -29,9 +29,9 @@ extension SwarmRecord {
     if old.nodeID != nil && new.nodeID != old.nodeID {
       let (node, other) = (old.nodeID?.description ?? "", new.nodeID?.description ?? "none")
       findings.broken.append((.taskNode, "task \(new.name) moved from node \(node) to \(other)"))
-    } else if let broken = TaskRights.brokenPromise(from: old, to: new) {
+    } else if let broken = TaskPermissions.violatedRule(from: old, to: new) {
       findings.broken.append((.taskStates, "task \(new.name): \(broken)"))
-    } else if !TaskWriter.allCases.contains(where: { $0.rights.mayMove(from: from, to: to) }) {
+    } else if !TaskWriter.allCases.contains(where: { $0.permissions.allowsTransition(from: from, to: to) }) {
       findings.broken.append((.taskMoves, "task \(new.name) went from \(from.word) to \(to.word)"))
     }
   }
@@ -41,7 +41,7 @@ extension SwarmRecord {
   ///
   /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
   /// too, and an update that finds a task of its own spec makes none.
-  mutating func checkPlace(_ place: Place, before: Int, made: [TaskID], _ findings: inout Findings) {
+  mutating func checkSlot(_ place: ServiceSlot, before: Int, made: [TaskID], _ findings: inout Findings) {
     guard var occupancy = places[place] else { return }
     defer { places[place] = occupancy.count == 0 ? nil : occupancy }
     let count = occupancy.tasks.count
@@ -50,9 +50,9 @@ extension SwarmRecord {
     for id in occupancy.tasks where excess > 0 && made.contains(id) {
       guard let task = store.tasks[id]?.value, let version = task.specVersion else { continue }
       let state = task.serviceID.flatMap { store.services[$0]?.value.updateStatus?.state }
-      let overlap = Occupancy.Overlap(version: version, isRollback: state == .rollbackStarted)
+      let overlap = SlotOccupancy.Overlap(version: version, isRollback: state == .rollbackStarted)
       guard !occupancy.overlaps.contains(overlap),
-        startsFirst(task) || tookAnEndedPlace(task)
+        startsFirst(task) || mayReplaceEndedGlobalTask(task)
       else { continue }
       occupancy.overlaps.append(overlap)
       excess -= 1
@@ -73,7 +73,7 @@ extension SwarmRecord {
   ///
   /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`worker`),
   /// `manager/orchestrator/global/global.go`.
-  private func tookAnEndedPlace(_ task: SwarmTask) -> Bool {
+  private func mayReplaceEndedGlobalTask(_ task: SwarmTask) -> Bool {
     task.desiredState == .ready && task.serviceSpec.value.mode == .global
   }
 
@@ -98,19 +98,19 @@ extension SwarmRecord {
     let name = "task \(task.name)"
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
     let node = store.nodes[id]?.value
-    let load = Load(on: id, beside: task, in: store)
-    let objections = node.map { load.objections(to: task, on: $0) } ?? ["its node does not exist"]
+    let load = NodeUsage(on: id, beside: task, in: store)
+    let objections = node.map { load.placementProblems(to: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
-    let halfPass = SwarmRecord.halfPass(commitTime: now - task.status.timestamp)
+    let halfPass = SwarmCheckerState.maxFirstStageDuration(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
-    if earlier.contains(where: { load.objections(to: task, on: $0.node.value).isEmpty }) { return }
+    if earlier.contains(where: { load.placementProblems(to: task, on: $0.node.value).isEmpty }) { return }
     let location = node.map { " on \($0.hostname)" } ?? ""
     findings.broken.append((.placement, "\(name)\(location): \(objections.joined(separator: ", "))"))
   }
 }
 
 /// The replicas and resources that a node's tasks use.
-private struct Load {
+private struct NodeUsage {
   private var replicas = 0
   private var nanoCPUs: Int64 = 0
   private var memoryBytes: Int64 = 0
@@ -134,7 +134,7 @@ private struct Load {
   }
 
   /// Returns the reasons why the task may not run on this node. The usage already includes the task itself.
-  func objections(to task: SwarmTask, on node: Node) -> [String] {
+  func placementProblems(to task: SwarmTask, on node: Node) -> [String] {
     var found: [String] = []
     if node.status.state != .ready { found.append("the node is \(node.status.state.word)") }
     if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.word)") }
@@ -153,14 +153,14 @@ private struct Load {
     if wanted.memoryBytes > 0 && memoryBytes > resources.memoryBytes {
       found.append("\(memoryBytes) of \(resources.memoryBytes) bytes of memory are reserved")
     }
-    for given in task.assignedGenericResources where !suffices(resources.generic, for: given) {
+    for given in task.assignedGenericResources where !hasEnough(resources.generic, for: given) {
       found.append("generic resource \(given.kind) is given twice or not there")
     }
     return found
   }
 
   /// Returns whether the node offers enough of a generic resource for all tasks that hold it.
-  private func suffices(_ offered: [GenericResource], for given: GenericResource) -> Bool {
+  private func hasEnough(_ offered: [GenericResource], for given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1
     case .discrete(let kind, _): return sum(generic, kind) <= sum(offered, kind)

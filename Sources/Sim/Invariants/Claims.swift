@@ -2,9 +2,9 @@ import SimBase
 import SwarmModel
 
 /// Tracks the owners of exclusive resources (IP addresses, published ports and host ports) to detect conflicts.
-struct Claims: Sendable {
+struct ResourceClaims: Sendable {
   /// A resource that only one object may own at a time.
-  private enum Good: Hashable, Comparable, Sendable {
+  private enum ExclusiveResource: Hashable, Comparable, Sendable {
     case address(NetworkID, String)
     case publishedPort(PortProtocol, UInt32)
     case hostPort(NodeID, PortProtocol, UInt32)
@@ -33,18 +33,18 @@ struct Claims: Sendable {
     }
   }
 
-  private var owners = Table<Good, [Owner]>()
+  private var owners = Table<ExclusiveResource, [Owner]>()
   private var conflicts: [(Invariant, String)] = []
 
-  mutating func claim(_ task: SwarmTask) { for good in goods(of: task) { claim(good, .task(task.id)) } }
-  mutating func claim(_ service: Service) { for good in goods(of: service) { claim(good, .service(service.id)) } }
-  mutating func claim(_ node: Node) { for good in goods(of: node) { claim(good, .node(node.id)) } }
-  mutating func release(_ task: SwarmTask) { for good in goods(of: task) { release(good, .task(task.id)) } }
-  mutating func release(_ service: Service) { for good in goods(of: service) { release(good, .service(service.id)) } }
-  mutating func release(_ node: Node) { for good in goods(of: node) { release(good, .node(node.id)) } }
+  mutating func claim(_ task: SwarmTask) { for good in resources(of: task) { claim(good, .task(task.id)) } }
+  mutating func claim(_ service: Service) { for good in resources(of: service) { claim(good, .service(service.id)) } }
+  mutating func claim(_ node: Node) { for good in resources(of: node) { claim(good, .node(node.id)) } }
+  mutating func release(_ task: SwarmTask) { for good in resources(of: task) { release(good, .task(task.id)) } }
+  mutating func release(_ service: Service) { for good in resources(of: service) { release(good, .service(service.id)) } }
+  mutating func release(_ node: Node) { for good in resources(of: node) { release(good, .node(node.id)) } }
 
   /// Returns whether a task holds the same resources before and after a change, as it does for most changes.
-  static func areAlike(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
+  static func holdSameResources(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
     (old.status.state > .running) == (new.status.state > .running)
       && (old.status.state >= .assigned) == (new.status.state >= .assigned)
       && old.nodeID == new.nodeID && old.networks == new.networks && old.endpoint == new.endpoint
@@ -56,7 +56,7 @@ struct Claims: Sendable {
     return conflicts
   }
 
-  private mutating func claim(_ good: Good, _ owner: Owner) {
+  private mutating func claim(_ good: ExclusiveResource, _ owner: Owner) {
     let others = owners[good] ?? []
     if others.contains(owner) { return }
     if !others.isEmpty {
@@ -66,13 +66,13 @@ struct Claims: Sendable {
     owners[good] = others + [owner]
   }
 
-  private mutating func release(_ good: Good, _ owner: Owner) {
+  private mutating func release(_ good: ExclusiveResource, _ owner: Owner) {
     owners.update(good) { names in names.removeAll { $0 == owner } }
     if owners[good]?.isEmpty == true { owners[good] = nil }
   }
 
   /// Returns a task's addresses and host ports, which it holds until it has ended.
-  private func goods(of task: SwarmTask) -> [Good] {
+  private func resources(of task: SwarmTask) -> [ExclusiveResource] {
     if task.status.state > .running { return [] }
     var goods = addresses(task.networks)
     guard let node = task.nodeID, task.status.state >= .assigned else { return goods }
@@ -82,10 +82,10 @@ struct Claims: Sendable {
     return goods
   }
 
-  private func goods(of service: Service) -> [Good] {
-    var goods: [Good] = []
+  private func resources(of service: Service) -> [ExclusiveResource] {
+    var goods: [ExclusiveResource] = []
     for vip in service.endpoint?.virtualIPs ?? [] where !vip.addr.isEmpty {
-      goods.append(.address(vip.network, bare(vip.addr)))
+      goods.append(.address(vip.network, withoutPrefixLength(vip.addr)))
     }
     for port in service.endpoint?.ports ?? [] where port.mode == .ingress && port.publishedPort != 0 {
       goods.append(.publishedPort(port.protocol, port.publishedPort))
@@ -93,14 +93,14 @@ struct Claims: Sendable {
     return goods
   }
 
-  private func goods(of node: Node) -> [Good] { addresses(node.attachments) }
+  private func resources(of node: Node) -> [ExclusiveResource] { addresses(node.attachments) }
 
-  private func addresses(_ attachments: [NetworkAttachment]) -> [Good] {
+  private func addresses(_ attachments: [NetworkAttachment]) -> [ExclusiveResource] {
     attachments.flatMap { attachment in
-      attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, bare($0)) }
+      attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, withoutPrefixLength($0)) }
     }
   }
 
   /// Returns an address without its prefix length.
-  private func bare(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
+  private func withoutPrefixLength(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
 }

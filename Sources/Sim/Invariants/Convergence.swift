@@ -17,18 +17,18 @@ import World
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
 public enum Convergence {
   /// Describes each convergence condition that is not met; empty once converged. All swarms in the world are checked.
-  public static func unmet(in world: World) -> [String] {
+  public static func unmetConditions(in world: World) -> [String] {
     var missing: [String] = []
     let up = world.hosts.filter { world[$0].isUp }
     for host in world.hosts where !world[host].isUp { missing.append("\(world[host].hostname) is down") }
     let leaders = up.filter { world[$0].isLeading }
-    if leaders.isEmpty { return missing + ["no manager leads"] + up.compactMap { standing(of: $0, in: world) } }
-    for leader in leaders { missing += unmet(under: leader, up, in: world) }
+    if leaders.isEmpty { return missing + ["no manager leads"] + up.compactMap { raftSummary(of: $0, in: world) } }
+    for leader in leaders { missing += unmetConditions(under: leader, up, in: world) }
     return missing
   }
 
   /// Describes the Raft state of a manager without a leader, or of a node that is changing roles; nil for a worker.
-  private static func standing(of host: HostID, in world: World) -> String? {
+  private static func raftSummary(of host: HostID, in world: World) -> String? {
     let node = world[host]
     guard let status = node.raftStatus else {
       return node.certificateRole == .manager ? "\(node.hostname) has a manager's certificate and is no member" : nil
@@ -37,7 +37,7 @@ public enum Convergence {
     return "\(node.hostname) is a \(status.role) in term \(status.term) at \(status.lastIndex) with \(peers)"
   }
 
-  private static func unmet(under leader: HostID, _ up: [HostID], in world: World) -> [String] {
+  private static func unmetConditions(under leader: HostID, _ up: [HostID], in world: World) -> [String] {
     guard let status = world[leader].raftStatus, let store = world[leader].store else { return [] }
     let members = up.filter { world[$0].clusterID == world[leader].clusterID }
     var missing: [String] = []
@@ -60,32 +60,32 @@ public enum Convergence {
         missing.append("\(node.hostname) is not a \(wanted) yet")
       }
     }
-    for service in store.services.values { missing += unmet(service.value, in: store) }
+    for service in store.services.values { missing += unmetConditions(service.value, in: store) }
     var hosts = Table<NodeID, HostID>()
     for host in members { if let node = world[host].nodeID { hosts[node] = host } }
-    missing += unrun(store, hosts, in: world)
-    for host in members { missing += unwanted(at: host, store, in: world) }
+    missing += tasksWithoutContainers(store, hosts, in: world)
+    for host in members { missing += unneededResources(at: host, store, in: world) }
     return missing
   }
 
   /// Describes how a service differs from its desired state; empty if it has converged.
-  public static func unmet(_ service: Service, in store: Store) -> [String] {
+  public static func unmetConditions(_ service: Service, in store: Store) -> [String] {
     let spec = service.spec.value
     let tasks = store.tasks(of: service.id).map(\.value)
     let running = tasks.filter { $0.desiredState == .running && $0.status.state == .running }
     // A job has no updater, so a rolled-back job stays in the state `rollback_started` forever.
     if !spec.mode.isJob, let state = service.updateStatus?.state, state == .updating || state == .rollbackStarted {
-      let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(text)
+      let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(describe)
       return ["service \(spec.name) is \(state.word), with \(running.count) running and \(open)"]
     }
     switch spec.mode {
     case .replicated(let replicas):
-      let forgotten = tasks.filter { isForgotten($0, by: service) }
+      let forgotten = tasks.filter { isPendingForever($0, by: service) }
       let slots = Set(running.map(\.slot)).union(forgotten.map(\.slot))
       // A permanently pending task may share its slot with a running one, which replaced a task that ended meanwhile.
       let isOnce = Set(running.map(\.slot)).count == running.count
       if isOnce && slots.count == Int(clamping: replicas) { return [] }
-      let wanted = tasks.filter { $0.desiredState <= .running }.map(text)
+      let wanted = tasks.filter { $0.desiredState <= .running }.map(describe)
       return ["service \(spec.name) runs \(running.count) of \(replicas) replicas: \(wanted)"]
     case .global:
       let constraints = Constraint.of(spec.task.placement)
@@ -111,7 +111,7 @@ public enum Convergence {
     }
   }
 
-  private static func text(_ task: SwarmTask) -> String {
+  private static func describe(_ task: SwarmTask) -> String {
     "\(task.slot): \(task.status.state.word), desired \(task.desiredState.word) \(task.status.error)"
   }
 
@@ -123,7 +123,7 @@ public enum Convergence {
   ///
   /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`noSuitableNode`), `manager/orchestrator/task.go`
   /// (`IsTaskDirty`), `manager/orchestrator/update/updater.go` (`rollbackUpdate`).
-  private static func isForgotten(_ task: SwarmTask, by service: Service) -> Bool {
+  private static func isPendingForever(_ task: SwarmTask, by service: Service) -> Bool {
     guard task.status.state == .pending, task.nodeID == nil, task.desiredState == .running,
       task.spec == service.spec.value.task
     else { return false }
@@ -136,7 +136,7 @@ public enum Convergence {
   }
 
   /// Describes the tasks that are running according to the store but have no running container.
-  private static func unrun(_ store: Store, _ hosts: Table<NodeID, HostID>, in world: World) -> [String] {
+  private static func tasksWithoutContainers(_ store: Store, _ hosts: Table<NodeID, HostID>, in world: World) -> [String] {
     store.tasks.values.compactMap { box in
       let task = box.value
       guard task.status.state == .running, task.desiredState == .running, task.spec.container != nil else { return nil }
@@ -150,7 +150,7 @@ public enum Convergence {
   }
 
   /// Describes the containers and secrets on a node that none of its tasks needs.
-  private static func unwanted(at host: HostID, _ store: Store, in world: World) -> [String] {
+  private static func unneededResources(at host: HostID, _ store: Store, in world: World) -> [String] {
     var missing: [String] = []
     let name = world[host].hostname
     for container in world[host].engine.containers where container.state.isRunning {

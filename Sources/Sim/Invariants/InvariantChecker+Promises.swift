@@ -3,34 +3,34 @@ import SwarmModel
 import SwarmStore
 
 /// A write that a successful API response has acknowledged, and that must therefore be in the Raft log.
-public enum Promise: Sendable, Equatable {
+public enum AcknowledgedWrite: Sendable, Equatable {
   /// The object was created.
-  case made(ObjectName)
+  case made(SwarmObjectID)
   /// The object was updated from this version.
-  case changed(ObjectName, from: UInt64)
+  case changed(SwarmObjectID, from: UInt64)
   /// The node was updated from this version.
   case changedNode(NodeID, from: UInt64)
   /// The object was removed.
-  case removed(ObjectName)
+  case removed(SwarmObjectID)
 }
 
 /// Checks acknowledged writes against the committed state. A separate invariant checks that committed entries persist.
 extension InvariantChecker {
   /// Reports a violation if a write that was acknowledged to a client is not committed.
-  public mutating func heard(_ promise: Promise, in cluster: ClusterID, at now: Instant) {
-    guard let facts = fault(of: promise, in: cluster) else { return }
+  public mutating func checkAcknowledged(_ promise: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {
+    guard let facts = violation(of: promise, in: cluster) else { return }
     report(.acknowledged, now, facts)
   }
 
-  private func fault(of promise: Promise, in cluster: ClusterID) -> String? {
+  private func violation(of promise: AcknowledgedWrite, in cluster: ClusterID) -> String? {
     switch promise {
     case .made(let object):
-      hasEverHad(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"
+      wasEverCommitted(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"
     case .changed(let object, let version):
-      stillHas(committedStore(of: cluster)?.version(of: object), atMost: version)
+      isUnchanged(committedStore(of: cluster)?.version(of: object), atMost: version)
         ? "a change of \(object) from version \(version) was acknowledged and is not there" : nil
     case .changedNode(let node, let version):
-      stillHas(committedStore(of: cluster)?.nodes[node]?.value.meta.version, atMost: version)
+      isUnchanged(committedStore(of: cluster)?.nodes[node]?.value.meta.version, atMost: version)
         ? "a change of node \(node) from version \(version) was acknowledged and is not there" : nil
     case .removed(let object):
       committedStore(of: cluster)?.version(of: object) == nil
@@ -38,12 +38,12 @@ extension InvariantChecker {
     }
   }
 
-  private func stillHas(_ version: UInt64?, atMost known: UInt64) -> Bool { version.map { $0 <= known } ?? false }
+  private func isUnchanged(_ version: UInt64?, atMost known: UInt64) -> Bool { version.map { $0 <= known } ?? false }
 }
 
 extension Store {
   /// Returns an object's version, or nil if it does not exist.
-  func version(of object: ObjectName) -> UInt64? {
+  func version(of object: SwarmObjectID) -> UInt64? {
     switch object {
     case .service(let id): services[id]?.value.meta.version
     case .network(let id): networks[id]?.value.meta.version

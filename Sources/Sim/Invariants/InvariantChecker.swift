@@ -50,7 +50,7 @@ public struct InvariantChecker: Sendable {
   private var refused = Table<HostID, Int>()
   /// The log index at which each manager's store was last compared in full.
   private var compared = Table<HostID, UInt64>()
-  private var swarms = Table<ClusterID, SwarmRecord>()
+  private var swarms = Table<ClusterID, SwarmCheckerState>()
   private var nextSweep = Instant.zero
 
   /// How the checker responds to an invariant violation.
@@ -72,7 +72,7 @@ public struct InvariantChecker: Sendable {
   }
 
   /// Discards the recorded state of all swarms, but keeps the violations.
-  public mutating func forget() {
+  public mutating func resetSwarmState() {
     seen.removeAll()
     swarms.removeAll()
     compared.removeAll()
@@ -82,21 +82,21 @@ public struct InvariantChecker: Sendable {
   public func committedStore(of cluster: ClusterID) -> Store? { swarms[cluster]?.store }
 
   /// Returns whether the object was ever committed.
-  func hasEverHad(_ object: ObjectName, in cluster: ClusterID) -> Bool {
-    swarms[cluster]?.hasEverHad(object) ?? (splits[cluster] == true)
+  func wasEverCommitted(_ object: SwarmObjectID, in cluster: ClusterID) -> Bool {
+    swarms[cluster]?.wasEverCommitted(object) ?? (splits[cluster] == true)
   }
 
   /// Returns the highest log index of a swarm that is known to be committed.
   public func committedIndex(of cluster: ClusterID) -> UInt64 { swarms[cluster]?.committed ?? 0 }
 
   /// Checks the invariants that the last event or input may have affected.
-  public mutating func look(at world: World) {
+  public mutating func check(at world: World) {
     if forcedClusters != world.forcedClusters {
-      forget()
-      noteSplit(in: world)
+      resetSwarmState()
+      recordSplit(in: world)
     }
     forcedClusters = world.forcedClusters
-    if let host = world.touchedHost { look(at: host, in: world) }
+    if let host = world.touchedHost { checkNode(at: host, in: world) }
     if !world.sightings.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
@@ -107,7 +107,7 @@ public struct InvariantChecker: Sendable {
   /// Checks all invariants on all nodes.
   public mutating func sweep(_ world: World) {
     counts.sweeps += 1
-    for host in world.hosts { look(at: host, in: world) }
+    for host in world.hosts { checkNode(at: host, in: world) }
     for host in world.hosts where world[host].isUp {
       guard let cluster = world[host].clusterID, let record = swarms[cluster] else { continue }
       compareStores(at: host, with: record, in: world)
@@ -119,7 +119,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func noteSplit(in world: World) {
+  private mutating func recordSplit(in world: World) {
     guard let host = world.touchedHost, let cluster = world[host].clusterID,
       world.hosts.contains(where: { $0 != host && world[$0].clusterID == cluster && world[$0].raftStatus != nil })
     else { return }
@@ -156,14 +156,14 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func reportRefusedMoves(_ host: HostID, in world: World) {
+  private mutating func reportRejectedWrites(_ host: HostID, in world: World) {
     let moves = world[host].refusedMoves
     for move in moves.dropFirst(refused[host] ?? 0) { report(.taskMoves, at: host, in: world, move.description) }
     refused[host] = moves.count
   }
 
-  private mutating func look(at host: HostID, in world: World) {
-    if world[host].hasRefusedMoves { reportRefusedMoves(host, in: world) }
+  private mutating func checkNode(at host: HostID, in world: World) {
+    if world[host].hasRefusedMoves { reportRejectedWrites(host, in: world) }
     guard let status = world[host].raftStatus, let cluster = world[host].clusterID, splits[cluster] != true else {
       if seen.contains(host) { (seen[host], compared[host]) = (nil, nil) }
       return
@@ -173,14 +173,14 @@ public struct InvariantChecker: Sendable {
     seen[host] = status
     counts.looks += 1
     if !swarms.contains(cluster) {
-      swarms[cluster] = SwarmRecord(startingFrom: world[host])
+      swarms[cluster] = SwarmCheckerState(startingFrom: world[host])
     }
     if status.role == .leader && (last?.role != .leader || last?.term != status.term) {
-      noteLeader(host, status, cluster, in: world)
+      checkNewLeader(host, status, cluster, in: world)
     }
     // A restarted manager has a lower commit index than before, so all its entries are compared again.
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
-    if status.committed > known { noteCommits(host, after: known, status, cluster, in: world) }
+    if status.committed > known { checkNewCommits(host, after: known, status, cluster, in: world) }
     if splits[cluster] == true { return swarms[cluster] = nil }
     if let last, status.applied > last.applied { checkApplied(host, after: last.applied, status, cluster, in: world) }
   }
@@ -200,14 +200,14 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func noteLeader(_ host: HostID, _ status: RaftStatus, _ cluster: ClusterID, in world: World) {
+  private mutating func checkNewLeader(_ host: HostID, _ status: RaftStatus, _ cluster: ClusterID, in world: World) {
     guard let id = world[host].raftID else { return }
     counts.elections += 1
     let record = swarms[existing: cluster]
     if let other = record.leaders[status.term], other != id {
       report(.oneLeaderPerTerm, at: host, in: world, "\(id) leads in term \(status.term), and so did \(other)")
     }
-    swarms[existing: cluster].noteLeader(id, term: status.term, at: world.now)
+    swarms[existing: cluster].recordLeader(id, term: status.term, at: world.now)
     // A candidate may learn that it won only after a later election; it need not have the entries of later terms.
     guard let newest = record.log.last, newest.value.term < status.term else { return }
     if status.lastIndex < newest.key {
@@ -221,7 +221,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func noteCommits(
+  private mutating func checkNewCommits(
     _ host: HostID, after known: UInt64, _ status: RaftStatus, _ cluster: ClusterID, in world: World
   ) {
     let first = max(known + 1, swarms[existing: cluster].firstKept)
@@ -239,7 +239,7 @@ public struct InvariantChecker: Sendable {
       }
       if index != swarms[existing: cluster].committed + 1 {
         // The entries in between were compacted everywhere, so checking continues from this manager's state.
-        swarms[cluster] = SwarmRecord(startingFrom: world[host])
+        swarms[cluster] = SwarmCheckerState(startingFrom: world[host])
         return
       }
       counts.entries += 1
@@ -249,7 +249,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func compareStores(at host: HostID, with record: SwarmRecord, in world: World) {
+  private mutating func compareStores(at host: HostID, with record: SwarmCheckerState, in world: World) {
     guard let status = world[host].raftStatus, status.applied == record.committed, compared[host] != status.applied,
       let store = world[host].store
     else { return }

@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 
 /// Identifies a slot: a slot number of a replicated service, or a node of a global service.
-struct Place: Comparable, Sendable {
+struct ServiceSlot: Comparable, Sendable {
   var service: ServiceID
   var slot: UInt64
   var node: NodeID?
@@ -26,14 +26,14 @@ struct Place: Comparable, Sendable {
   /// A description such as `slot 3`, or the node's ID for a global service.
   var text: String { node.map { "node \($0)" } ?? "slot \(slot)" }
 
-  static func < (a: Place, b: Place) -> Bool {
+  static func < (a: ServiceSlot, b: ServiceSlot) -> Bool {
     if a.service != b.service { return a.service < b.service }
     return a.slot != b.slot ? a.slot < b.slot : (a.node?.raw ?? 0) < (b.node?.raw ?? 0)
   }
 }
 
 /// The tasks of one slot.
-struct Occupancy: Sendable {
+struct SlotOccupancy: Sendable {
   /// The number of tasks, including those that have ended.
   var count = 0
   /// The tasks that are desired to run.
@@ -49,7 +49,7 @@ struct Occupancy: Sendable {
 }
 
 /// Identifies a user-created object by its kind and ID.
-public enum ObjectName: Hashable, Comparable, Sendable {
+public enum SwarmObjectID: Hashable, Comparable, Sendable {
   case service(ServiceID)
   case network(NetworkID)
   case secret(SecretID)

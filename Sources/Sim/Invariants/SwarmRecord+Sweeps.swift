@@ -3,21 +3,21 @@ import SwarmModel
 import SwarmStore
 
 /// The time-dependent invariants, which are checked in sweeps.
-extension SwarmRecord {
+extension SwarmCheckerState {
   /// Describes the slots that exceed the task history limit although the reaper has had time to trim them.
   ///
   /// The reaper checks a slot only after a task was created there, and loses its queue with the leadership. So a slot
   /// counts only if its newest task was created under the current leader and limit, and commits have succeeded since.
   mutating func overlongHistories(at now: Instant) -> [String] {
     var found: [String] = []
-    var present = Table<Place, Bool>()
+    var present = Table<ServiceSlot, Bool>()
     for (place, occupancy) in places where occupancy.count > 1 {
       guard let spec = store.services[place.service]?.value.spec.value, let limit = historyLimit(place),
         occupancy.count > limit, isOverlong(place)
       else { continue }
       present[place] = true
       guard let since = overlong[place] else {
-        overlong[place] = Overlong(since: now, commits: commits)
+        overlong[place] = HistoryOverflow(since: now, commits: commits)
         continue
       }
       // Twelve leader components take turns to write, one proposal each.
@@ -30,14 +30,14 @@ extension SwarmRecord {
   }
 
   /// Resets a slot's over-limit timer once it is trimmed, so that trimming and refilling between two sweeps is allowed.
-  mutating func noteTrimmed(_ place: Place) {
+  mutating func resetTimerIfTrimmed(_ place: ServiceSlot) {
     if overlong.contains(place), let limit = historyLimit(place), (places[place]?.count ?? 0) <= limit {
       overlong[place] = nil
     }
   }
 
   /// Returns the number of tasks that a slot may keep, or nil if there is no limit.
-  private func historyLimit(_ place: Place) -> Int? {
+  private func historyLimit(_ place: ServiceSlot) -> Int? {
     guard let cluster = store.cluster?.value, cluster.spec.taskHistoryRetentionLimit >= 0 else { return nil }
     var limit = cluster.spec.taskHistoryRetentionLimit
     let restart = store.services[place.service]?.value.spec.value.task.restart
@@ -46,8 +46,8 @@ extension SwarmRecord {
   }
 
   /// Returns whether the reaper should have checked a slot and could have deleted a task there.
-  private func isOverlong(_ place: Place) -> Bool {
-    let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { Place(of: $0) == place }
+  private func isOverlong(_ place: ServiceSlot) -> Bool {
+    let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == place }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {
       return false
     }
@@ -67,7 +67,7 @@ extension SwarmRecord {
       let use = SecretUse(node, secret)
       let since = max(needlessSince[use] ?? now, leadingSince)
       needlessSince[use] = since
-      if now - since > SwarmRecord.secretPatience { overdue.append(secret) }
+      if now - since > SwarmCheckerState.secretGracePeriod { overdue.append(secret) }
     }
     for use in needlessSince.keys where use.node == node {
       if !isReady || needs(node, use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
@@ -77,7 +77,7 @@ extension SwarmRecord {
 }
 
 /// The time and commit count at which a slot was first seen to exceed the history limit.
-struct Overlong: Sendable {
+struct HistoryOverflow: Sendable {
   var since: Instant
   var commits: Int
 }

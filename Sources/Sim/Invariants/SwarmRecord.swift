@@ -26,7 +26,7 @@ struct CommittedEntry: Sendable {
 }
 
 /// The invariant checker's state for one swarm: its leaders, its committed entries and the resulting store.
-struct SwarmRecord: Sendable {
+struct SwarmCheckerState: Sendable {
   /// The results of checking one committed entry.
   struct Findings {
     var broken: [(Invariant, String)] = []
@@ -43,33 +43,33 @@ struct SwarmRecord: Sendable {
   private(set) var firstKept: UInt64
   /// The state at `committed`.
   private(set) var store: Store
-  var claims = Claims()
+  var claims = ResourceClaims()
   /// Tasks by slot of a replicated service or node of a global one.
-  var places = Table<Place, Occupancy>()
+  var places = Table<ServiceSlot, SlotOccupancy>()
   /// The recent former versions of each node, which a scheduling pass may still have used.
   private(set) var nodeVersions = Table<NodeID, [(until: Instant, node: Shared<Node>)]>()
   /// The number of a node's live tasks that use a secret; 0 if one did in the past.
   private var secretUses = Table<SecretUse, Int>()
   var needlessSince = Table<SecretUse, Instant>()
-  private var everMade = Table<ObjectName, Bool>()
+  private var everMade = Table<SwarmObjectID, Bool>()
   private(set) var leadingSince = Instant.zero
   /// The time at which the task history limit last changed.
   private(set) var limitSince = Instant.zero
-  var overlong = Table<Place, Overlong>()
+  var overlong = Table<ServiceSlot, HistoryOverflow>()
   private(set) var commits = 0
 
   /// Entries that are kept for comparison: more than a manager can be behind without being sent a snapshot.
   static let kept: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
-  static let secretPatience = Duration.seconds(60)
+  static let secretGracePeriod = Duration.seconds(60)
   /// Returns the longest duration of a scheduling pass's first stage, given the time that a commit takes. The stage
   /// waits for each of the leader's other writers, and then for its own commit.
-  static func halfPass(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
+  static func maxFirstStageDuration(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
   /// How long a node's former version is kept. No scheduling decision waits longer for its commit.
-  static let nodeMemory = Duration.seconds(60)
+  static let nodeVersionRetention = Duration.seconds(60)
 
   /// The state of a swarm that has just been created.
-  static var empty: SwarmRecord { SwarmRecord(committed: 0, store: Store()) }
+  static var empty: SwarmCheckerState { SwarmCheckerState(committed: 0, store: Store()) }
 
   private init(committed: UInt64, store: Store) {
     self.committed = committed
@@ -85,15 +85,15 @@ struct SwarmRecord: Sendable {
       return
     }
     self.init(committed: status?.applied ?? 0, store: node.store ?? Store())
-    var (fresh, ignored) = (Store(), Table<Place, Int>())
+    var (fresh, ignored) = (Store(), Table<ServiceSlot, Int>())
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
-      if case .task(let old, let new) = event { note(TaskChange(old: old, new: new), &ignored) }
-      note(event, at: .zero)
+      if case .task(let old, let new) = event { track(TaskChange(old: old, new: new), &ignored) }
+      track(event, at: .zero)
     }
   }
 
-  mutating func noteLeader(_ id: RaftID, term: UInt64, at now: Instant) {
+  mutating func recordLeader(_ id: RaftID, term: UInt64, at now: Instant) {
     leaders[term] = id
     leadingSince = now
     overlong.removeAll()
@@ -104,33 +104,33 @@ struct SwarmRecord: Sendable {
   /// Whether a task of the node that has not ended uses the secret.
   func needs(_ node: NodeID, _ secret: SecretID) -> Bool { (secretUses[SecretUse(node, secret)] ?? 0) > 0 }
   /// Whether the object was ever committed.
-  func hasEverHad(_ object: ObjectName) -> Bool { everMade.contains(object) }
+  func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
 
   /// Applies an entry and checks what it changed.
   mutating func commit(_ entry: RaftEntry<ManagerEntry>, at now: Instant) -> Findings {
     committed = entry.index
     commits += 1
     log[entry.index] = CommittedEntry(entry)
-    if entry.index > SwarmRecord.kept {
-      log[entry.index - SwarmRecord.kept] = nil
-      firstKept = entry.index - SwarmRecord.kept + 1
+    if entry.index > SwarmCheckerState.kept {
+      log[entry.index - SwarmCheckerState.kept] = nil
+      firstKept = entry.index - SwarmCheckerState.kept + 1
     }
     var findings = Findings()
     if case .change = entry.kind { return findings }
     guard case .changes(let changes)? = entry.payload?.value.body else { return findings }
     let events = changes.compactMap { store.apply($0) }
     // Release before claiming: a resource that changes owner within one transaction is not a conflict.
-    let tasks = Self.net(events)
-    var before = Table<Place, Int>()
+    let tasks = Self.netTaskChanges(events)
+    var before = Table<ServiceSlot, Int>()
     for change in tasks { release(change, &before) }
-    for change in tasks { note(change, &before) }
+    for change in tasks { track(change, &before) }
     for event in events { release(event) }
-    for event in events { note(event, at: now) }
+    for event in events { track(event, at: now) }
     for event in events { check(event, at: now, &findings) }
     let made = tasks.filter { $0.old == nil }.compactMap { $0.new?.value.id }
     for (place, count) in before {
-      checkPlace(place, before: count, made: made, &findings)
-      noteTrimmed(place)
+      checkSlot(place, before: count, made: made, &findings)
+      resetTimerIfTrimmed(place)
     }
     findings.broken += claims.takeConflicts()
     return findings
@@ -146,7 +146,7 @@ struct SwarmRecord: Sendable {
     var keepsGoods = false
   }
 
-  private static func net(_ events: [StoreEvent]) -> [TaskChange] {
+  private static func netTaskChanges(_ events: [StoreEvent]) -> [TaskChange] {
     var indexByTask = Table<TaskID, Int>()
     var changes: [TaskChange] = []
     for case .task(let old, let new) in events {
@@ -160,29 +160,29 @@ struct SwarmRecord: Sendable {
     }
     for index in changes.indices {
       if let old = changes[index].old?.value, let new = changes[index].new?.value {
-        changes[index].keepsGoods = Claims.areAlike(old, new)
+        changes[index].keepsGoods = ResourceClaims.holdSameResources(old, new)
       }
     }
     return changes
   }
 
-  private mutating func release(_ change: TaskChange, _ before: inout Table<Place, Int>) {
+  private mutating func release(_ change: TaskChange, _ before: inout Table<ServiceSlot, Int>) {
     guard let old = change.old?.value else { return }
     if !change.keepsGoods { claims.release(old) }
-    count(old, by: -1)
-    guard let place = Place(of: old) else { return }
+    adjustSecretUses(old, by: -1)
+    guard let place = ServiceSlot(of: old) else { return }
     if !before.contains(place) { before[place] = places[place]?.tasks.count ?? 0 }
-    places[place, default: Occupancy()].count -= 1
+    places[place, default: SlotOccupancy()].count -= 1
     if old.isWanted { places[existing: place].tasks.removeAll { $0 == old.id } }
   }
 
-  private mutating func note(_ change: TaskChange, _ before: inout Table<Place, Int>) {
+  private mutating func track(_ change: TaskChange, _ before: inout Table<ServiceSlot, Int>) {
     guard let new = change.new?.value else { return }
     if !change.keepsGoods { claims.claim(new) }
-    count(new, by: 1)
-    guard let place = Place(of: new) else { return }
+    adjustSecretUses(new, by: 1)
+    guard let place = ServiceSlot(of: new) else { return }
     if !before.contains(place) { before[place] = places[place]?.tasks.count ?? 0 }
-    places[place, default: Occupancy()].count += 1
+    places[place, default: SlotOccupancy()].count += 1
     if new.isWanted { places[existing: place].tasks.append(new.id) }
   }
 
@@ -196,7 +196,7 @@ struct SwarmRecord: Sendable {
     }
   }
 
-  private mutating func note(_ event: StoreEvent, at now: Instant) {
+  private mutating func track(_ event: StoreEvent, at now: Instant) {
     switch event {
     // An entry may write an object twice; only the final version counts.
     case .service(_, let new?):
@@ -204,7 +204,7 @@ struct SwarmRecord: Sendable {
       everMade[.service(new.value.id)] = true
       claims.claim(new.value)
     case .node(let old, let new?):
-      if let old { remember(old, until: now) }
+      if let old { recordFormerVersion(old, until: now) }
       guard store.nodes[new.value.id] === new else { return }
       claims.claim(new.value)
     case .cluster(let old?, let new?):
@@ -213,18 +213,18 @@ struct SwarmRecord: Sendable {
     case .network(_, let new?): everMade[.network(new.value.id)] = true
     case .secret(_, let new?): everMade[.secret(new.value.id)] = true
     case .config(_, let new?): everMade[.config(new.value.id)] = true
-    case .node(let old?, nil): remember(old, until: now)
+    case .node(let old?, nil): recordFormerVersion(old, until: now)
     case .task, .service, .node, .network, .secret, .config, .volume, .cluster: break
     }
   }
 
-  private mutating func remember(_ node: Shared<Node>, until now: Instant) {
-    nodeVersions[node.value.id, default: []].removeAll { $0.until + SwarmRecord.nodeMemory < now }
+  private mutating func recordFormerVersion(_ node: Shared<Node>, until now: Instant) {
+    nodeVersions[node.value.id, default: []].removeAll { $0.until + SwarmCheckerState.nodeVersionRetention < now }
     nodeVersions[node.value.id, default: []].append((now, node))
   }
 
   /// Adjusts the use counts of a task's secrets. A task uses them from its assignment to a node until it has ended.
-  private mutating func count(_ task: SwarmTask, by step: Int) {
+  private mutating func adjustSecretUses(_ task: SwarmTask, by step: Int) {
     guard let node = task.nodeID, task.status.state <= .running, let secrets = task.spec.container?.secrets else {
       return
     }

@@ -2,17 +2,17 @@ import EngineTypes
 import SimBase
 
 /// Why a swarm could not be formed.
-public struct FormingFailure: Error, Sendable, Equatable {
+public struct SwarmSetupError: Error, Sendable, Equatable {
   /// A human-readable description of the failure.
   public var reason: String
 }
 
 /// The client through which `SwarmSetup` reaches a lab's engines, either in process or through a server.
-public protocol FormingClient {
+public protocol SwarmSetupClient {
   /// Sends a request to a node's engine and waits for the response; nil if none arrives.
-  mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse?
+  mutating func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse?
   /// Sends several requests concurrently and waits for all responses.
-  mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?]
+  mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?]
   /// Waits briefly before the next poll.
   mutating func pause()
 }
@@ -21,7 +21,7 @@ public protocol FormingClient {
 /// The first nodes become the managers.
 ///
 /// Managers join one after another, since each is a change of the Raft group; workers all at once.
-public struct Forming {
+public struct SwarmSetup {
   let nodes: [(name: String, address: String)]
   let managers: Int
 
@@ -33,26 +33,26 @@ public struct Forming {
   }
 
   /// Creates the swarm, joins all nodes and waits until they are Ready.
-  public func run(through client: inout some FormingClient) throws(FormingFailure) {
+  public func run(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
     let creation: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
-    try expect(client.ask(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
-    let swarm = try expect(client.ask(0, Simulation.request("GET", "/swarm")), "the join tokens")
+    try expect(client.sendAndWait(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
+    let swarm = try expect(client.sendAndWait(0, Simulation.request("GET", "/swarm")), "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {
-      try expect(client.ask(node, join(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
+      try expect(client.sendAndWait(node, join(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
     }
     let workers = Array(managers..<nodes.count)
-    let answers = client.askAll(workers.map { ($0, join($0, tokens["Worker"])) })
+    let answers = client.sendAllAndWait(workers.map { ($0, join($0, tokens["Worker"])) })
     for (node, answer) in zip(workers, answers) { try expect(answer, "swarm join of \(nodes[node].name)") }
     try awaitReady(through: &client)
   }
 
-  private func awaitReady(through client: inout some FormingClient) throws(FormingFailure) {
+  private func awaitReady(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
     var ready = 0
     for _ in 0..<1200 {
-      if let answer = client.ask(0, Simulation.request("GET", "/nodes")), answer.status == 200,
+      if let answer = client.sendAndWait(0, Simulation.request("GET", "/nodes")), answer.status == 200,
         let seen = (try? JSON.parse(answer.body))?.array
       {
         ready = seen.count { $0["Status"]["State"].string == "ready" }
@@ -61,7 +61,7 @@ public struct Forming {
       }
       client.pause()
     }
-    throw FormingFailure(reason: "only \(ready) of \(nodes.count) nodes became Ready in time")
+    throw SwarmSetupError(reason: "only \(ready) of \(nodes.count) nodes became Ready in time")
   }
 
   private func join(_ node: Int, _ token: JSON) -> EngineRequest {
@@ -74,10 +74,10 @@ public struct Forming {
   }
 
   @discardableResult
-  private func expect(_ answer: EngineResponse?, _ what: String) throws(FormingFailure) -> EngineResponse {
-    guard let answer else { throw FormingFailure(reason: "\(what): no answer") }
+  private func expect(_ answer: EngineResponse?, _ what: String) throws(SwarmSetupError) -> EngineResponse {
+    guard let answer else { throw SwarmSetupError(reason: "\(what): no answer") }
     if answer.status < 300 { return answer }
     let message = (try? JSON.parse(answer.body))?["message"].string
-    throw FormingFailure(reason: "\(what): \(message ?? "status \(answer.status)")")
+    throw SwarmSetupError(reason: "\(what): \(message ?? "status \(answer.status)")")
   }
 }

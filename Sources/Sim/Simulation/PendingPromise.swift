@@ -5,10 +5,10 @@ import SwarmModel
 import SwarmStore
 
 /// A write request in flight, whose successful response the invariant checker will verify against the Raft log.
-struct PendingPromise: Sendable {
+struct PendingWrite: Sendable {
   private enum Kind: Sendable {
     case make(collection: String)
-    case given(Promise)
+    case given(AcknowledgedWrite)
   }
 
   let cluster: ClusterID
@@ -42,32 +42,32 @@ struct PendingPromise: Sendable {
   }
 
   /// Returns the write that a successful response with this body acknowledges.
-  func promise(answeredBy body: [UInt8]) -> Promise? {
+  func acknowledgedWrite(answeredBy body: [UInt8]) -> AcknowledgedWrite? {
     switch kind {
     case .given(let promise): return promise
     case .make(let collection):
       guard let json = try? JSON.parse(body), let id = json["ID"].string ?? json["Id"].string else { return nil }
-      return Self.object(collection, id).map(Promise.made)
+      return Self.object(collection, id).map(AcknowledgedWrite.made)
     }
   }
 
   /// Parses an object ID. Node-local networks have longer IDs and yield nil, as they are not in the swarm's store.
-  private static func object(_ collection: String, _ id: String) -> ObjectName? {
+  private static func object(_ collection: String, _ id: String) -> SwarmObjectID? {
     switch collection {
-    case "services": ServiceID(id).map(ObjectName.service)
-    case "networks": NetworkID(id).map(ObjectName.network)
-    case "secrets": SecretID(id).map(ObjectName.secret)
-    case "configs": ConfigID(id).map(ObjectName.config)
+    case "services": ServiceID(id).map(SwarmObjectID.service)
+    case "networks": NetworkID(id).map(SwarmObjectID.network)
+    case "secrets": SecretID(id).map(SwarmObjectID.secret)
+    case "configs": ConfigID(id).map(SwarmObjectID.config)
     default: nil
     }
   }
 
-  private static func object(_ collection: String, _ text: String, in store: Store) -> ObjectName? {
+  private static func object(_ collection: String, _ text: String, in store: Store) -> SwarmObjectID? {
     switch collection {
-    case "services": (store.service(named: text)?.value.id).map(ObjectName.service) ?? object(collection, text)
-    case "networks": (store.network(named: text)?.value.id).map(ObjectName.network) ?? object(collection, text)
-    case "secrets": (store.secret(named: text)?.value.id).map(ObjectName.secret) ?? object(collection, text)
-    case "configs": (store.config(named: text)?.value.id).map(ObjectName.config) ?? object(collection, text)
+    case "services": (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? object(collection, text)
+    case "networks": (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? object(collection, text)
+    case "secrets": (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? object(collection, text)
+    case "configs": (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? object(collection, text)
     default: nil
     }
   }

@@ -4,7 +4,7 @@ import World
 /// Records a simulation's inputs and one line per event, for replay and for finding where two runs diverge.
 ///
 /// Like all observers, it is outside the world and does not affect it.
-public struct Recorder: Sendable {
+public struct TraceRecorder: Sendable {
   /// An event, with the trace hash after it.
   public struct Line: Sendable, Equatable, CustomStringConvertible {
     public var instant: Instant
@@ -37,7 +37,7 @@ public struct Recorder: Sendable {
   public init(keepsLines: Bool = true) { self.keepsLines = keepsLines }
 
   /// Records an input, before it is passed to the world.
-  public mutating func note(_ input: Input, into world: World) {
+  public mutating func recordInput(_ input: Input, into world: World) {
     inputs.append(Entry(number: world.handledEvents, instant: world.now, input: input))
   }
 
@@ -52,13 +52,13 @@ public struct Recorder: Sendable {
   }
 
   /// Records the event that the world has just handled.
-  public mutating func note(_ world: World) {
+  public mutating func recordEvent(_ world: World) {
     if !keepsLines { return }
     lines.append(Line(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
   }
 
   /// Returns the first pair of lines that differ between two recordings; nil if one is a prefix of the other.
-  public func firstDifference(from other: Recorder) -> (mine: Line, theirs: Line)? {
+  public func firstDifference(from other: TraceRecorder) -> (mine: Line, theirs: Line)? {
     zip(lines, other.lines).first { $0 != $1 }.map { ($0, $1) }
   }
 }

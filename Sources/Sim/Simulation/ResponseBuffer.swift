@@ -12,14 +12,14 @@ public struct ResponseBuffer: Sendable {
   /// The output and exit code, if the request ran a command.
   public var report = CommandReport()
 
-  mutating func take(_ output: EngineOutput) {
+  mutating func append(_ output: EngineOutput) {
     switch output {
     case .answer(_, let response, let bytes):
       head = response
-      take(bytes)
+      appendBody(bytes)
       isEnded = true
     case .head(_, let response): head = response
-    case .bytes(_, let bytes): take(bytes)
+    case .bytes(_, let bytes): appendBody(bytes)
     case .end: isEnded = true
     case .wrote(_, let stream, let bytes): report.output.append((stream, bytes))
     case .saved(_, let path, let bytes): report.saved.append((path, bytes))
@@ -32,7 +32,7 @@ public struct ResponseBuffer: Sendable {
     }
   }
 
-  private mutating func take(_ bytes: DatedBytes) {
+  private mutating func appendBody(_ bytes: DatedBytes) {
     let rendered = bytes.rendered(with: .fixed)
     if body.isEmpty { body = rendered } else { body += rendered }
   }

@@ -47,7 +47,7 @@ extension Simulation {
 
   private mutating func finish(_ id: RequestID, by limit: Instant) -> CommandReport {
     waitForEnd(of: id, by: limit)
-    let report = takeReport(of: id)
+    let report = commandReport(of: id)
     close(id)
     return report
   }

@@ -9,11 +9,11 @@ import World
 extension Simulation {
   /// Creates a lab with one swarm of Ready nodes named `manager1…` and `worker1…`. Addresses count up from
   /// 192.168.99.100 by default; `daemons` gives the engine flags by node name.
-  public static func formed(
+  public static func makeSwarm(
     managers: Int, workers: Int, seed: UInt64, firstIP: IPv4Address? = nil, daemons: Table<String, DaemonFlags> = [:],
     engine: EngineConfig = EngineConfig(), checker: InvariantChecker? = InvariantChecker(.traps),
-    recorder: Recorder? = nil
-  ) throws(FormingFailure) -> Simulation {
+    recorder: TraceRecorder? = nil
+  ) throws(SwarmSetupError) -> Simulation {
     precondition(managers > 0 && workers >= 0, "a swarm needs at least one manager")
     let first = firstIP ?? IPv4Address("192.168.99.100") ?? .any
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
@@ -26,24 +26,24 @@ extension Simulation {
     plan.engine = engine
     var lab = Simulation(plan, checker: checker)
     lab.recorder = recorder
-    try lab.form(managers: managers)
+    try lab.setUpSwarm(managers: managers)
     return lab
   }
 
   /// Joins all nodes into one swarm. The first `managers` nodes become managers, and the very first initializes it.
-  public mutating func form(managers: Int) throws(FormingFailure) {
-    try Forming(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers).run(through: &self)
+  public mutating func setUpSwarm(managers: Int) throws(SwarmSetupError) {
+    try SwarmSetup(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers).run(through: &self)
   }
 }
 
-extension Simulation: FormingClient {
+extension Simulation: SwarmSetupClient {
   /// Sends a request to a node's engine, and runs the world until the response arrives.
-  public mutating func ask(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
+  public mutating func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? {
     try? send(request, to: HostID(node))
   }
 
   /// Sends several requests concurrently, and runs the world until all responses arrive.
-  public mutating func askAll(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
+  public mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     let open = requests.map { self.open($0.request, at: HostID($0.node)) }
     return open.map { request in
       defer { close(request) }

@@ -7,7 +7,7 @@ import World
 /// Requests in JSON, as scripts and storms send them.
 extension Simulation {
   /// An API response: its status, and its body parsed as JSON (`null` if it is not JSON).
-  public struct Said: Sendable {
+  public struct JSONResponse: Sendable {
     /// The HTTP status.
     public var status: Int
     public var json: JSON
@@ -31,8 +31,8 @@ extension Simulation {
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func call(
     _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, patience: Duration = Simulation.patience
-  ) throws(EngineUnreachable) -> Said {
-    Said(try send(Simulation.request(method, path, body), to: host, patience: patience))
+  ) throws(EngineUnreachable) -> JSONResponse {
+    JSONResponse(try send(Simulation.request(method, path, body), to: host, patience: patience))
   }
 
   /// The swarm's current leader; the first leader, if there are several swarms.

@@ -16,12 +16,12 @@ extension Simulation {
     let changes = changes(since: &kept)
     precondition(read.take(changes), "what was written cannot be read")
     kept = read
-    loseConnections()
+    dropAllConnections()
     var plan = world.plan
     var dice = Dice(seed: plan.seed, label: "restart")
     plan.seed = dice.next()
     world = World(plan, from: read)
-    sweep()
+    checkAllInvariants()
     return changes.reduce(0) { $0 + $1.count }
   }
 }

@@ -20,14 +20,14 @@ public struct Simulation: Sendable {
   /// violation.
   public var checker: InvariantChecker?
   /// The recorder of every event and input; nil if no trace is needed.
-  public var recorder: Recorder?
+  public var recorder: TraceRecorder?
   /// The recorder for the dashboard; nil while no dashboard is watching.
   public var timeline: TimelineRecorder?
   private var lastRequest: UInt64 = 0
   /// The unread parts of the responses to open requests.
   private var streams = Table<RequestID, ResponseBuffer>()
   /// The write requests in flight, whose responses the checker will verify.
-  private var promises = Table<RequestID, PendingPromise>()
+  private var pendingWrites = Table<RequestID, PendingWrite>()
 
   /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
   public static let patience = Duration.seconds(120)
@@ -66,7 +66,7 @@ public struct Simulation: Sendable {
   /// Runs the simulation until an instant.
   public mutating func advance(to instant: Instant) {
     run(until: instant)
-    collect()
+    collectOutputs()
   }
 
   /// Runs the simulation event by event until `condition` holds. Returns false if it does not hold within `limit`.
@@ -78,7 +78,7 @@ public struct Simulation: Sendable {
         return condition(world)
       }
       run(until: next, atMost: 1)
-      collect()
+      collectOutputs()
     }
     return true
   }
@@ -89,8 +89,8 @@ public struct Simulation: Sendable {
     if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
     for handled in 0..<events {
       if timeline?.run(&world, until: limit, atMost: 1) ?? world.run(until: limit, atMost: 1) == 0 { return handled }
-      checker?.look(at: world)
-      recorder?.note(world)
+      checker?.check(at: world)
+      recorder?.recordEvent(world)
     }
     return events
   }
@@ -98,26 +98,26 @@ public struct Simulation: Sendable {
   /// Handles the next events, whenever they are due.
   public mutating func step(events: Int) {
     for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
-    collect()
+    collectOutputs()
   }
 
   /// Runs the simulation until an instant, or until the world produces an output.
   public mutating func advance(toOutputOr limit: Instant) {
-    while run(until: limit, atMost: 1) > 0, !collect() {}
+    while run(until: limit, atMost: 1) > 0, !collectOutputs() {}
   }
 
   /// Runs a full sweep of the invariant checker now.
-  public mutating func sweep() { checker?.sweep(world) }
+  public mutating func checkAllInvariants() { checker?.sweep(world) }
 
   /// Passes an input to the world after all events of the current instant, so a replay needs only its instant.
   public mutating func accept(_ input: Input) {
     if world.nextEventAt == now { run(until: now) }
-    recorder?.note(input, into: world)
-    if checker != nil, case .request(let id, let host, let request) = input { expect(id, at: host, request) }
-    if case .hangUp(let id) = input { promises[id] = nil }
+    recorder?.recordInput(input, into: world)
+    if checker != nil, case .request(let id, let host, let request) = input { trackWrite(id, at: host, request) }
+    if case .hangUp(let id) = input { pendingWrites[id] = nil }
     timeline?.accept(input, into: &world) ?? world.accept(input)
-    checker?.look(at: world)
-    recorder?.note(world)
+    checker?.check(at: world)
+    recorder?.recordEvent(world)
   }
 
   // MARK: Requests
@@ -158,7 +158,7 @@ public struct Simulation: Sendable {
     guard let id = input.opened else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
     accept(input)
-    collect()
+    collectOutputs()
     return id
   }
 
@@ -168,7 +168,7 @@ public struct Simulation: Sendable {
   }
 
   /// Returns a command's output so far.
-  func takeReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
+  func commandReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
 
   /// Runs the world until the head of a streaming response arrives, at most until `limit`, and returns that head.
   public mutating func head(of id: RequestID, by limit: Instant) -> EngineResponse? {
@@ -200,20 +200,20 @@ public struct Simulation: Sendable {
   /// Sends bytes on a hijacked connection.
   public mutating func write(_ bytes: [UInt8], to id: RequestID) {
     accept(.bytes(id, bytes))
-    collect()
+    collectOutputs()
   }
 
   /// Closes the writing side of a hijacked connection.
   public mutating func closeWriting(_ id: RequestID) {
     accept(.closeWriting(id))
-    collect()
+    collectOutputs()
   }
 
   /// Closes a request's connection and discards its response.
   public mutating func close(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
     if !stream.isEnded { accept(.hangUp(id)) }
-    collect()
+    collectOutputs()
   }
 
   // MARK: Faults
@@ -221,7 +221,7 @@ public struct Simulation: Sendable {
   /// Injects or heals a fault.
   public mutating func apply(_ fault: Fault, for span: Duration? = nil) {
     accept(.fault(fault, for: span))
-    collect()
+    collectOutputs()
   }
 
   /// Parses and applies a fault that is given as command-line arguments.
@@ -235,10 +235,10 @@ public struct Simulation: Sendable {
   }
 
   /// Closes the connections of all unfinished responses.
-  mutating func loseConnections() {
-    collect()
-    for id in streams.keys { streams.update(id) { $0.take(.closed(id)) } }
-    promises = Table()
+  mutating func dropAllConnections() {
+    collectOutputs()
+    for id in streams.keys { streams.update(id) { $0.append(.closed(id)) } }
+    pendingWrites = Table()
   }
 
   /// Handles the next event, if it comes by `limit`; false, with the clock at the limit, if none does.
@@ -248,37 +248,37 @@ public struct Simulation: Sendable {
       return false
     }
     run(until: next, atMost: 1)
-    collect()
+    collectOutputs()
     return true
   }
 
   /// Records a write request, so that its response can be verified.
-  private mutating func expect(_ id: RequestID, at host: HostID, _ request: EngineRequest) {
+  private mutating func trackWrite(_ id: RequestID, at host: HostID, _ request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
-    promises[id] = PendingPromise(request, in: cluster, store)
+    pendingWrites[id] = PendingWrite(request, in: cluster, store)
   }
 
   /// Passes a write that a successful response acknowledges to the invariant checker.
-  private mutating func hear(_ output: EngineOutput) {
-    guard output.isLast, let pending = promises.removeValue(output.request) else { return }
+  private mutating func verifyAcknowledgement(_ output: EngineOutput) {
+    guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
-    guard let promise = pending.promise(answeredBy: bytes.rendered(with: .fixed)) else { return }
-    checker?.heard(promise, in: pending.cluster, at: world.now)
+    guard let promise = pending.acknowledgedWrite(answeredBy: bytes.rendered(with: .fixed)) else { return }
+    checker?.checkAcknowledged(promise, in: pending.cluster, at: world.now)
   }
 
   /// Removes and returns the world's outputs, for a server that forwards them itself.
   public mutating func drainOutputs() -> [EngineOutput] {
     let outputs = world.drainOutputs()
-    for output in outputs where !promises.isEmpty { hear(output) }
+    for output in outputs where !pendingWrites.isEmpty { verifyAcknowledgement(output) }
     return outputs
   }
 
   /// Appends the world's outputs to their response buffers. Returns whether there were any.
   @discardableResult
-  public mutating func collect() -> Bool {
+  public mutating func collectOutputs() -> Bool {
     let outputs = drainOutputs()
-    for output in outputs { streams.update(output.request) { $0.take(output) } }
+    for output in outputs { streams.update(output.request) { $0.append(output) } }
     return !outputs.isEmpty
   }
 }

@@ -23,7 +23,7 @@ struct LeaderComponents: Sendable {
 
   static let count = 13
 
-  init(leader: NodeID, updating manner: UpdateManner) {
+  init(leader: NodeID, updating manner: UpdateBehavior) {
     replicated = ReplicatedOrchestrator(updating: manner)
     global = GlobalOrchestrator(updating: manner)
     dispatcher = Dispatcher(leader: leader)
@@ -112,7 +112,7 @@ struct CommitVisitor: ComponentVisitor {
   let now: Instant
   var dice: Dice
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if place == writer { part.written(in: store, at: now) }
+    if place == writer { part.didCommitWrite(in: store, at: now) }
     for event in events { part.observe(event, in: store, at: now, dice: &dice) }
     part.commit(in: store, at: now, dice: &dice)
   }

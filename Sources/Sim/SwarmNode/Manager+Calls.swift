@@ -242,9 +242,9 @@ extension Manager {
       out.post(.send(connection, .cancel(number)))
     } else if components != nil {
       switch pending.call {
-      case .dispatcher(.listen), .logs: components?.value.logs.hangUp(ref)
-      case .dispatcher: components?.value.dispatcher.hangUp(ref)
-      case .ca: components?.value.ca.hangUp(ref)
+      case .dispatcher(.listen), .logs: components?.value.logs.handleDisconnect(ref)
+      case .dispatcher: components?.value.dispatcher.handleDisconnect(ref)
+      case .ca: components?.value.ca.handleDisconnect(ref)
       case .join, .control: break
       }
     }

@@ -46,7 +46,7 @@ extension Manager {
         let records = ready.records
         if !records.isEmpty {
           durable.persist(records)
-          let bytes = RaftWAL.pieces(of: records)
+          let bytes = RaftWAL.encodedChunks(of: records)
           if ready.mustSync {
             unpersisted = ready
             out.post(.persist(bytes))
@@ -141,7 +141,7 @@ extension Manager {
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
     _ = durable.add(.snapshot(snapshot))
     raft.compact(to: snapshot)
-    out.post(.rewrite(RaftWAL.file(durable.records)))
+    out.post(.rewrite(RaftWAL.encodeFile(durable.records)))
   }
 
   mutating func leaveRaft(into out: inout Outbox<ManagerOrder>) {
@@ -236,7 +236,7 @@ extension Manager {
       if peer.isConnected { peer.isActive = true }
     }
     if isKnown == nil { unknownMemberConnections[message.from] = connection }
-    switch raft.reception(of: message) {
+    switch raft.disposition(of: message) {
     case .step:
       if case .heartbeat(let commit) = message.kind, message.term >= raft.status.term, commit > raft.status.lastIndex {
         let cause = "tocommit(\(commit)) is out of range [lastIndex(\(raft.status.lastIndex))]. "
@@ -308,7 +308,7 @@ extension Manager {
   ) {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
-        _ = raft.step(.proposeChange(RaftChange(.remove, known), nil, size: 16), at: now, dice: &dice)
+        _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, dice: &dice)
         sendReply(ref, .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
         runReadyLoop(at: now, dice: &dice, into: &out)
         return
@@ -316,7 +316,7 @@ extension Manager {
       if raft.members[known]?.payload?.value.member?.addr == addr {
         sendReply(ref, .joined(known, members: raft.members.members), into: &out)
       } else {
-        proposeMember(ref, RaftChange(.update, known), node, addr, at: now, dice: &dice, into: &out)
+        proposeMember(ref, RaftMembershipChange(.update, known), node, addr, at: now, dice: &dice, into: &out)
       }
       return
     }
@@ -336,12 +336,12 @@ extension Manager {
     }
     var id = RaftID(drawnFrom: &dice)
     while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &dice) }
-    proposeMember(ref, RaftChange(.add, id), node, addr, at: now, dice: &dice, into: &out)
+    proposeMember(ref, RaftMembershipChange(.add, id), node, addr, at: now, dice: &dice, into: &out)
     runReadyLoop(at: now, dice: &dice, into: &out)
   }
 
   private mutating func proposeMember(
-    _ ref: CallRef, _ change: RaftChange, _ node: NodeID, _ addr: String, at now: Instant, dice: inout Dice,
+    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant, dice: inout Dice,
     into out: inout Outbox<ManagerOrder>
   ) {
     let entry = ManagerEntry(member: ManagerPeer(node: node, addr: addr))

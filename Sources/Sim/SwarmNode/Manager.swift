@@ -27,7 +27,7 @@ public struct Manager: Sendable {
 
   var raft: RaftNode<ManagerEntry>
   /// A copy of the Raft state on disk, used to rewrite the log during compaction.
-  var durable: RaftDurable<ManagerEntry>
+  var durable: RaftPersistedState<ManagerEntry>
   /// A `Ready` whose records are being written to disk.
   var unpersisted: RaftReady<ManagerEntry>?
   var components: Aside<LeaderComponents>?
@@ -37,7 +37,7 @@ public struct Manager: Sendable {
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
   /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
-  public internal(set) var refusedMoves: [RefusedMove] = []
+  public internal(set) var refusedMoves: [RejectedTaskWrite] = []
   var peers = Table<RaftID, RaftPeer>()
   var peerConnections = Table<ConnectionID, RaftID>()
   /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
@@ -58,7 +58,7 @@ public struct Manager: Sendable {
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// The variant of the rolling update algorithm that this manager uses as leader.
-  var updateManner = UpdateManner.lifelike
+  var updateManner = UpdateBehavior.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
   var compactionIndex: UInt64?
@@ -80,8 +80,8 @@ public struct Manager: Sendable {
   ) -> Manager {
     let member = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
     let id = RaftID(drawnFrom: &dice)
-    let raft = RaftNode.founding(id, payload: Shared(member), size: member.size, at: now, dice: &dice)
-    return Manager(node: node, addr: addr, raft: raft, durable: RaftDurable(owner: id), bootstrap: bootstrap)
+    let raft = RaftNode.bootstrap(id, payload: Shared(member), size: member.size, at: now, dice: &dice)
+    return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: bootstrap)
   }
 
   /// Creates a manager that the leader has admitted to Raft.
@@ -89,12 +89,12 @@ public struct Manager: Sendable {
     node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerEntry>], at now: Instant, dice: inout Dice
   ) -> Manager {
     let raft = RaftNode.joining(id, members: members, at: now, dice: &dice)
-    return Manager(node: node, addr: addr, raft: raft, durable: RaftDurable(owner: id), bootstrap: Bootstrap())
+    return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: Bootstrap())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
   public static func restarting(
-    node: NodeID, addr: String, durable: RaftDurable<ManagerEntry>, at now: Instant, dice: inout Dice
+    node: NodeID, addr: String, durable: RaftPersistedState<ManagerEntry>, at now: Instant, dice: inout Dice
   ) -> Manager {
     let raft = RaftNode(restarting: durable, at: now, dice: &dice)
     var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: Bootstrap())
@@ -104,7 +104,7 @@ public struct Manager: Sendable {
   }
 
   private init(
-    node: NodeID, addr: String, raft: RaftNode<ManagerEntry>, durable: RaftDurable<ManagerEntry>, bootstrap: Bootstrap
+    node: NodeID, addr: String, raft: RaftNode<ManagerEntry>, durable: RaftPersistedState<ManagerEntry>, bootstrap: Bootstrap
   ) {
     self.node = node
     self.addr = addr
@@ -254,7 +254,7 @@ public struct Manager: Sendable {
     isBootstrapping = false
     var fresh = LeaderComponents(leader: node, updating: updateManner)
     fresh.roles.view = view
-    fresh.control.showsInbuiltPool = !bootstrap.hasEmptyPools
+    fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
     fresh.dispatcher.managersChanged(members, at: now)
     var visitor = StartVisitor(store: store, now: now, dice: dice)
@@ -297,7 +297,7 @@ public struct Manager: Sendable {
     switch order {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
-      let change = RaftChange(.remove, member)
+      let change = RaftMembershipChange(.remove, member)
       _ = raft.step(.proposeChange(change, nil, size: 16), at: now, dice: &dice)
     case .transferLeadership:
       // The first active peer is chosen, because swarmkit's comparison for the longest-active peer is broken.

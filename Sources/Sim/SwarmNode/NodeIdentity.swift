@@ -14,7 +14,7 @@ struct NodeIdentity: Sendable, Archivable {
   var trust = TrustInfo()
   var listenAddr = ""
   var advertiseAddr = ""
-  var remotes = Remotes()
+  var remotes = ManagerPicker()
   var availability = Availability.active
 
   init() {}

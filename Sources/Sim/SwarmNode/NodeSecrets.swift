@@ -110,7 +110,7 @@ extension SwarmNode {
   mutating func startWAL() {
     guard let id = swarm?.manager?.value.raftID else { return }
     let first: [RaftRecord<ManagerEntry>] = [.owner(id)]
-    writeWAL(RaftWAL.file(first))
+    writeWAL(RaftWAL.encodeFile(first))
   }
 
   /// Replaces the whole Raft log on disk.
@@ -121,7 +121,7 @@ extension SwarmNode {
 
   func encryptRecord(_ record: [UInt8]) -> [UInt8] { swarm?.secrets.encryptRecord(record) ?? record }
 
-  func readWAL() -> RaftDurable<ManagerEntry>? {
+  func readWAL() -> RaftPersistedState<ManagerEntry>? {
     let bytes = readLog().flatMap { $0 }
     if bytes.isEmpty { return nil }
     return try? RaftWAL.read(bytes, of: ManagerEntry.self).durable

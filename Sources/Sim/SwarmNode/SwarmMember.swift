@@ -41,7 +41,7 @@ struct SwarmMember: Sendable {
 
   var state = LocalNodeState.pending
   var identity: NodeIdentity?
-  var remotes = Remotes()
+  var remotes = ManagerPicker()
   var agent: Agent?
   /// The node's manager, if any. It is boxed because it is larger than all other fields and most nodes have none.
   var manager: Aside<Manager>?
@@ -54,7 +54,7 @@ struct SwarmMember: Sendable {
   var agentAttempts = 0
   /// Whether the agent tries another manager after getting no local session at startup; the node may have been demoted.
   var triesOtherManager = false
-  var agentCalls = Table<UInt64, AgentSession.Activity>()
+  var agentCalls = Table<UInt64, AgentSession.CallKind>()
   /// The agent's status report that is being sent, and the next one.
   var statusReports: [DispatcherCall] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.

@@ -25,7 +25,7 @@ extension SwarmNode {
   mutating func updateDescription(at now: Instant) {
     let description = describe()
     var orders = Outbox<AgentOrder>()
-    swarm?.agent?.describe(description, at: now, dice: &dice, into: &orders)
+    swarm?.agent?.updateDescription(description, at: now, dice: &dice, into: &orders)
     obey(&orders, at: now)
   }
 
@@ -69,13 +69,13 @@ extension SwarmNode {
     let other = asksAround ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
     if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
-      swarm?.agent?.connected(at: now, into: &orders)
+      swarm?.agent?.handleConnected(at: now, into: &orders)
       return
     }
     let chosen =
       other ?? swarm?.remotes.select(dice: &dice) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
       return
     }
     let connection = uplink.dial(to: address)
@@ -95,7 +95,7 @@ extension SwarmNode {
   }
 
   private mutating func callDispatcher(
-    _ activity: AgentSession.Activity, _ call: DispatcherCall, at now: Instant
+    _ activity: AgentSession.CallKind, _ call: DispatcherCall, at now: Instant
   ) {
     guard let channel = swarm?.agentChannel else { return }
     swarm?.lastCall += 1
@@ -122,7 +122,7 @@ extension SwarmNode {
   private mutating func disconnectAgent(at now: Instant) {
     switch swarm?.agentChannel {
     case .remote(let connection, let peer):
-      swarm?.remotes.failed(peer)
+      swarm?.remotes.recordFailure(peer)
       connectionPurposes[connection] = nil
       uplink.close(connection)
     case .local:
@@ -143,21 +143,21 @@ extension SwarmNode {
     switch reply {
     case .dispatcher(let answer):
       swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
-      swarm?.agent?.answered(activity, answer, at: now, dice: &dice, into: &news)
+      swarm?.agent?.handleReply(activity, answer, at: now, dice: &dice, into: &news)
     case .refused(let error):
       swarm?.sessionError = APIError(error).message
-      swarm?.agent?.answered(activity, .refused(error), at: now, dice: &dice, into: &news)
+      swarm?.agent?.handleReply(activity, .refused(error), at: now, dice: &dice, into: &news)
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }
     var orders = Outbox<AgentOrder>()
-    swarm?.agent?.heed(&news, at: now, engine: &docker.value, into: &orders)
+    swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &orders)
     obey(&orders, at: now)
   }
 
   /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
   private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
-    for peer in message.managers { swarm?.remotes.listed(peer) }
+    for peer in message.managers { swarm?.remotes.recordListed(peer) }
     swarm?.remotes.keepOnly(message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
     let node = message.node.value
@@ -170,7 +170,7 @@ extension SwarmNode {
       updateDescription(at: now)
     }
     if swarm?.identity?.remotes != swarm?.remotes {
-      let remotes = swarm?.remotes ?? Remotes()
+      let remotes = swarm?.remotes ?? ManagerPicker()
       swarm?.identity?.remotes = remotes
       saveIdentity()
     }

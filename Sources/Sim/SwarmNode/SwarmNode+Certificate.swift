@@ -131,8 +131,8 @@ extension SwarmNode {
     if isFirst {
       identity.advertiseAddr = swarm?.joinAdvertise ?? ""
       identity.listenAddr = swarm?.joinListen ?? ""
-      if let addr = swarm?.joinAddr { swarm?.remotes.listed(ManagerPeer(node: nil, addr: addr)) }
-      identity.remotes = swarm?.remotes ?? Remotes()
+      if let addr = swarm?.joinAddr { swarm?.remotes.recordListed(ManagerPeer(node: nil, addr: addr)) }
+      identity.remotes = swarm?.remotes ?? ManagerPicker()
     }
     swarm?.identity = identity
     swarm?.secrets.certificateKey = key

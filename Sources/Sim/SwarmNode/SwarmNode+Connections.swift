@@ -46,7 +46,7 @@ extension SwarmNode {
       reportProbeResult(ref, refusal: nil, at: now)
     case .agent:
       var orders = Outbox<AgentOrder>()
-      swarm?.agent?.connected(at: now, into: &orders)
+      swarm?.agent?.handleConnected(at: now, into: &orders)
       obey(&orders, at: now)
     case .certificate:
       var orders = Outbox<CertificateRequest.Order>()
@@ -75,7 +75,7 @@ extension SwarmNode {
       let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
       var orders = Outbox<AgentOrder>()
-      swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
       obey(&orders, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil

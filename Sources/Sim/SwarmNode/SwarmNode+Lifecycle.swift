@@ -199,12 +199,12 @@ extension SwarmNode {
     let entry = ManagerEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
     guard var durable = readWAL() else { return }
     _ = durable.forceNewCluster(payload: Shared(entry), size: entry.size)
-    writeWAL(RaftWAL.file(durable.records))
+    writeWAL(RaftWAL.encodeFile(durable.records))
     var member = SwarmMember()
     member.identity = identity
     member.secrets = swarm?.secrets ?? NodeSecrets()
     member.lockKey = swarm?.lockKey
-    member.identity?.remotes = Remotes()
+    member.identity?.remotes = ManagerPicker()
     // As in Docker, the other addresses of the manager stay the old ones.
     member.advertisedIP = request.advertiseAddr?.ip ?? swarm?.advertisedIP ?? ip
     // Docker waits here without a limit, and the election alone may take twenty seconds.

@@ -157,7 +157,7 @@ extension SwarmNode {
     if swarm?.agentChannel == .local {
       swarm?.agentChannel = nil
       var orders = Outbox<AgentOrder>()
-      swarm?.agent?.disconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
       obey(&orders, at: now)
     }
     if swarm?.certificateChannel == .local {

@@ -154,7 +154,7 @@ public struct SwarmNode: Sendable {
   /// Whether the node's manager is the leader.
   public var isLeading: Bool { swarm?.manager?.value.isLeading ?? false }
   /// The illegal task state transitions that the manager's components have attempted.
-  public var refusedMoves: [RefusedMove] { swarm?.manager?.value.refusedMoves ?? [] }
+  public var refusedMoves: [RejectedTaskWrite] { swarm?.manager?.value.refusedMoves ?? [] }
   /// Whether the manager's components have attempted any illegal task state transition.
   public var hasRefusedMoves: Bool { swarm?.manager?.value.refusedMoves.isEmpty == false }
   /// The ID of the node's swarm; nil outside a swarm.
@@ -338,7 +338,7 @@ public struct SwarmNode: Sendable {
     notices += fresh
     var orders = Outbox<AgentOrder>()
     for notice in fresh {
-      swarm?.agent?.noticed(notice, at: now, engine: &docker.value, dice: &dice, into: &orders)
+      swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, dice: &dice, into: &orders)
     }
     obey(&orders, at: now)
     if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }

@@ -7,12 +7,12 @@ import SwarmStore
 import World
 
 /// A swarm's committed state: the store of the manager with the highest commit index.
-struct AgreedState: Sendable {
+struct CommittedState: Sendable {
   let store: Store
   let index: UInt64
 
   /// Reads a manager's committed state; nil if it is not newer than `known`.
-  init?(at host: HostID, in world: World, after known: AgreedState?) {
+  init?(at host: HostID, in world: World, after known: CommittedState?) {
     guard let status = world[host].raftStatus else { return nil }
     let known = known?.index ?? 0
     // After `--force-new-cluster` one manager's state counts, however old it is.

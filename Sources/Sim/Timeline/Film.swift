@@ -5,34 +5,34 @@ import SimBase
 ///
 /// Its size is bounded. Frames without timeline events are merged first, so that hours of request traffic do not evict
 /// earlier events. Only then are the oldest frames dropped.
-public struct Film: Sendable {
-  private var opening: Frame
-  private var frames: [Frame] = []
+public struct TimelineRecording: Sendable {
+  private var opening: TimelineFrame
+  private var frames: [TimelineFrame] = []
   private var weight = 0
   private let limit: Int
   /// Whether the oldest frames have been dropped.
   public private(set) var hasLostBeginning = false
 
   /// Creates a recording that starts with a full scene. The default limit is about 10 MB of JSON.
-  public init(opening: Frame, limit: Int = 40_000) { (self.opening, self.limit) = (opening, limit) }
+  public init(opening: TimelineFrame, limit: Int = 40_000) { (self.opening, self.limit) = (opening, limit) }
 
   /// Appends a frame, and compacts the recording if it exceeds its limit.
-  public mutating func append(_ frame: Frame) {
+  public mutating func append(_ frame: TimelineFrame) {
     frames.append(frame)
     weight += frame.weight
     if weight <= limit { return }
     let room = limit * 7 / 8
-    while weight > room, joinQuietFrames() {}
+    while weight > room, mergeEventlessFrames() {}
     dropBeginning(downTo: room)
   }
 
   /// Merges adjacent pairs of frames without events. Returns whether any were merged.
-  private mutating func joinQuietFrames() -> Bool {
-    var joined: [Frame] = []
+  private mutating func mergeEventlessFrames() -> Bool {
+    var joined: [TimelineFrame] = []
     var isOpen = false
     for frame in frames {
       let isQuiet = frame.happenings.isEmpty
-      if isOpen && isQuiet { joined[joined.count - 1].absorb(frame) } else { joined.append(frame) }
+      if isOpen && isQuiet { joined[joined.count - 1].merge(frame) } else { joined.append(frame) }
       isOpen = isQuiet && !isOpen
     }
     defer { frames = joined }
@@ -53,5 +53,5 @@ public struct Film: Sendable {
   }
 
   /// The initial scene, followed by all frames.
-  public var all: [Frame] { [opening] + frames }
+  public var all: [TimelineFrame] { [opening] + frames }
 }

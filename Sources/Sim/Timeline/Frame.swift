@@ -2,20 +2,20 @@ import EngineTypes
 import SimBase
 
 /// The row changes, timeline events and request counts of a short interval of the simulation.
-public struct Frame: Sendable {
+public struct TimelineFrame: Sendable {
   /// The start of the interval; `at` is its end.
   var since: Instant
   var at: Instant
-  var rows: Scene.Rows
+  var rows: DashboardScene.Rows
   var happenings: [TimelineEvent] = []
   /// The number of completed requests by route.
-  var requests = Table<Route, Int>()
+  var requests = Table<RequestRoute, Int>()
 
   /// The frame's approximate size in rows; 0 if nothing has changed.
   var weight: Int { rows.reduce(happenings.count + requests.count) { $0 + $1.value.count } }
 
   /// Merges the following frame into this frame.
-  mutating func absorb(_ later: Frame) {
+  mutating func merge(_ later: TimelineFrame) {
     at = later.at
     for (kind, changed) in later.rows { for (name, row) in changed { rows[kind, default: Table()][name] = row } }
     happenings += later.happenings
@@ -32,12 +32,12 @@ public struct Frame: Sendable {
   }
 }
 
-extension [Frame] {
+extension [TimelineFrame] {
   /// Merges adjacent frames so that at most `limit` remain.
-  public func joined(atMost limit: Int) -> [Frame] {
+  public func joined(atMost limit: Int) -> [TimelineFrame] {
     let size = Swift.max(1, (count + limit - 1) / limit)
     return stride(from: 0, to: count, by: size).map { start in
-      self[start...].prefix(size).dropFirst().reduce(into: self[start]) { $0.absorb($1) }
+      self[start...].prefix(size).dropFirst().reduce(into: self[start]) { $0.merge($1) }
     }
   }
 }

@@ -6,7 +6,7 @@ import SwarmNode
 import World
 
 /// A cheap summary of a node's state, compared after every event. The node's row changes only if this does.
-struct Pulse: Sendable, Equatable {
+struct NodeFingerprint: Sendable, Equatable {
   let isUp: Bool
   let isFrozen: Bool
   let state: LocalNodeState

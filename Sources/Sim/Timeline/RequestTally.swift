@@ -9,7 +9,7 @@ import SwarmStore
 import World
 
 /// The path and outcome of a request, used to group request counts. Unknown fields are empty.
-struct Route: Sendable, Comparable {
+struct RequestRoute: Sendable, Comparable {
   /// The caller and the target: a service, a container, a node, `outside`, or an address.
   var from = "outside"
   var to = ""
@@ -22,7 +22,7 @@ struct Route: Sendable, Comparable {
 
   private var parts: [String] { [from, to, network, fromNode, via, toNode, outcome] }
 
-  static func < (a: Route, b: Route) -> Bool { a.parts.lexicographicallyPrecedes(b.parts) }
+  static func < (a: RequestRoute, b: RequestRoute) -> Bool { a.parts.lexicographicallyPrecedes(b.parts) }
 
   func json(count: Int) -> JSON {
     [
@@ -41,41 +41,41 @@ struct RequestTally: Sendable {
     var isAnsweredSince: Bool = false
   }
 
-  private var counts: [Route: Int] = [:]
+  private var counts: [RequestRoute: Int] = [:]
   /// The current outages by request target.
   private var outages: Table<String, Outage> = Table()
   /// The earliest time at which an outage can end.
   private var nextRecovery: Instant = .distantFuture
 
   /// Failures that are closer together than this belong to one outage.
-  private static let spell = Duration.seconds(30)
+  private static let outageGap = Duration.seconds(30)
   /// An outage is over once a request was answered, and none has failed for so long.
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns and resets the request counts.
-  mutating func take() -> Table<Route, Int> {
+  mutating func takeCounts() -> Table<RequestRoute, Int> {
     defer { counts = [:] }
     return Table(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
   }
 
   /// Counts a completed request, and returns a timeline event if it starts an outage.
   mutating func count(_ exchange: Exchange, in world: World, stores: [Store]) -> [TimelineEvent] {
-    let route = Route(exchange, in: world, stores)
+    let route = RequestRoute(exchange, in: world, stores)
     counts[route, default: 0] += 1
-    guard let words = exchange.outcome.complaint else {
+    guard let words = exchange.outcome.failureDescription else {
       guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
       outages[route.to]?.isAnsweredSince = true
       nextRecovery = min(nextRecovery, outage.lastFailure + Self.recoveryDelay)
       return []
     }
-    if let outage = outages[route.to], world.now - outage.lastFailure < Self.spell {
+    if let outage = outages[route.to], world.now - outage.lastFailure < Self.outageGap {
       outages[route.to] = Outage(lastFailure: world.now, about: outage.about)
       return []
     }
     let node = route.toNode.isEmpty ? route.via : route.toNode
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
     outages[route.to] = Outage(lastFailure: world.now, about: service)
-    let causes = world.host(named: node).map { world.troubles(of: $0, on: [4789, exchange.target.port]) }
+    let causes = world.host(named: node).map { world.unreachabilityCauses(of: $0, on: [4789, exchange.target.port]) }
     let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(words)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
   }
@@ -98,7 +98,7 @@ struct RequestTally: Sendable {
   }
 }
 
-extension Route: Hashable {
+extension RequestRoute: Hashable {
   fileprivate init(_ exchange: Exchange, in world: World, _ stores: [Store]) {
     func name(_ id: ContainerID, on host: HostID) -> String? {
       world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
@@ -120,7 +120,7 @@ extension Route: Hashable {
         guard let endpoint = service.value.endpoint else { continue }
         let port = via.isEmpty ? nil : endpoint.ports.first { $0.publishedPort == target.port }
         if port?.mode == .ingress { network = store.ingressNetwork?.value.spec.annotations.name ?? "" }
-        if port != nil || exchange.answerer == nil && endpoint.has(target.ip) { asked = service.value.name }
+        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) { asked = service.value.name }
       }
     }
     toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
@@ -129,11 +129,11 @@ extension Route: Hashable {
 }
 
 extension SwarmModel.Endpoint {
-  fileprivate func has(_ address: IPv4Address) -> Bool { virtualIPs.contains { $0.addr.hasPrefix("\(address)/") } }
+  fileprivate func hasVirtualIP(_ address: IPv4Address) -> Bool { virtualIPs.contains { $0.addr.hasPrefix("\(address)/") } }
 }
 
 extension Exchange.Outcome {
-  fileprivate var complaint: String? {
+  fileprivate var failureDescription: String? {
     switch self {
     case .answered: nil
     case .error: "the server answers with an error"

@@ -7,7 +7,7 @@ import SwarmStore
 import World
 
 /// Maps machines to their swarms and node IDs. The mapping is cached, because a machine that is down cannot be queried.
-struct Roster: Sendable {
+struct MembershipCache: Sendable {
   private var hosts = Table<NodeID, HostID>()
   private var clusters = Table<HostID, ClusterID>()
   /// The leader that each manager last followed.
@@ -16,7 +16,7 @@ struct Roster: Sendable {
   private(set) var outages = Table<HostID, Instant>()
 
   /// Records a machine's current node ID, swarm and leader.
-  mutating func note(_ host: HostID, in world: World) {
+  mutating func update(_ host: HostID, in world: World) {
     if let member = world[host].nodeID { hosts[member] = host }
     if !world[host].isUp { outages[host] = world.now }
     if let cluster = world[host].clusterID { clusters[host] = cluster }
@@ -27,7 +27,7 @@ struct Roster: Sendable {
   }
 
   /// Returns whether any machine, up or down, still belongs to a swarm.
-  func hasAnybody(in cluster: ClusterID, _ world: World) -> Bool {
+  func hasMachines(in cluster: ClusterID, _ world: World) -> Bool {
     clusters.contains { $0.value == cluster && world.isThere($0.key) }
   }
 

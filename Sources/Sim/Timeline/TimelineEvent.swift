@@ -53,7 +53,7 @@ struct TimelineEvent: Sendable {
 
 extension [TimelineEvent] {
   /// Returns the events with these subjects added to each.
-  func about(_ subjects: [String]) -> [TimelineEvent] {
+  func addingSubjects(_ subjects: [String]) -> [TimelineEvent] {
     map { happening in
       var happening = happening
       happening.about += subjects
@@ -64,7 +64,7 @@ extension [TimelineEvent] {
 
 extension [String] {
   /// The strings as an English list, `a, b and c`. A long list ends with a count of the rest.
-  package var inWords: String {
+  package var englishList: String {
     let named = count > 6 ? prefix(5) + ["\(count - 5) more"] : self
     guard let last = named.last, count > 1 else { return joined() }
     return named.dropLast().joined(separator: ", ") + " and " + last

@@ -17,20 +17,20 @@ import World
 ///
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
-  private var scene = Scene()
-  private var pulses = Table<HostID, Pulse>()
-  private var swarms = Table<ClusterID, AgreedState>()
+  private var scene = DashboardScene()
+  private var pulses = Table<HostID, NodeFingerprint>()
+  private var swarms = Table<ClusterID, CommittedState>()
   private var faults: [ActiveFault]
   private var fleetMark: Int
-  private var roster = Roster()
+  private var roster = MembershipCache()
   private var tally = RequestTally()
 
   /// The frame being recorded. The fields below track the nodes and stores that it must still describe.
-  private var open: Frame?
+  private var open: TimelineFrame?
   private var staleNodes: Set<HostID> = []
   private var shownStores = Table<ClusterID, Store>()
   private var haveManagersMoved = true
-  private var frames: [Frame] = []
+  private var frames: [TimelineFrame] = []
 
   private static let frameLength = Duration.milliseconds(100)
   private static let longestStep = 20_000
@@ -38,23 +38,23 @@ public struct TimelineRecorder: Sendable {
   /// Starts recording from the world's current state.
   public init(_ world: World) {
     (faults, fleetMark) = (world.faults.active, world.fleetMark)
-    lookAtAll(in: world)
-    if swarms.isEmpty { askDeadManagers(in: world) }
+    observeAllMachines(in: world)
+    if swarms.isEmpty { loadStateFromStoppedManagers(in: world) }
     _ = takeFrames(of: world)
   }
 
   /// Reads the swarm's state from the managers' disks when all are down, by restarting them in a copy of the world.
-  private mutating func askDeadManagers(in world: World) {
+  private mutating func loadStateFromStoppedManagers(in world: World) {
     var copy = world
     for host in world.machines where !world[host].isUp {
       copy.accept(.fault(.restart(host)))
-      roster.note(host, in: copy)
-      followStore(of: host, in: copy)
+      roster.update(host, in: copy)
+      updateCommittedState(of: host, in: copy)
     }
   }
 
   /// Returns a frame with all rows, as of the last finished frame.
-  public func whole(at now: Instant) -> Frame { Frame(since: now, at: now, rows: scene.rows) }
+  public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
 
   /// Returns each swarm's committed state.
   package func swarms(in world: World) -> [SwarmRows] {
@@ -65,13 +65,13 @@ public struct TimelineRecorder: Sendable {
   package var stores: [Store] { swarms.values.map(\.store) }
 
   /// Removes and returns the finished frames.
-  public mutating func takeFrames() -> [Frame] {
+  public mutating func takeFrames() -> [TimelineFrame] {
     defer { frames = [] }
     return frames
   }
 
   /// Finishes the current frame, then removes and returns all frames.
-  public mutating func takeFrames(of world: World) -> [Frame] {
+  public mutating func takeFrames(of world: World) -> [TimelineFrame] {
     closeFrame(world)
     return takeFrames()
   }
@@ -85,7 +85,7 @@ public struct TimelineRecorder: Sendable {
         closeFrame(world)
       }
       if world.run(until: limit, atMost: 1) == 0 { return handled }
-      look(at: world)
+      observe(at: world)
     }
     return events
   }
@@ -93,12 +93,12 @@ public struct TimelineRecorder: Sendable {
   /// Passes an input to the world, and records its effects.
   public mutating func accept(_ input: Input, into world: inout World) {
     world.accept(input)
-    look(at: world)
+    observe(at: world)
   }
 
   /// Returns the number of simulation events until the next notable timeline event, by running a copy of the world.
   /// Returns nil if there is none within a minute.
-  public func eventsUntilNews(in world: World) -> Int? {
+  public func eventsUntilNextNotable(in world: World) -> Int? {
     var (scout, future) = (self, world)
     _ = scout.takeFrames(of: future)
     for count in 1...TimelineRecorder.longestStep {
@@ -108,55 +108,55 @@ public struct TimelineRecorder: Sendable {
     return TimelineRecorder.longestStep
   }
 
-  private mutating func look(at world: World) {
+  private mutating func observe(at world: World) {
     if world.faults.active != faults || world.fleetMark != fleetMark {
-      note(FaultStory(world: world).tell(since: faults), at: world.now)
+      record(FaultEventBuilder(world: world).events(since: faults), at: world.now)
       (faults, fleetMark) = (world.faults.active, world.fleetMark)
-      lookAtAll(in: world)
+      observeAllMachines(in: world)
     } else if let host = world.touchedHost, host != world.laptop, world.isThere(host) {
-      look(at: host, in: world)
+      observeMachine(at: host, in: world)
     }
     for case .exchanged(let exchange) in world.sightings {
-      note(tally.count(exchange, in: world, stores: stores), at: world.now)
+      record(tally.count(exchange, in: world, stores: stores), at: world.now)
     }
     let recoveries = tally.takeRecoveries(at: world.now)
-    if !recoveries.isEmpty { note(recoveries, at: world.now) }
+    if !recoveries.isEmpty { record(recoveries, at: world.now) }
   }
 
-  private mutating func lookAtAll(in world: World) {
+  private mutating func observeAllMachines(in world: World) {
     for host in pulses.keys where !world.isThere(host) {
       pulses[host] = nil
       scene.set(.nodes, world.name(of: host), nil)
     }
-    for host in world.machines { look(at: host, in: world) }
-    note([], at: world.now)
+    for host in world.machines { observeMachine(at: host, in: world) }
+    record([], at: world.now)
     haveManagersMoved = true
   }
 
-  private mutating func look(at host: HostID, in world: World) {
-    let (before, pulse) = (pulses[host], Pulse(of: host, in: world))
+  private mutating func observeMachine(at host: HostID, in world: World) {
+    let (before, pulse) = (pulses[host], NodeFingerprint(of: host, in: world))
     if pulse == before { return }
     pulses[host] = pulse
     staleNodes.insert(host)
-    roster.note(host, in: world)
-    let story = MachineStory(host: host, world: world, roster: roster)
-    note(before.map { story.tell(from: $0, to: pulse) } ?? [], at: world.now)
+    roster.update(host, in: world)
+    let story = MachineEventBuilder(host: host, world: world, roster: roster)
+    record(before.map { story.events(from: $0, to: pulse) } ?? [], at: world.now)
     if pulse.raft != before?.raft || pulse.member != before?.member { haveManagersMoved = true }
-    followStore(of: host, in: world)
+    updateCommittedState(of: host, in: world)
   }
 
-  private mutating func followStore(of host: HostID, in world: World) {
-    guard let cluster = world[host].clusterID, let new = AgreedState(at: host, in: world, after: swarms[cluster]) else {
+  private mutating func updateCommittedState(of host: HostID, in world: World) {
+    guard let cluster = world[host].clusterID, let new = CommittedState(at: host, in: world, after: swarms[cluster]) else {
       return
     }
     if let old = swarms[cluster] {
-      note(SwarmStory(old: old.store, new: new.store, world: world, roster: roster).tell(), at: world.now)
+      record(StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).events(), at: world.now)
     }
     swarms[cluster] = new
   }
 
-  private mutating func note(_ happenings: [TimelineEvent], at now: Instant) {
-    if open == nil { open = Frame(since: now, at: now, rows: Scene.Rows()) }
+  private mutating func record(_ happenings: [TimelineEvent], at now: Instant) {
+    if open == nil { open = TimelineFrame(since: now, at: now, rows: DashboardScene.Rows()) }
     open?.at = now
     for var happening in happenings {
       happening.at = now
@@ -175,19 +175,19 @@ public struct TimelineRecorder: Sendable {
     scene.replace(.faults, by: machines.faults)
     if haveManagersMoved { describeSwarms(in: world) }
     (staleNodes, haveManagersMoved) = ([], false)
-    (frame.rows, frame.requests) = (scene.takeChanges(), tally.take())
+    (frame.rows, frame.requests) = (scene.takeChanges(), tally.takeCounts())
     if frame.weight > 0 { frames.append(frame) }
   }
 
   private mutating func describeSwarms(in world: World) {
     var (obstacles, beliefs) = (Table<String, JSON>(), Table<String, JSON>())
     for (cluster, agreed) in swarms {
-      let isOver = !roster.hasAnybody(in: cluster, world)
+      let isOver = !roster.hasMachines(in: cluster, world)
       let rows = SwarmRows(store: isOver ? Store() : agreed.store, world: world, roster: roster)
       rows.changes(since: shownStores[cluster] ?? Store()) { scene.set($0, $1, $2) }
       rows.addObstacles(to: &obstacles)
       for (host, pulse) in pulses where pulse.raft.map({ $0.applied != agreed.index }) ?? false {
-        if world[host].clusterID == cluster { rows.addBeliefs(of: host, to: &beliefs) }
+        if world[host].clusterID == cluster { rows.addDivergentRows(of: host, to: &beliefs) }
       }
       shownStores[cluster] = isOver ? nil : agreed.store
       if isOver { swarms[cluster] = nil }

@@ -40,7 +40,7 @@ public enum RaftRecord<Payload: Sendable>: Sendable {
 /// It is the result of replaying the records written so far; `RaftWAL` encodes and decodes those records.
 ///
 /// Source: moby/swarmkit `manager/state/raft/storage.go` (`loadAndStart`).
-public struct RaftDurable<Payload: Sendable>: Sendable {
+public struct RaftPersistedState<Payload: Sendable>: Sendable {
   /// The member that this state belongs to.
   public let owner: RaftID
   /// The term, vote and commit index.
@@ -67,7 +67,7 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
     case .entry(let entry):
       if entry.index <= snapshot?.index ?? 0 { return true }
       if entry.index > lastIndex + 1 { return false }
-      cut(after: entry.index - 1)
+      truncate(after: entry.index - 1)
       entries.append(entry)
     case .snapshot(let new):
       if new.index <= snapshot?.index ?? 0 { return true }
@@ -75,12 +75,12 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
       let match = entries.firstIndex { $0.index == new.index && $0.term == new.term }
       if let match { entries.removeSubrange(...match) } else { entries = [] }
       snapshot = new
-    case .truncation(let index): cut(after: index)
+    case .truncation(let index): truncate(after: index)
     }
     return true
   }
 
-  private mutating func cut(after index: UInt64) {
+  private mutating func truncate(after index: UInt64) {
     if let first = entries.first, index < entries[entries.count - 1].index {
       entries.removeLast(index < first.index ? entries.count : entries.count - Int(index + 1 - first.index))
     }
@@ -114,7 +114,7 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
   /// Source: moby/swarmkit `manager/state/raft/storage.go`, `manager/state/raft/raft.go` (`createConfigChangeEnts`).
   public mutating func forceNewCluster(payload: Shared<Payload>?, size: Int) -> [RaftRecord<Payload>] {
     var records: [RaftRecord<Payload>] = [.truncation(after: commit)]
-    cut(after: commit)
+    truncate(after: commit)
     var others = Set(snapshot?.voters ?? [])
     for case .change(let change) in entries.map(\.kind) {
       switch change.action {
@@ -124,14 +124,14 @@ public struct RaftDurable<Payload: Sendable>: Sendable {
       }
     }
     let isMember = others.remove(owner) != nil
-    func append(_ change: RaftChange, _ payload: Shared<Payload>?, _ size: Int) {
+    func append(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, _ size: Int) {
       let entry = RaftEntry(
         term: hardState.term, index: lastIndex + 1, kind: .change(change), size: size, payload: payload)
       entries.append(entry)
       records.append(.entry(entry))
     }
-    if !isMember { append(RaftChange(.add, owner), payload, size) }
-    for other in others.sorted() { append(RaftChange(.remove, other), nil, 0) }
+    if !isMember { append(RaftMembershipChange(.add, owner), payload, size) }
+    for other in others.sorted() { append(RaftMembershipChange(.remove, other), nil, 0) }
     hardState.commit = lastIndex
     records.append(.hardState(hardState))
     return records

@@ -39,11 +39,11 @@ public enum RaftEntryKind: Hashable, Sendable {
   /// A no-op: a new leader's first entry, or the replacement for a membership change proposed too early.
   case empty
   /// A change of the members, which takes effect when it is applied.
-  case change(RaftChange)
+  case change(RaftMembershipChange)
 }
 
 /// A membership change that adds, removes or updates one Raft member.
-public struct RaftChange: Hashable, Sendable {
+public struct RaftMembershipChange: Hashable, Sendable {
   /// The kind of membership change.
   public enum Action: Int, Sendable {
     /// The member becomes a voter.
@@ -87,7 +87,7 @@ extension Archive {
   /// Encodes or decodes an entry's kind: 0 normal, 1 empty, 2 a membership change with its action and member.
   fileprivate mutating func field(_ kind: inout RaftEntryKind) {
     var tag: UInt64
-    var action = RaftChange.Action.add
+    var action = RaftMembershipChange.Action.add
     var member = RaftID(1)
     switch kind {
     case .normal: tag = 0
@@ -101,7 +101,7 @@ extension Archive {
     case 2:
       field(&action)
       field(&member)
-      kind = .change(RaftChange(action, member))
+      kind = .change(RaftMembershipChange(action, member))
     default: markBroken()
     }
   }

@@ -9,7 +9,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
   /// The driver proposes a log entry; `size` is its encoded size in bytes.
   case propose(Shared<Payload>, size: Int)
   /// The driver wants a member added, removed or updated.
-  case proposeChange(RaftChange, Shared<Payload>?, size: Int)
+  case proposeChange(RaftMembershipChange, Shared<Payload>?, size: Int)
   /// The driver wants another member to lead.
   case transferLeadership(to: RaftID)
   /// The driver wants this member to lead, without waiting for its timeout.

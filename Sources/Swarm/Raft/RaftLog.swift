@@ -93,7 +93,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   /// Returns the highest index up to `index` whose term is at most `term`. No later entry can match a log that has
   /// `term` at `index`. The returned term is 0 if that entry was compacted.
-  func lastPlace(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
+  func findConflictByTerm(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {
       guard let ours = self.term(at: index) else { return (index, 0) }
@@ -172,7 +172,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   }
 
   /// Records that all entries have been handed to the driver to persist.
-  mutating func noteHandedOut() { firstUnsaved = lastIndex + 1 }
+  mutating func markAllSaved() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.
   mutating func restore(_ snapshot: RaftSnapshot<Payload>) {

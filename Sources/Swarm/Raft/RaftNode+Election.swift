@@ -44,7 +44,7 @@ extension RaftNode {
     reset(term: term, &dice)
     role = .leader
     leader = id
-    if let own = place(of: id) {
+    if let own = peerIndex(of: id) {
       peers[own].progress.becomeReplicate()
       peers[own].progress.isRecentlyActive = true
     }
@@ -64,7 +64,7 @@ extension RaftNode {
     for peer in peers {
       if peer.id == id {
         // Its own vote counts when it is durable, like any other.
-        ownPromises.append(OwnPromise(term: term, index: nil))
+        selfAcknowledgements.append(SelfAcknowledgement(term: term, index: nil))
       } else {
         send(.vote(lastIndex: log.lastIndex, lastTerm: log.lastTerm, isTransfer: isTransfer), to: peer.id)
       }
@@ -72,9 +72,9 @@ extension RaftNode {
   }
 
   /// Records a response to this candidate's vote request, and ends the election once it is won or lost.
-  mutating func count(_ isGranted: Bool, from voter: RaftID, _ dice: inout Dice) {
+  mutating func recordVote(_ isGranted: Bool, from voter: RaftID, _ dice: inout Dice) {
     if !votes.contains(where: { $0.voter == voter }) { votes.append((voter, isGranted)) }
-    let counted = votes.filter { place(of: $0.voter) != nil }
+    let counted = votes.filter { peerIndex(of: $0.voter) != nil }
     let granted = counted.count { $0.isGranted }
     switch RaftQuorum.tally(voters: peers.count, granted: granted, refused: counted.count - granted) {
     case .pending: break
@@ -91,7 +91,7 @@ extension RaftNode {
   ///
   /// A member votes for one candidate per term, and for none if it knows the term's leader. A candidate whose log is
   /// behind this member's log may lack committed entries, and is rejected.
-  mutating func answerVote(of candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
+  mutating func handleVoteRequest(of candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
     let isFree = vote == candidate || (vote == nil && leader == nil)
     let isGranted = isFree && log.isUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
     send(.voteReply(isGranted: isGranted), to: candidate)
@@ -120,7 +120,7 @@ extension RaftNode {
       if role == .follower, let leader { send(.transferLeadership(to: member), to: leader) }
       return
     }
-    guard let place = place(of: member), transferee != member else { return }
+    guard let place = peerIndex(of: member), transferee != member else { return }
     transferee = nil
     if member == id { return }
     electionElapsedTicks = 0

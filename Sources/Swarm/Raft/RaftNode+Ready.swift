@@ -15,8 +15,8 @@ extension RaftNode {
   /// Whether a new `RaftReady` is available, which requires that the previous one was advanced.
   public var hasReady: Bool {
     if outstanding != nil { return false }
-    return softState != toldSoftState || hardState != savedHardState || log.isSnapshotPending
-      || !messages.isEmpty || !promises.isEmpty || !ownPromises.isEmpty
+    return softState != reportedSoftState || hardState != savedHardState || log.isSnapshotPending
+      || !messages.isEmpty || !messagesAfterPersist.isEmpty || !selfAcknowledgements.isEmpty
       || log.firstUnsaved <= log.lastIndex || log.applied < log.committed
   }
 
@@ -30,7 +30,7 @@ extension RaftNode {
       snapshot == nil
       ? log.entries(from: log.applied + 1, through: log.committed, maxBytes: config.maxBytesPerMessage) ?? [] : []
     let newHard = hardState == savedHardState ? nil : hardState
-    let newSoft = softState == toldSoftState ? nil : softState
+    let newSoft = softState == reportedSoftState ? nil : softState
     let mustSync =
       snapshot != nil || !entries.isEmpty || hardState.term != savedHardState.term
       || hardState.vote != savedHardState.vote
@@ -38,20 +38,20 @@ extension RaftNode {
     let removed = committed.compactMap { $0.removedMember }
     let ready = RaftReady(
       snapshot: snapshot, hardState: newHard, entries: entries, mustSync: mustSync,
-      messages: promises.isEmpty ? messages : messages + promises,
+      messages: messagesAfterPersist.isEmpty ? messages : messages + messagesAfterPersist,
       softState: newSoft, committed: committed,
       removesLeader: role != .leader && leader.map(removed.contains) == true, removesSelf: removed.contains(id))
     if let newHard { savedHardState = newHard }
     if let newSoft {
-      toldSoftState = newSoft
+      reportedSoftState = newSoft
       if newSoft.role != .leader { isReadyToLead = false }
     }
-    outstanding = Outstanding(
-      ownPromises: ownPromises, lastIndex: log.lastIndex, snapshot: snapshot, committed: committed)
-    log.noteHandedOut()
+    outstanding = PendingReady(
+      ownPromises: selfAcknowledgements, lastIndex: log.lastIndex, snapshot: snapshot, committed: committed)
+    log.markAllSaved()
     messages = []
-    promises = []
-    ownPromises = []
+    messagesAfterPersist = []
+    selfAcknowledgements = []
     return ready
   }
 
@@ -68,12 +68,12 @@ extension RaftNode {
       if case .change(let change) = entry.kind { apply(change, entry.payload) }
     }
     let applied = done.committed.last?.index ?? log.applied
-    if toldSoftState.role == .leader && applied >= done.lastIndex { isReadyToLead = true }
+    if reportedSoftState.role == .leader && applied >= done.lastIndex { isReadyToLead = true }
     for promise in done.ownPromises where promise.term == term {
       if let index = promise.index {
-        hearAppended(index, by: id)
+        handleAppendReply(index, by: id)
       } else if role == .candidate {
-        count(true, from: id, &dice)
+        recordVote(true, from: id, &dice)
       }
     }
     if let snapshot = done.snapshot { log.snapshotApplied(at: snapshot.index) }
@@ -102,7 +102,7 @@ extension RaftNode {
   }
 
   /// Applies a committed membership change.
-  private mutating func apply(_ change: RaftChange, _ payload: Shared<Payload>?) {
+  private mutating func apply(_ change: RaftMembershipChange, _ payload: Shared<Payload>?) {
     switch change.action {
     case .add:
       membership.set(RaftMember(id: change.member, payload: payload))
@@ -114,14 +114,14 @@ extension RaftNode {
       peers.removeAll { $0.id == change.member }
       precondition(!peers.isEmpty, "the last voter \(change.member) was removed")
     }
-    if role != .leader || place(of: id) == nil { return }
-    if commitWhatAMajorityHas() {
+    if role != .leader || peerIndex(of: id) == nil { return }
+    if advanceCommitIndex() {
       // A smaller cluster needs fewer copies.
       broadcastAppend()
     } else {
       for place in peers.indices where peers[place].id != id { sendAppend(to: place, evenEmpty: false) }
     }
-    if let member = transferee, place(of: member) == nil { transferee = nil }
+    if let member = transferee, peerIndex(of: member) == nil { transferee = nil }
   }
 
   // MARK: Snapshots

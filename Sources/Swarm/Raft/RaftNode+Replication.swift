@@ -12,12 +12,12 @@ extension RaftNode {
   mutating func append(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)
     log.append(CollectionOfOne(entry))
-    ownPromises.append(OwnPromise(term: term, index: entry.index))
+    selfAcknowledgements.append(SelfAcknowledgement(term: term, index: entry.index))
     return entry.index
   }
 
   /// Whether this member accepts proposals: it is the leader, is still a voter and is not transferring leadership.
-  var mayPropose: Bool { role == .leader && place(of: id) != nil && transferee == nil }
+  var mayPropose: Bool { role == .leader && peerIndex(of: id) != nil && transferee == nil }
 
   mutating func propose(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
     precondition(size >= 0, "a proposal of \(size) bytes")
@@ -27,7 +27,7 @@ extension RaftNode {
     return .appended(index: index, term: term)
   }
 
-  mutating func propose(_ change: RaftChange, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
+  mutating func propose(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
     if !mayPropose { return .dropped }
     // Two majorities that are one member apart overlap; two changes at once could make them disjoint.
     if pendingChangeIndex > log.applied {
@@ -35,7 +35,7 @@ extension RaftNode {
       return .replaced(index: log.lastIndex, term: term)
     }
     // The last voter stays: etcd would stop with a panic where it applies such a change.
-    if change.action == .remove && peers.count == 1 && place(of: change.member) != nil { return .dropped }
+    if change.action == .remove && peers.count == 1 && peerIndex(of: change.member) != nil { return .dropped }
     pendingChangeIndex = log.lastIndex + 1
     return propose(.change(change), payload, size: size)
   }
@@ -75,7 +75,7 @@ extension RaftNode {
     send(
       .append(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commit),
       to: peers[place].id)
-    peers[place].progress.sent(entries.count, window: config.maxInflightMessages)
+    peers[place].progress.recordSent(entries.count, window: config.maxInflightMessages)
     peers[place].progress.sentCommit = commit
     return true
   }
@@ -95,7 +95,7 @@ extension RaftNode {
 
   /// Advances the commit index to a majority's entry of the current term (Raft §5.4.2). Returns whether it advanced.
   @discardableResult
-  mutating func commitWhatAMajorityHas() -> Bool {
+  mutating func advanceCommitIndex() -> Bool {
     guard let agreed = RaftQuorum.committedIndex(peers.lazy.map { $0.progress.match }), agreed > log.committed else {
       return false
     }
@@ -104,10 +104,10 @@ extension RaftNode {
     return true
   }
 
-  mutating func hearAppended(_ index: UInt64, by follower: RaftID) {
-    guard role == .leader, let place = place(of: follower) else { return }
+  mutating func handleAppendReply(_ index: UInt64, by follower: RaftID) {
+    guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
-    let didAdvance = peers[place].progress.acknowledged(index)
+    let didAdvance = peers[place].progress.recordAcknowledgement(index)
     let (match, state) = (peers[place].progress.match, peers[place].progress.state)
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
     if !didAdvance && !(match == index && state == .probe) { return }
@@ -121,7 +121,7 @@ extension RaftNode {
       }
     case .replicate: peers[place].progress.freeInflight(upTo: index)
     }
-    if commitWhatAMajorityHas() {
+    if advanceCommitIndex() {
       broadcastAppend()
     } else if follower != id && peers[place].progress.canRaiseCommit(to: log.committed) {
       sendAppend(to: place)
@@ -132,31 +132,31 @@ extension RaftNode {
     if follower == transferee && peers[place].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
   }
 
-  mutating func hearRejected(_ index: UInt64, _ hintIndex: UInt64, _ hintTerm: UInt64, by follower: RaftID) {
-    guard role == .leader, let place = place(of: follower) else { return }
+  mutating func handleAppendRejection(_ index: UInt64, _ hintIndex: UInt64, _ hintTerm: UInt64, by follower: RaftID) {
+    guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
-    let hint = hintTerm > 0 ? log.lastPlace(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
-    if !peers[place].progress.rejected(at: index, hint: hint) { return }
+    let hint = hintTerm > 0 ? log.findConflictByTerm(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
+    if !peers[place].progress.recordRejection(at: index, hint: hint) { return }
     if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
     sendAppend(to: place)
   }
 
-  mutating func hearAlive(_ follower: RaftID) {
-    guard role == .leader, let place = place(of: follower) else { return }
+  mutating func handleHeartbeatReply(_ follower: RaftID) {
+    guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     peers[place].progress.isFlowPaused = false
     if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe { sendAppend(to: place) }
   }
 
-  mutating func noteUnreachable(_ follower: RaftID) {
-    guard role == .leader, let place = place(of: follower) else { return }
+  mutating func handleUnreachable(_ follower: RaftID) {
+    guard role == .leader, let place = peerIndex(of: follower) else { return }
     // Of the appends sent ahead, some are most likely lost.
     if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
   }
 
-  mutating func noteSnapshotSent(to follower: RaftID, succeeded: Bool) {
-    guard role == .leader, let place = place(of: follower), peers[place].progress.state == .snapshot else { return }
+  mutating func handleSnapshotSent(to follower: RaftID, succeeded: Bool) {
+    guard role == .leader, let place = peerIndex(of: follower), peers[place].progress.state == .snapshot else { return }
     if !succeeded { peers[place].progress.pendingSnapshot = 0 }
     peers[place].progress.becomeProbe()
     // The reply to the snapshot, or to the next heartbeat, resumes replication.
@@ -166,7 +166,7 @@ extension RaftNode {
   // MARK: Follower message handling
 
   /// Handles an append, heartbeat or snapshot from the leader of the current term.
-  mutating func hearLeader(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
+  mutating func handleLeaderMessage(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
     // A term has two leaders only if a disk lost a vote. etcd's leader ignores such a message too.
     if role == .leader { return }
     if role == .candidate { becomeFollower(term: term, of: message.from, &dice) }
@@ -174,7 +174,7 @@ extension RaftNode {
     leader = message.from
     switch message.kind {
     case .append(let previousIndex, let previousTerm, let entries, let commit):
-      take(entries, after: previousIndex, previousTerm, commit: commit, from: message.from)
+      handleAppendEntries(entries, after: previousIndex, previousTerm, commit: commit, from: message.from)
     case .heartbeat(let commit):
       // The leader may have confused this member with another and overestimated its log; that must not trap.
       log.commitUp(to: min(commit, log.lastIndex))
@@ -187,7 +187,7 @@ extension RaftNode {
     }
   }
 
-  private mutating func take(
+  private mutating func handleAppendEntries(
     _ entries: [RaftEntry<Payload>], after previousIndex: UInt64, _ previousTerm: UInt64, commit: UInt64,
     from leader: RaftID
   ) {
@@ -198,7 +198,7 @@ extension RaftNode {
       send(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.
-      let hint = log.lastPlace(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
+      let hint = log.findConflictByTerm(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
       send(.appendRejection(index: previousIndex, hintIndex: hint.index, hintTerm: hint.term), to: leader)
     }
   }

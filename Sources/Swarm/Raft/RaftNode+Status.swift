@@ -29,7 +29,7 @@ extension RaftNode {
 
   /// Returns a voter's replication progress, or nil if this member is not the leader or the voter is unknown.
   public func progress(of voter: RaftID) -> RaftProgress? {
-    role == .leader ? place(of: voter).map { peers[$0].progress } : nil
+    role == .leader ? peerIndex(of: voter).map { peers[$0].progress } : nil
   }
 
   /// The entry at this index; nil if it is not in the log any more or not yet.
@@ -42,7 +42,7 @@ extension RaftNode {
   /// Decides whether an incoming message is passed to Raft, dropped or rejected.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`ProcessRaftMessage`).
-  public func reception(of message: RaftMessage<Payload>) -> RaftReception {
+  public func disposition(of message: RaftMessage<Payload>) -> RaftMessageDisposition {
     if membership.isRemoved(message.from) { return .senderIsRemoved }
     if message.to != id { return .misaddressed }
     if case .vote = message.kind { return membership[message.from] == nil ? .unknownCandidate : .checkCandidateFirst }
@@ -65,7 +65,7 @@ public struct RaftStatus: Hashable, Sendable {
 }
 
 /// How the driver must handle an incoming Raft message.
-public enum RaftReception: Hashable, Sendable {
+public enum RaftMessageDisposition: Hashable, Sendable {
   /// Pass the message to `RaftNode.step`.
   case step
   /// Reply that the sender was removed, which makes the sender stop permanently.

@@ -59,12 +59,12 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // What the next `RaftReady` is made of.
   var messages: [RaftMessage<Payload>] = []
   /// Votes and acknowledgements for other members, which may be sent only after the state is persisted.
-  var promises: [RaftMessage<Payload>] = []
+  var messagesAfterPersist: [RaftMessage<Payload>] = []
   /// This member's votes and acknowledgements for itself, which count only after the state is persisted.
-  var ownPromises: [OwnPromise] = []
+  var selfAcknowledgements: [SelfAcknowledgement] = []
   var savedHardState = RaftHardState()
-  var toldSoftState = RaftSoftState(role: .follower, leader: nil)
-  var outstanding: Outstanding?
+  var reportedSoftState = RaftSoftState(role: .follower, leader: nil)
+  var outstanding: PendingReady?
   /// Whether the driver may propose: this member leads and has applied its whole log.
   var isReadyToLead = false
 
@@ -73,15 +73,15 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     var progress: RaftProgress
   }
 
-  struct OwnPromise: Sendable {
+  struct SelfAcknowledgement: Sendable {
     let term: UInt64
     /// The last entry that is acknowledged; nil for a vote.
     let index: UInt64?
   }
 
   /// The `RaftReady` that the driver has taken and for which it has not called `advance` yet.
-  struct Outstanding: Sendable {
-    let ownPromises: [OwnPromise]
+  struct PendingReady: Sendable {
+    let ownPromises: [SelfAcknowledgement]
     let lastIndex: UInt64
     let snapshot: RaftSnapshot<Payload>?
     let committed: [RaftEntry<Payload>]
@@ -93,7 +93,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// repeated join. A member that crashed after being added but before its first message from the leader knows no
   /// peers, and votes for no candidate until the leader contacts it or it joins again.
   public init(
-    restarting durable: RaftDurable<Payload>, rejoined: [RaftMember<Payload>]? = nil,
+    restarting durable: RaftPersistedState<Payload>, rejoined: [RaftMember<Payload>]? = nil,
     config: RaftConfig = RaftConfig(), at now: Instant, dice: inout Dice
   ) {
     let list = durable.snapshot?.membership ?? RaftMembership()
@@ -105,14 +105,14 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Creates the first member of a new cluster. Its log starts with its own membership, and it campaigns immediately.
   ///
   /// `payload` is what its membership change carries.
-  public static func founding(
+  public static func bootstrap(
     _ id: RaftID, payload: Shared<Payload>?, size: Int = 0, config: RaftConfig = RaftConfig(), at now: Instant,
     dice: inout Dice
   ) -> RaftNode {
     let membership = RaftMembership(members: [RaftMember(id: id, payload: payload)])
-    var node = RaftNode(RaftDurable(owner: id), membership: membership, config, now, &dice)
+    var node = RaftNode(RaftPersistedState(owner: id), membership: membership, config, now, &dice)
     node.becomeFollower(term: 1, of: nil, &dice)
-    let change = RaftChange(.add, id)
+    let change = RaftMembershipChange(.add, id)
     node.log.append([RaftEntry(term: 1, index: 1, kind: .change(change), size: size, payload: payload)])
     node.log.commitUp(to: 1)
     node.setVoter(id)
@@ -126,11 +126,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   public static func joining(
     _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant, dice: inout Dice
   ) -> RaftNode {
-    RaftNode(RaftDurable(owner: id), membership: RaftMembership(members: members), config, now, &dice)
+    RaftNode(RaftPersistedState(owner: id), membership: RaftMembership(members: members), config, now, &dice)
   }
 
   private init(
-    _ durable: RaftDurable<Payload>, membership: RaftMembership<Payload>, _ config: RaftConfig, _ now: Instant,
+    _ durable: RaftPersistedState<Payload>, membership: RaftMembership<Payload>, _ config: RaftConfig, _ now: Instant,
     _ dice: inout Dice
   ) {
     config.check()
@@ -165,13 +165,13 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   public mutating func step(_ input: RaftInput<Payload>, at now: Instant, dice: inout Dice) -> RaftOutcome {
     switch input {
     case .wake: wake(at: now, &dice)
-    case .message(let message): hear(message, &dice)
+    case .message(let message): handle(message, &dice)
     case .propose(let payload, let size): return propose(.normal, payload, size: size)
     case .proposeChange(let change, let payload, let size): return propose(change, payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
     case .campaign: campaignIfAllowed(isTransfer: false, &dice)
-    case .unreachable(let member): noteUnreachable(member)
-    case .snapshotSent(let member, let succeeded): noteSnapshotSent(to: member, succeeded: succeeded)
+    case .unreachable(let member): handleUnreachable(member)
+    case .snapshotSent(let member, let succeeded): handleSnapshotSent(to: member, succeeded: succeeded)
     }
     return .noted
   }
@@ -212,25 +212,25 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Messages
 
   /// Handles a message: first compares its term with the current term, then dispatches on its kind.
-  private mutating func hear(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
-    if message.isReply && place(of: message.from) == nil { return }
+  private mutating func handle(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
+    if message.isReply && peerIndex(of: message.from) == nil { return }
     if message.term > term {
       if case .vote(_, _, let isTransfer) = message.kind, !isTransfer, isInLease { return }
       becomeFollower(term: message.term, of: message.isFromLeader ? message.from : nil, &dice)
     } else if message.term < term {
-      tellOldLeader(message)
+      replyToStaleLeader(message)
       return
     }
     switch message.kind {
     case .vote(let lastIndex, let lastTerm, _):
-      answerVote(of: message.from, lastIndex: lastIndex, lastTerm: lastTerm)
+      handleVoteRequest(of: message.from, lastIndex: lastIndex, lastTerm: lastTerm)
     case .voteReply(let isGranted):
-      if role == .candidate { count(isGranted, from: message.from, &dice) }
-    case .append, .heartbeat, .snapshot: hearLeader(message, &dice)
-    case .appendReply(let index): hearAppended(index, by: message.from)
+      if role == .candidate { recordVote(isGranted, from: message.from, &dice) }
+    case .append, .heartbeat, .snapshot: handleLeaderMessage(message, &dice)
+    case .appendReply(let index): handleAppendReply(index, by: message.from)
     case .appendRejection(let index, let hintIndex, let hintTerm):
-      hearRejected(index, hintIndex, hintTerm, by: message.from)
-    case .heartbeatReply: hearAlive(message.from)
+      handleAppendRejection(index, hintIndex, hintTerm, by: message.from)
+    case .heartbeatReply: handleHeartbeatReply(message.from)
     case .timeoutNow: if role == .follower { campaignIfAllowed(isTransfer: true, &dice) }
     case .transferLeadership(let member): transferLeadership(to: member)
     }
@@ -241,7 +241,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term; with
   /// CheckQuorum it would ignore vote requests. Other stale messages are dropped.
-  private mutating func tellOldLeader(_ message: RaftMessage<Payload>) {
+  private mutating func replyToStaleLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
     case .append, .heartbeat: send(.appendReply(index: 0), to: message.from)
     case .vote, .voteReply, .appendReply, .appendRejection, .heartbeatReply, .snapshot, .timeoutNow,
@@ -256,7 +256,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   mutating func send(_ kind: RaftMessage<Payload>.Kind, to other: RaftID) {
     let message = RaftMessage(from: id, to: other, term: term, kind: kind)
     switch kind {
-    case .voteReply, .appendReply, .appendRejection: promises.append(message)
+    case .voteReply, .appendReply, .appendRejection: messagesAfterPersist.append(message)
     case .vote, .append, .heartbeat, .heartbeatReply, .snapshot, .timeoutNow, .transferLeadership:
       messages.append(message)
     }
@@ -265,7 +265,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Voters
 
   /// Returns the index of a voter in `peers`, or nil if it is not a voter.
-  func place(of voter: RaftID) -> Int? { peers.firstIndex { $0.id == voter } }
+  func peerIndex(of voter: RaftID) -> Int? { peers.firstIndex { $0.id == voter } }
 
   /// Adds `voter` to the voters, unless it is already included.
   mutating func setVoter(_ voter: RaftID) {
@@ -279,5 +279,5 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   }
 
   /// Whether this member may become leader: it is a voter and its log is not waiting for a snapshot.
-  var isPromotable: Bool { place(of: id) != nil && !log.isSnapshotPending }
+  var isPromotable: Bool { peerIndex(of: id) != nil && !log.isSnapshotPending }
 }

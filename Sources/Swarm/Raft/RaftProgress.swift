@@ -68,7 +68,7 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Records that `count` entries were sent, starting at `next`.
-  mutating func sent(_ count: Int, window: Int) {
+  mutating func recordSent(_ count: Int, window: Int) {
     switch state {
     case .replicate:
       if count > 0 {
@@ -87,7 +87,7 @@ public struct RaftProgress: Hashable, Sendable {
   func canRaiseCommit(to commit: UInt64) -> Bool { commit > sentCommit && sentCommit < next - 1 }
 
   /// Records that the follower's log matches up to `index`. Returns false if that was already known.
-  mutating func acknowledged(_ index: UInt64) -> Bool {
+  mutating func recordAcknowledgement(_ index: UInt64) -> Bool {
     if index <= match { return false }
     match = index
     next = max(next, index + 1)
@@ -101,7 +101,7 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Lowers `next` to at most `hint + 1` after the append at `index` was rejected. Returns false if that is stale.
-  mutating func rejected(at index: UInt64, hint: UInt64) -> Bool {
+  mutating func recordRejection(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }
       next = match + 1

@@ -19,7 +19,7 @@ public enum RaftWAL {
   private static let headSize = 12
 
   /// Why a file cannot be read.
-  public enum Damage: Error, Hashable, Sendable {
+  public enum ReadError: Error, Hashable, Sendable {
     /// The file is empty or was torn before its owner record, and counts as missing.
     case noOwner
     /// The magic bytes are missing, or the version is unknown.
@@ -31,7 +31,7 @@ public enum RaftWAL {
   }
 
   /// Encodes records as a complete WAL file.
-  public static func file<Payload: Archivable>(_ records: [RaftRecord<Payload>]) -> [UInt8] {
+  public static func encodeFile<Payload: Archivable>(_ records: [RaftRecord<Payload>]) -> [UInt8] {
     var bytes = magic
     append(records, to: &bytes)
     return bytes
@@ -39,11 +39,11 @@ public enum RaftWAL {
 
   /// Appends encoded records to a WAL file's bytes, or to a buffer that will be appended to the file.
   public static func append<Payload: Archivable>(_ records: [RaftRecord<Payload>], to bytes: inout [UInt8]) {
-    for piece in pieces(of: records) { bytes += piece }
+    for piece in encodedChunks(of: records) { bytes += piece }
   }
 
   /// Encodes records as chunks to append in order. Large payloads share their storage instead of being copied.
-  public static func pieces<Payload: Archivable>(of records: [RaftRecord<Payload>]) -> [[UInt8]] {
+  public static func encodedChunks<Payload: Archivable>(of records: [RaftRecord<Payload>]) -> [[UInt8]] {
     var file = Archive()
     for var record in records {
       var archive = Archive()
@@ -65,10 +65,10 @@ public enum RaftWAL {
   /// appending.
   public static func read<Payload: Archivable>(
     _ bytes: [UInt8], of payload: Payload.Type = Payload.self
-  ) throws(Damage) -> (durable: RaftDurable<Payload>, wholeBytes: Int) {
+  ) throws(ReadError) -> (durable: RaftPersistedState<Payload>, wholeBytes: Int) {
     if bytes.count < magic.count && magic.starts(with: bytes) { throw .noOwner }
     guard bytes.starts(with: magic) else { throw .notAWAL }
-    var durable: RaftDurable<Payload>?
+    var durable: RaftPersistedState<Payload>?
     var offset = magic.count
     while bytes.count - offset >= headSize {
       let length = word(bytes, offset)
@@ -82,7 +82,7 @@ public enum RaftWAL {
         if end == bytes.count { break }
         throw .corrupt(offset: offset)
       }
-      if case .owner(let id) = record, durable == nil { durable = RaftDurable(owner: id) }
+      if case .owner(let id) = record, durable == nil { durable = RaftPersistedState(owner: id) }
       guard durable?.add(record) == true else { throw .outOfOrder(offset: offset) }
       offset = end
     }

@@ -27,7 +27,7 @@ public protocol LeaderComponent: Sendable {
   /// Reads the store and writes the component's changes in one transaction.
   mutating func transact(_ tx: inout Transaction, dice: inout Dice)
   /// Called when the changes from `transact` have been committed, before the commit's events.
-  mutating func written(in store: Store, at now: Instant)
+  mutating func didCommitWrite(in store: Store, at now: Instant)
 }
 
 extension LeaderComponent {
@@ -36,7 +36,7 @@ extension LeaderComponent {
   /// Does nothing, for components that decide at each event.
   public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {}
   /// Does nothing, for components that learn of their writes by events.
-  public mutating func written(in store: Store, at now: Instant) {}
+  public mutating func didCommitWrite(in store: Store, at now: Instant) {}
   /// Nil, for components without deadlines.
   public var nextDeadline: Instant? { nil }
 }

@@ -62,7 +62,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// A cluster volume's scope, sharing mode and access type.
   public struct AccessMode: Sendable, Equatable, Archivable {
     /// Whether containers see the volume as a file system or as a block device.
-    public enum Form: UInt8, Sendable {
+    public enum AccessType: UInt8, Sendable {
       /// No access type was given, which is invalid when creating a volume.
       case unnamed = 0
       /// A file system.
@@ -76,7 +76,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
     /// How tasks may share the volume.
     public var sharing = Sharing.none
     /// The access type: a file system mount or a block device.
-    public var form = Form.unnamed
+    public var form = AccessType.unnamed
     /// The file system's type; empty leaves it to the plugin.
     public var fileSystem = ""
     /// Flags of the mount.
@@ -134,9 +134,9 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// The topologies from which a volume must or should be accessible.
   public struct Topology: Sendable, Equatable, Archivable {
     /// The volume must be accessible from at least one of these topologies.
-    public var requisite: [Place] = []
+    public var requisite: [TopologySegments] = []
     /// The topologies to prefer.
-    public var preferred: [Place] = []
+    public var preferred: [TopologySegments] = []
 
     public init() {}
 
@@ -147,7 +147,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   }
 
   /// A location in a CSI topology, described by named segments such as `region`.
-  public struct Place: Sendable, Equatable, Archivable {
+  public struct TopologySegments: Sendable, Equatable, Archivable {
     public var segments = Labels()
 
     public init() {}

@@ -20,7 +20,7 @@ public enum TaskWriter: UInt8, Sendable, CaseIterable {
   case controlAPI
 
   /// The task changes that this component is allowed to make.
-  public var rights: TaskRights { TaskRights.table[Int(rawValue)] }
+  public var permissions: TaskPermissions { TaskPermissions.table[Int(rawValue)] }
 }
 
 /// The task changes that one component is allowed to make.
@@ -37,9 +37,9 @@ public enum TaskWriter: UInt8, Sendable, CaseIterable {
 ///
 /// In addition: a task is created NEW; states and desired states only advance; a node, once set, stays; and a task's
 /// service, slot and spec never change. The scheduler shuts a task down only if it is no longer desired to run.
-public struct TaskRights: Sendable {
+public struct TaskPermissions: Sendable {
   /// An allowed transition of the observed state.
-  struct Move: Sendable {
+  struct Transition: Sendable {
     var from: ClosedRange<TaskState>
     var to: [TaskState]
   }
@@ -55,45 +55,45 @@ public struct TaskRights: Sendable {
   }
 
   var makes = false
-  var moves: [Move] = []
+  var moves: [Transition] = []
   var raisesDesiredState = false
   var setsAddresses = false
   var setsNode = false
   var deletes = Deletion.none
 
   /// The permissions of each `TaskWriter`, in the order of its cases.
-  static let table: [TaskRights] = [
-    TaskRights(makes: true, raisesDesiredState: true, deletes: .unwanted),
-    TaskRights(moves: [Move(from: .new ... .new, to: [.pending])], setsAddresses: true),
-    TaskRights(moves: [Move(from: .pending ... .pending, to: [.assigned, .shutdown])], setsNode: true),
-    TaskRights(moves: [
-      Move(
+  static let table: [TaskPermissions] = [
+    TaskPermissions(makes: true, raisesDesiredState: true, deletes: .unwanted),
+    TaskPermissions(moves: [Transition(from: .new ... .new, to: [.pending])], setsAddresses: true),
+    TaskPermissions(moves: [Transition(from: .pending ... .pending, to: [.assigned, .shutdown])], setsNode: true),
+    TaskPermissions(moves: [
+      Transition(
         from: .assigned ... .running,
         to: [
           .accepted, .preparing, .ready, .starting, .running, .complete, .shutdown, .failed, .rejected, .orphaned,
         ])
     ]),
-    TaskRights(moves: [Move(from: .new ... .running, to: [.rejected])]),
-    TaskRights(deletes: .ended),
-    TaskRights(makes: true, moves: [Move(from: .new ... .running, to: [.orphaned])], deletes: .any),
+    TaskPermissions(moves: [Transition(from: .new ... .running, to: [.rejected])]),
+    TaskPermissions(deletes: .ended),
+    TaskPermissions(makes: true, moves: [Transition(from: .new ... .running, to: [.orphaned])], deletes: .any),
   ]
 
   /// Returns whether this writer may change the observed state from `old` to `new`.
-  public func mayMove(from old: TaskState, to new: TaskState) -> Bool {
+  public func allowsTransition(from old: TaskState, to new: TaskState) -> Bool {
     old == new || old < new && moves.contains { $0.from.contains(old) && $0.to.contains(new) }
   }
 
   /// Returns why this writer may not create the task, or nil if it may.
-  public func objection(toMaking task: SwarmTask) -> String? {
+  public func denialReason(toMaking task: SwarmTask) -> String? {
     if !makes { return "it may not create tasks" }
     return task.status.state == .new ? nil : "a task must be created as new, not \(task.status.state.word)"
   }
 
   /// Returns why this writer may not make this change to the task, or nil if it may.
-  public func objection(toChanging old: SwarmTask, into new: SwarmTask) -> String? {
-    if let broken = Self.brokenPromise(from: old, to: new) { return broken }
+  public func denialReason(toChanging old: SwarmTask, into new: SwarmTask) -> String? {
+    if let broken = Self.violatedRule(from: old, to: new) { return broken }
     let (from, to) = (old.status.state, new.status.state)
-    if !mayMove(from: from, to: to) { return "it may not move a task from \(from.word) to \(to.word)" }
+    if !allowsTransition(from: from, to: to) { return "it may not move a task from \(from.word) to \(to.word)" }
     if to == .shutdown && from == .pending && old.desiredState < .shutdown { return "the task is still desired to run" }
     if new.desiredState != old.desiredState && !raisesDesiredState { return "it may not change the desired state" }
     if new.nodeID != old.nodeID && !setsNode { return "it may not assign nodes" }
@@ -105,7 +105,7 @@ public struct TaskRights: Sendable {
   }
 
   /// Returns which rule for all writers a task change violates, or nil if it violates none.
-  public static func brokenPromise(from old: SwarmTask, to new: SwarmTask) -> String? {
+  public static func violatedRule(from old: SwarmTask, to new: SwarmTask) -> String? {
     if new.status.state < old.status.state {
       return "its state went back from \(old.status.state.word) to \(new.status.state.word)"
     }
@@ -122,7 +122,7 @@ public struct TaskRights: Sendable {
   }
 
   /// Returns why this writer may not delete the task, or nil if it may.
-  public func objection(toDeleting task: SwarmTask, hasService: Bool, hasNode: Bool) -> String? {
+  public func denialReason(toDeleting task: SwarmTask, hasService: Bool, hasNode: Bool) -> String? {
     switch deletes {
     case .none: "it may not delete tasks"
     case .any: nil
@@ -143,17 +143,17 @@ extension SwarmTask {
 }
 
 /// A task write that was rejected because its writer lacked the permission.
-public struct RefusedMove: Sendable, Equatable, CustomStringConvertible {
+public struct RejectedTaskWrite: Sendable, Equatable, CustomStringConvertible {
   /// The component that attempted the write.
   public var writer: TaskWriter
   public var task: TaskID
   /// The reason why the write was rejected.
-  public var objection: String
+  public var reason: String
 
   public init(_ writer: TaskWriter, _ task: TaskID, _ objection: String) {
-    (self.writer, self.task, self.objection) = (writer, task, objection)
+    (self.writer, self.task, self.reason) = (writer, task, objection)
   }
 
   /// The rejection as text, such as `scheduler, task abc…: it may not assign addresses`.
-  public var description: String { "\(writer), task \(task): \(objection)" }
+  public var description: String { "\(writer), task \(task): \(reason)" }
 }

@@ -27,7 +27,7 @@ public struct TaskTemplate: Sendable {
   public var slot = ""
 
   /// Placeholder values for validating a spec's templates before any task exists.
-  public static let trial: TaskTemplate = {
+  public static let placeholder: TaskTemplate = {
     var trial = TaskTemplate()
     (trial.serviceID, trial.serviceName) = ("serviceid", "servicename")
     (trial.nodeID, trial.hostname) = ("nodeid", "nodeHostname")
@@ -103,7 +103,7 @@ public struct TaskTemplate: Sendable {
 
   /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and
   /// variables.
-  public func expand(_ data: [UInt8], payload: TaskPayload) throws(TemplateError) -> [UInt8] {
+  public func expand(_ data: [UInt8], payload: TaskPayloadFunctions) throws(TemplateError) -> [UInt8] {
     let text = String(decoding: data, as: UTF8.self)
     let template = try Template(text, name: "expansion", functions: payload)
     let dot = GoValue.pointer(.structure(Self.payloadContext), context(Self.payloadContext))
@@ -155,7 +155,7 @@ private struct TaskTemplateFunctions: TemplateFunctions {
 }
 
 /// The task's secrets, configs and environment, as functions for the template of a secret or config.
-public struct TaskPayload: TemplateFunctions {
+public struct TaskPayloadFunctions: TemplateFunctions {
   /// The data of the task's secrets by their file's name.
   public var secrets: [(target: String, data: [UInt8])] = []
   /// The data of the task's configs by their file's name.

@@ -26,8 +26,8 @@ public struct Store: Sendable {
   /// Cluster volumes by ID.
   public private(set) var volumes = Table<VolumeID, Shared<ClusterVolume>>()
 
-  private var tasksByService = Table<Pair<ServiceID, TaskID>, Shared<SwarmTask>>()
-  private var tasksByNode = Table<Pair<NodeID, TaskID>, Shared<SwarmTask>>()
+  private var tasksByService = Table<IndexKey<ServiceID, TaskID>, Shared<SwarmTask>>()
+  private var tasksByNode = Table<IndexKey<NodeID, TaskID>, Shared<SwarmTask>>()
   private var serviceNames = Table<String, ServiceID>()
   private var networkNames = Table<String, NetworkID>()
   private var secretNames = Table<String, SecretID>()
@@ -39,12 +39,12 @@ public struct Store: Sendable {
 
   /// Tasks of a service, ascending by ID.
   public func tasks(of service: ServiceID) -> [Shared<SwarmTask>] {
-    scan(tasksByService, Pair(service, TaskID(raw: 0))) { $0.major == service }
+    scan(tasksByService, IndexKey(service, TaskID(raw: 0))) { $0.major == service }
   }
 
   /// Tasks on a node, ascending by ID.
   public func tasks(on node: NodeID) -> [Shared<SwarmTask>] {
-    scan(tasksByNode, Pair(node, TaskID(raw: 0))) { $0.major == node }
+    scan(tasksByNode, IndexKey(node, TaskID(raw: 0))) { $0.major == node }
   }
 
   /// Returns the service with this name, ignoring case.
@@ -151,16 +151,16 @@ public struct Store: Sendable {
     let task = new.value
     let old = tasks.exchange(task.id, new)
     // Most writes change neither service nor node: replacing the entry spares the index two shifts.
-    if let service = old?.value.serviceID, service != task.serviceID { tasksByService[Pair(service, task.id)] = nil }
-    if let node = old?.value.nodeID, node != task.nodeID { tasksByNode[Pair(node, task.id)] = nil }
-    if let service = task.serviceID { tasksByService[Pair(service, task.id)] = new }
-    if let node = task.nodeID { tasksByNode[Pair(node, task.id)] = new }
+    if let service = old?.value.serviceID, service != task.serviceID { tasksByService[IndexKey(service, task.id)] = nil }
+    if let node = old?.value.nodeID, node != task.nodeID { tasksByNode[IndexKey(node, task.id)] = nil }
+    if let service = task.serviceID { tasksByService[IndexKey(service, task.id)] = new }
+    if let node = task.nodeID { tasksByNode[IndexKey(node, task.id)] = new }
     return .task(old: old, new: new)
   }
 
   private mutating func unindex(_ task: SwarmTask) {
-    if let service = task.serviceID { tasksByService[Pair(service, task.id)] = nil }
-    if let node = task.nodeID { tasksByNode[Pair(node, task.id)] = nil }
+    if let service = task.serviceID { tasksByService[IndexKey(service, task.id)] = nil }
+    if let node = task.nodeID { tasksByNode[IndexKey(node, task.id)] = nil }
   }
 
   private func scan<Key: Comparable, Value>(
@@ -176,7 +176,7 @@ public struct Store: Sendable {
 }
 
 /// A secondary index key: the indexed value, followed by the object's ID.
-struct Pair<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Comparable, Sendable {
+struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Comparable, Sendable {
   let major: Major
   let minor: Minor
 
@@ -185,7 +185,7 @@ struct Pair<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Compara
     self.minor = minor
   }
 
-  static func < (a: Pair, b: Pair) -> Bool {
+  static func < (a: IndexKey, b: IndexKey) -> Bool {
     a.major != b.major ? a.major < b.major : a.minor < b.minor
   }
 }

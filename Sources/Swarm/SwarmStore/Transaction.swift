@@ -14,7 +14,7 @@ public struct Transaction: Sendable {
   /// The writes so far, in order.
   public private(set) var changes: [StoreChange] = []
   /// The task writes that were rejected for lack of permission. Each is a bug in swarmlab and an invariant violation.
-  public private(set) var refused: [RefusedMove] = []
+  public private(set) var refused: [RejectedTaskWrite] = []
   /// The version that written objects get.
   public let version: UInt64
   /// The leader's clock.
@@ -67,9 +67,9 @@ public struct Transaction: Sendable {
   public mutating func put(_ task: SwarmTask, by writer: TaskWriter) {
     let old = store.tasks[task.id]
     let objection =
-      old.map { writer.rights.objection(toChanging: $0.value, into: task) } ?? writer.rights.objection(toMaking: task)
+      old.map { writer.permissions.denialReason(toChanging: $0.value, into: task) } ?? writer.permissions.denialReason(toMaking: task)
     if let objection {
-      refused.append(RefusedMove(writer, task.id, objection))
+      refused.append(RejectedTaskWrite(writer, task.id, objection))
     } else {
       record(.putTask(stamped(task, isNew: old == nil)))
     }
@@ -82,11 +82,11 @@ public struct Transaction: Sendable {
   /// Removes a task on behalf of a component, which needs the permission. Does nothing if the task does not exist.
   public mutating func remove(_ id: TaskID, by writer: TaskWriter) {
     guard let task = store.tasks[id]?.value else { return }
-    let objection = writer.rights.objection(
+    let objection = writer.permissions.denialReason(
       toDeleting: task, hasService: task.serviceID.map { store.services.contains($0) } ?? true,
       hasNode: task.nodeID.map { store.nodes.contains($0) } ?? true)
     if let objection {
-      refused.append(RefusedMove(writer, id, objection))
+      refused.append(RejectedTaskWrite(writer, id, objection))
     } else {
       record(.removeTask(id))
     }

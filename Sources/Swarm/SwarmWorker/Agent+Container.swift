@@ -125,7 +125,7 @@ extension Agent {
   ///
   /// Source: moby/moby `daemon/container_operations_unix.go` (`setupSecretDir`), `daemon/cluster/convert/container.go`,
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
-  func handedFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
+  func secretAndConfigFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
     guard let spec = task.spec.container else { return [] }
     func unknown(_ kind: String, _ id: String) -> TemplateError {
       TemplateError(message: "unable to get \(kind) from \(kind) store: \(kind) \(id) not found")
@@ -147,7 +147,7 @@ extension Agent {
       configs.append((file, config.value))
     }
     // Templates of files see the environment as the container has it: its own templates filled in.
-    var payload = TaskPayload(environment: (try? expandedSpec(of: task).env) ?? spec.env)
+    var payload = TaskPayloadFunctions(environment: (try? expandedSpec(of: task).env) ?? spec.env)
     payload.secrets = secrets.map { ($0.target.name, $0.object.data) }
     payload.configs = configs.map { ($0.target.name, $0.object.data) }
     let template = TaskTemplate(task, on: nil)
@@ -179,7 +179,7 @@ extension Agent {
   }
 
   /// Returns why a task's container spec is invalid, or nil if it is valid.
-  func objection(to task: SwarmTask, _ spec: TaskContainer) -> String? {
+  func validationError(to task: SwarmTask, _ spec: TaskContainer) -> String? {
     if spec.image.isEmpty { return "dockerexec: image required" }
     for mount in spec.mounts {
       if !mount.target.hasPrefix("/") { return "invalid mount target, must be an absolute path: \(mount.target)" }
@@ -254,7 +254,7 @@ extension TaskContainer {
   /// The error for a credential spec, which becomes a security option that only Windows engines accept; nil if none.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`applyPrivileges`), `daemon/daemon_unix.go`.
-  var credentialFault: String? {
+  var credentialSpecError: String? {
     guard !privileges.isEmpty, let credential = try? JSON.parse(privileges)["CredentialSpec"] else { return nil }
     for key in ["File", "Registry", "Config"] {
       guard let name = credential[key].string, !name.isEmpty else { continue }

@@ -7,7 +7,7 @@ import SwarmModel
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `Wait`, `checkHealth`.
 extension Agent {
   /// Forwards and handles the notifications that the agent's own engine call produced.
-  mutating func pass(
+  mutating func dispatchNotices(
     _ notices: inout Outbox<EngineNotice>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentOrder>
   ) {
@@ -24,7 +24,7 @@ extension Agent {
     case .pulled(let pull, let error):
       guard let id = byPull.removeValue(pull) else { return }
       if let error { out.post(.log(LoggedError("pulling image failed", cause: error.message))) }
-      create(id, at: now, engine: &engine, into: &out)
+      createContainer(id, at: now, engine: &engine, into: &out)
       advance(id, at: now, engine: &engine, into: &out)
     case .started(let container):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
@@ -38,11 +38,11 @@ extension Agent {
       healthChanged(container, health, at: now, engine: &engine, into: &out)
     case .died(let container, let code):
       guard let id = byContainer[container] else { return }
-      died(id, code: code, at: now, engine: &engine, into: &out)
+      handleContainerExit(id, code: code, at: now, engine: &engine, into: &out)
     case .removed(let container):
       guard let id = byContainer[container] else { return }
-      if tasks[id]?.work == .running { died(id, code: 137, at: now, engine: &engine, into: &out) }
-    case .logged(let container): logged(container, engine: engine, into: &out)
+      if tasks[id]?.work == .running { handleContainerExit(id, code: 137, at: now, engine: &engine, into: &out) }
+    case .logged(let container): publishNewLogLines(container, engine: engine, into: &out)
     case .pullProgressed, .pushed, .registryReplied, .stopped, .restarted, .output, .execStarted, .execOutput,
       .execEnded, .eventsAdded, .shutDown:
       break
@@ -59,22 +59,22 @@ extension Agent {
       becameRunning(id, at: now, engine: &engine, into: &out)
       advance(id, at: now, engine: &engine, into: &out)
     case (.starting, .unhealthy), (.running, .unhealthy):
-      retire(id, isUnhealthy: true, at: now, engine: &engine, into: &out)
+      drainAndStop(id, isUnhealthy: true, at: now, engine: &engine, into: &out)
     default: break
     }
   }
 
-  private mutating func died(
+  private mutating func handleContainerExit(
     _ id: TaskID, code: Int32, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     switch tasks[id]?.work {
-    case .starting: ended(id, code: code, cause: "", at: now, engine: engine, into: &out)
-    case .running: ended(id, code: code, cause: "", at: now, engine: engine, into: &out)
+    case .starting: reportExit(id, code: code, cause: "", at: now, engine: engine, into: &out)
+    case .running: reportExit(id, code: code, cause: "", at: now, engine: engine, into: &out)
     case .leavingNetworks(_, let isUnhealthy):
       deadlines.cancel(id)
-      stopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
+      handleContainerStopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     case .stopping(let isUnhealthy):
-      stopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
+      handleContainerStopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     case .idle, .awaitingNetworks, .pulling, .retrying, nil: return
     }
     advance(id, at: now, engine: &engine, into: &out)

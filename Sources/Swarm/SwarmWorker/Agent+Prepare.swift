@@ -15,14 +15,14 @@ extension Agent {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
       // A standalone container's network attachment has nothing to run.
-      move(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
       return
     }
     if runner.container != nil {
-      move(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
       return
     }
-    if let text = objection(to: runner.task.value, spec) {
+    if let text = validationError(to: runner.task.value, spec) {
       setStatus(id, at: now, engine: engine, into: &out) { status in
         status.message = "resolving controller failed"
         status.state = .rejected
@@ -37,7 +37,7 @@ extension Agent {
       return
     }
     if engine.config.daemon.hosted?.prefersOfflineImages == true {
-      return create(id, at: now, engine: &engine, into: &out)
+      return createContainer(id, at: now, engine: &engine, into: &out)
     }
     let pull = engine.beginPull(reference, login: spec.registryAuth, at: now)
     byPull[pull] = id
@@ -50,7 +50,7 @@ extension Agent {
   ) {
     let since = networkWaits[id] ?? now
     networkWaits[id] = since
-    if now - since >= Agent.networkPatience {
+    if now - since >= Agent.networkTimeout {
       networkWaits[id] = nil
       let text = "node is missing network attachments, ip addresses may be exhausted"
       fail(id, text, at: now, engine: engine, into: &out)
@@ -61,7 +61,7 @@ extension Agent {
   }
 
   /// Creates the task's container after the pull. A failed pull matters only if the image is missing locally.
-  mutating func create(
+  mutating func createContainer(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     guard let task = tasks[id]?.task.value else { return }
@@ -72,7 +72,7 @@ extension Agent {
     } catch {
       return fail(id, error.message, at: now, engine: engine, into: &out)
     }
-    if let error = spec.credentialFault { return fail(id, error, at: now, engine: engine, into: &out) }
+    if let error = spec.credentialSpecError { return fail(id, error, at: now, engine: engine, into: &out) }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
@@ -82,10 +82,10 @@ extension Agent {
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       followLogs(of: id, engine: &engine, into: &out)
-      pass(&notices, at: now, engine: &engine, into: &out)
-      move(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
+      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
     } catch {
-      pass(&notices, at: now, engine: &engine, into: &out)
+      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
       fail(id, error.message, at: now, engine: engine, into: &out)
     }
   }
@@ -100,7 +100,7 @@ extension Agent {
 
   /// Creates the ingress network and the gateway bridge on the engine once the node has an ingress address, before any
   /// task needs them. Removes an unused ingress network if the node has no address on it any more.
-  mutating func followIngress(
+  mutating func syncIngressNetwork(
     _ node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     let meshes = node.attachments.filter { $0.network.value.spec.isIngress }.map(\.network.value.id.description)
@@ -113,7 +113,7 @@ extension Agent {
       // An overlapping subnet leaves the node without the routing mesh, as in Docker.
       try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
-      pass(&notices, at: now, engine: &engine, into: &out)
+      dispatchNotices(&notices, at: now, engine: &engine, into: &out)
     }
   }
 }

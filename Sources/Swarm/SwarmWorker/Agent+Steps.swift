@@ -22,7 +22,7 @@ extension Agent {
           releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
         }
         return
-      case .move(let state, let message): move(id, to: state, message, at: now, engine: engine, into: &out)
+      case .move(let state, let message): transition(id, to: state, message, at: now, engine: engine, into: &out)
       case .prepare: prepare(id, at: now, engine: &engine, into: &out)
       case .start: start(id, at: now, engine: &engine, into: &out)
       case .wait: wait(id, at: now, engine: &engine, into: &out)
@@ -32,7 +32,7 @@ extension Agent {
   }
 
   /// Advances a task's state after a successful step, and clears its error.
-  mutating func move(
+  mutating func transition(
     _ id: TaskID, to state: TaskState, _ message: String, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentOrder>
   ) {
@@ -84,7 +84,7 @@ extension Agent {
   ) {
     guard let container = tasks[id]?.container, let known = engine.container(container) else {
       if tasks[id]?.task.value.spec.container == nil {
-        move(id, to: .running, "started", at: now, engine: engine, into: &out)
+        transition(id, to: .running, "started", at: now, engine: engine, into: &out)
       } else {
         fail(id, "dockerexec: container destroyed", at: now, engine: engine, into: &out)
       }
@@ -96,7 +96,7 @@ extension Agent {
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
-        engine.injectFiles(try handedFiles(for: task), to: container)
+        engine.injectFiles(try secretAndConfigFiles(for: task), to: container)
       } catch {
         return fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
@@ -109,7 +109,7 @@ extension Agent {
       tasks.update(id) { $0.work = .idle }
       fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     }
-    pass(&notices, at: now, engine: &engine, into: &out)
+    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   /// The container runs; with a health check the task stays STARTING until the first good probe.
@@ -124,7 +124,7 @@ extension Agent {
     // Enable service discovery before the task is reported as running.
     if let task = tasks[id]?.task.value { engine.activateServiceBinding(container.id, as: task.endpointServices) }
     tasks.update(id) { $0.work = .idle }
-    move(id, to: .running, "started", at: now, engine: engine, into: &out)
+    transition(id, to: .running, "started", at: now, engine: engine, into: &out)
   }
 
   private mutating func wait(
@@ -142,11 +142,11 @@ extension Agent {
     if container.state.isRunning {
       tasks.update(id) { $0.work = .running }
     } else {
-      ended(id, code: container.state.exitCode, cause: "", at: now, engine: engine, into: &out)
+      reportExit(id, code: container.state.exitCode, cause: "", at: now, engine: engine, into: &out)
     }
   }
 
-  mutating func ended(
+  mutating func reportExit(
     _ id: TaskID, code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
   ) {
     tasks.update(id) { $0.work = .idle }
@@ -171,13 +171,13 @@ extension Agent {
     if runner.container.flatMap({ engine.container($0) }) == nil {
       finishShutdown(id, at: now, engine: engine, into: &out)
     } else {
-      retire(id, isUnhealthy: false, at: now, engine: &engine, into: &out)
+      drainAndStop(id, isUnhealthy: false, at: now, engine: &engine, into: &out)
     }
   }
 
   /// Removes a container from load balancing and service discovery, waits for gossip to spread that, and then stops
   /// the container.
-  mutating func retire(
+  mutating func drainAndStop(
     _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
@@ -205,22 +205,22 @@ extension Agent {
     } catch {
       // The container has already exited, so no notification will follow.
       let code = engine.container(container)?.state.exitCode ?? 0
-      stopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
+      handleContainerStopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     }
-    pass(&notices, at: now, engine: &engine, into: &out)
+    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
-  mutating func stopped(
+  mutating func handleContainerStopped(
     _ id: TaskID, code: Int32, isUnhealthy: Bool, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentOrder>
   ) {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
         // An unhealthy container that exits with code 0 counts as started, and then as finished.
-        move(id, to: .running, "started", at: now, engine: engine, into: &out)
-        ended(id, code: 0, cause: "", at: now, engine: engine, into: &out)
+        transition(id, to: .running, "started", at: now, engine: engine, into: &out)
+        reportExit(id, code: 0, cause: "", at: now, engine: engine, into: &out)
       } else {
-        ended(id, code: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
+        reportExit(id, code: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
       }
       return
     }
@@ -252,7 +252,7 @@ extension Agent {
       // A container that a user has removed is gone already.
       try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &notices)
     }
-    pass(&notices, at: now, engine: &engine, into: &out)
+    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
     releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
   }
 
@@ -263,6 +263,6 @@ extension Agent {
     for attachment in task.networks {
       engine.releaseSwarmNetwork(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }
-    pass(&notices, at: now, engine: &engine, into: &out)
+    dispatchNotices(&notices, at: now, engine: &engine, into: &out)
   }
 }

@@ -32,7 +32,7 @@ public struct Agent: Sendable {
   /// How long a shutting-down container stays unreachable by name before it is stopped. Source:
   /// `defaultGossipConvergeDelay`.
   static let gossipDelay = Duration.seconds(2)
-  static let networkPatience = Duration.seconds(30)
+  static let networkTimeout = Duration.seconds(30)
   static let networkPoll = Duration.milliseconds(100)
   /// The delay after a step was interrupted by a new desired state. Source: moby/swarmkit `agent/task.go`.
   static let retryDelay = Duration.seconds(1)
@@ -87,48 +87,48 @@ public struct Agent: Sendable {
     at now: Instant, engine: inout Engine, dice: inout Dice, into out: inout Outbox<AgentOrder>
   ) {
     rewriteRecords(into: &out)
-    for (id, runner) in tasks { sessionDo(into: &out) { $0.changed(id, runner.status, at: now, into: &$1) } }
+    for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) } }
     for id in tasks.keys { advance(id, at: now, engine: &engine, into: &out) }
-    sessionDo(into: &out) { $0.start(at: now, into: &$1) }
+    withSession(into: &out) { $0.start(at: now, into: &$1) }
   }
 
   /// Updates the node's description, which restarts the session if it has changed.
-  public mutating func describe(
+  public mutating func updateDescription(
     _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>
   ) {
-    sessionDo(into: &out) { $0.describe(description, at: now, dice: &dice, into: &$1) }
+    withSession(into: &out) { $0.updateDescription(description, at: now, dice: &dice, into: &$1) }
   }
 
   /// Handles an established connection to a manager.
-  public mutating func connected(at now: Instant, into out: inout Outbox<AgentOrder>) {
-    sessionDo(into: &out) { $0.connected(at: now, into: &$1) }
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentOrder>) {
+    withSession(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
   /// Handles a connection to a manager that failed or broke.
-  public mutating func disconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
-    sessionDo(into: &out) { $0.disconnected(at: now, dice: &dice, into: &$1) }
+  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
+    withSession(into: &out) { $0.handleDisconnected(at: now, dice: &dice, into: &$1) }
   }
 
   /// Handles a dispatcher's reply. Pass the resulting actions to `perform`; most replies produce none, and then the
   /// caller does not need to borrow the engine.
-  public mutating func answered(
-    _ activity: AgentSession.Activity, _ reply: DispatcherReply, at now: Instant, dice: inout Dice,
+  public mutating func handleReply(
+    _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice,
     into orders: inout Outbox<AgentSession.Order>
   ) {
-    session.answered(activity, reply, at: now, dice: &dice, into: &orders)
+    session.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
-  public mutating func heed(
+  public mutating func perform(
     _ orders: inout Outbox<AgentSession.Order>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentOrder>
   ) {
     for order in orders.drain() {
       switch order {
-      case .assignments(let assignments): take(assignments, at: now, engine: &engine, into: &out)
+      case .assignments(let assignments): applyAssignments(assignments, at: now, engine: &engine, into: &out)
       case .message(let message):
         nodeObject = message.node
-        followIngress(message.node.value, at: now, engine: &engine, into: &out)
+        syncIngressNetwork(message.node.value, at: now, engine: &engine, into: &out)
         out.post(.message(message))
       case .subscription(let subscription):
         let lines = logs.begin(subscription, tasks, node: node, engine: &engine)
@@ -137,13 +137,13 @@ public struct Agent: Sendable {
       case .registered:
         logs.endAll(engine: &engine)
         out.post(.registered)
-      case .connect, .call, .disconnect: pass(order, into: &out)
+      case .connect, .call, .disconnect: forward(order, into: &out)
       }
     }
   }
 
   /// Handles a notification from the engine.
-  public mutating func noticed(
+  public mutating func handleEngineNotice(
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, dice: inout Dice,
     into out: inout Outbox<AgentOrder>
   ) {
@@ -153,12 +153,12 @@ public struct Agent: Sendable {
   private mutating func publish(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentOrder>
   ) {
-    sessionDo(into: &out) { $0.publish(lines, isDone: isDone, for: subscription, into: &$1) }
+    withSession(into: &out) { $0.publish(lines, isDone: isDone, for: subscription, into: &$1) }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
-  mutating func logged(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentOrder>) {
-    for (subscription, lines) in logs.logged(container, tasks, node: node, engine: engine) {
+  mutating func publishNewLogLines(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentOrder>) {
+    for (subscription, lines) in logs.readNewLines(container, tasks, node: node, engine: engine) {
       publish(lines, isDone: false, for: subscription, into: &out)
     }
   }
@@ -193,19 +193,19 @@ public struct Agent: Sendable {
   /// Wakes the session if its deadline has passed.
   public mutating func wakeSession(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
     if let due = session.nextDeadline, due <= now {
-      sessionDo(into: &out) { $0.wake(at: now, dice: &dice, into: &$1) }
+      withSession(into: &out) { $0.wake(at: now, dice: &dice, into: &$1) }
     }
   }
 
-  private mutating func sessionDo(
+  private mutating func withSession(
     into out: inout Outbox<AgentOrder>, _ body: (inout AgentSession, inout Outbox<AgentSession.Order>) -> Void
   ) {
     var orders = Outbox<AgentSession.Order>()
     body(&session, &orders)
-    for order in orders.drain() { pass(order, into: &out) }
+    for order in orders.drain() { forward(order, into: &out) }
   }
 
-  private func pass(_ order: AgentSession.Order, into out: inout Outbox<AgentOrder>) {
+  private func forward(_ order: AgentSession.Order, into out: inout Outbox<AgentOrder>) {
     switch order {
     case .connect: out.post(.connect)
     case .call(let activity, let call): out.post(.call(activity, call))
@@ -218,7 +218,7 @@ public struct Agent: Sendable {
 
   // MARK: Assignments
 
-  private mutating func take(
+  private mutating func applyAssignments(
     _ assignments: Assignments, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
     var listed = Table<TaskID, Bool>()
@@ -248,8 +248,8 @@ public struct Agent: Sendable {
     let id = task.value.id
     guard let known = tasks[id] else {
       tasks[id] = TaskRunner(task, status: task.value.status)
-      record(id, into: &out)
-      sessionDo(into: &out) { $0.changed(id, task.value.status, at: now, into: &$1) }
+      persistTask(id, into: &out)
+      withSession(into: &out) { $0.enqueueStatus(id, task.value.status, at: now, into: &$1) }
       advance(id, at: now, engine: &engine, into: &out)
       return
     }
@@ -258,7 +258,7 @@ public struct Agent: Sendable {
     let hasRisen = task.value.desiredState > known.task.value.desiredState
     tasks.update(id) { $0.task = task }
     if hasRisen {
-      record(id, into: &out)
+      persistTask(id, into: &out)
       cancelWork(id, at: now, engine: &engine, into: &out)
       advance(id, at: now, engine: &engine, into: &out)
     }
@@ -269,7 +269,7 @@ public struct Agent: Sendable {
   ) {
     guard tasks.contains(id) else { return }
     tasks.update(id) { $0.isRemoved = true }
-    session.forget(id)
+    session.removeTask(id)
     var gone = TaskRecord()
     gone.id = id
     gone.isRemoved = true
@@ -295,7 +295,7 @@ public struct Agent: Sendable {
       if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
       deadlines.set(id, to: now + Agent.retryDelay)
-      if !runner.isRemoved { reportBrokenWait(id, at: now, into: &out) }
+      if !runner.isRemoved { reportInterruptedWait(id, at: now, into: &out) }
     case .awaitingNetworks, .starting: if runner.desired >= .shutdown { tasks.update(id) { $0.work = .idle } }
     case .retrying, .idle, .leavingNetworks, .stopping: break
     }
@@ -304,7 +304,7 @@ public struct Agent: Sendable {
   /// Reports an interrupted wait as swarmkit does: the task is still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  private mutating func reportBrokenWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
+  private mutating func reportInterruptedWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
     tasks.update(id) { runner in
       runner.status.timestamp = now
       runner.status.container?.exitCode = -1
@@ -315,7 +315,7 @@ public struct Agent: Sendable {
 
   // MARK: Disk
 
-  mutating func record(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
+  mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
     guard let runner = tasks[id] else { return }
     var record = TaskRecord()
     record.id = id
@@ -324,7 +324,7 @@ public struct Agent: Sendable {
     append(record, into: &out)
   }
 
-  mutating func recordStatus(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
+  mutating func persistStatus(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
     guard let runner = tasks[id] else { return }
     var record = TaskRecord()
     record.id = id
@@ -354,7 +354,7 @@ public struct Agent: Sendable {
   /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
   mutating func report(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
-    recordStatus(id, into: &out)
-    sessionDo(into: &out) { $0.changed(id, runner.status, at: now, into: &$1) }
+    persistStatus(id, into: &out)
+    withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) }
   }
 }

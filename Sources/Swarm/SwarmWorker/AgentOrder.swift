@@ -7,7 +7,7 @@ public enum AgentOrder: Sendable {
   /// Pick a manager and connect to it; `handleConnected` or `handleDisconnected` follows.
   case connect
   /// Make this call on the connection.
-  case call(AgentSession.Activity, DispatcherCall)
+  case call(AgentSession.CallKind, DispatcherCall)
   /// Close the connection.
   case disconnect
   /// A dispatcher has registered this node.

@@ -14,7 +14,7 @@ import SwarmModel
 /// Source: moby/swarmkit `agent/agent.go`, `agent/session.go`, `agent/reporter.go`.
 public struct AgentSession: Sendable {
   /// The kind of session call that a reply belongs to.
-  public enum Activity: UInt8, Sendable, Comparable {
+  public enum CallKind: UInt8, Sendable, Comparable {
     /// The stream of session messages.
     case session
     /// A heartbeat.
@@ -29,7 +29,7 @@ public struct AgentSession: Sendable {
     case publication
 
     /// Orders the kinds as the session opens them.
-    public static func < (a: Activity, b: Activity) -> Bool { a.rawValue < b.rawValue }
+    public static func < (a: CallKind, b: CallKind) -> Bool { a.rawValue < b.rawValue }
   }
 
   /// An action that the session asks the agent to perform.
@@ -37,7 +37,7 @@ public struct AgentSession: Sendable {
     /// Pick a manager and connect to it.
     case connect
     /// Make this call on the connection.
-    case call(Activity, DispatcherCall)
+    case call(CallKind, DispatcherCall)
     /// Close the connection, because the session has failed.
     case disconnect
     /// The first message of a session has come.
@@ -102,7 +102,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Updates the node's description, and reopens the session if it has changed.
-  public mutating func describe(
+  public mutating func updateDescription(
     _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
   ) {
     if description == self.description { return }
@@ -111,7 +111,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Registers with the dispatcher once the connection is established.
-  public mutating func connected(at now: Instant, into out: inout Outbox<Order>) {
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<Order>) {
     guard phase == .connecting else { return }
     phase = .registering
     phaseDeadline = now + AgentSession.callTimeout
@@ -119,18 +119,18 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles a connection that failed or broke, by backing off and retrying.
-  public mutating func disconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
     if phase == .idle || phase == .waiting { return }
     fail(at: now, dice: &dice, into: &out)
   }
 
   /// Handles the reply to one of the session's calls.
-  public mutating func answered(
-    _ activity: Activity, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
+  public mutating func handleReply(
+    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
   ) {
     if phase != .registering && phase != .active { return }
     switch reply {
-    case .session(let message): heard(message, at: now, into: &out)
+    case .session(let message): handleSessionMessage(message, at: now, into: &out)
     case .heartbeat(let period):
       heartbeatTimeout = nil
       nextHeartbeat = now + period
@@ -148,7 +148,7 @@ public struct AgentSession: Sendable {
       if activity != .status { return }
       reportTimeout = nil
       reporting = nil
-      report(at: now, into: &out)
+      sendNextStatus(at: now, into: &out)
     case .refused(let error):
       // A session that the dispatcher does not know cannot be resumed.
       if error.code == .notFound || error.code == .invalidArgument { session = nil }
@@ -157,11 +157,11 @@ public struct AgentSession: Sendable {
   }
 
   /// Queues a task's new status for reporting. A state older than the last known state is ignored.
-  public mutating func changed(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Order>) {
+  public mutating func enqueueStatus(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Order>) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status
     unreported[task] = true
-    report(at: now, into: &out)
+    sendNextStatus(at: now, into: &out)
   }
 
   /// Sends log lines immediately. They are dropped if the session is not active.
@@ -173,7 +173,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Stops reporting the status of a removed task.
-  public mutating func forget(_ task: TaskID) {
+  public mutating func removeTask(_ task: TaskID) {
     known[task] = nil
     unreported[task] = nil
   }
@@ -187,7 +187,7 @@ public struct AgentSession: Sendable {
     if let due = earliest(heartbeatTimeout, reportTimeout), due <= now {
       fail(at: now, dice: &dice, into: &out)
     } else if let due = nextHeartbeat, due <= now {
-      beat(at: now, into: &out)
+      sendHeartbeat(at: now, into: &out)
     }
   }
 
@@ -197,7 +197,7 @@ public struct AgentSession: Sendable {
     out.post(.connect)
   }
 
-  private mutating func heard(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Order>) {
     let isFirst = phase == .registering
     session = message.session
     if isFirst {
@@ -208,14 +208,14 @@ public struct AgentSession: Sendable {
     }
     out.post(.message(message))
     if !isFirst { return }
-    beat(at: now, into: &out)
+    sendHeartbeat(at: now, into: &out)
     out.post(.call(.assignments, .assignments(message.session)))
     out.post(.call(.subscriptions, .listen(message.session)))
     for task in known.keys { unreported[task] = true }
-    report(at: now, into: &out)
+    sendNextStatus(at: now, into: &out)
   }
 
-  private mutating func beat(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func sendHeartbeat(at now: Instant, into out: inout Outbox<Order>) {
     guard let session, phase == .active else { return }
     nextHeartbeat = nil
     heartbeatTimeout = now + AgentSession.callTimeout
@@ -223,7 +223,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Sends the next unreported task status. Each call carries one status, and only one call is in flight.
-  private mutating func report(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func sendNextStatus(at now: Instant, into out: inout Outbox<Order>) {
     guard phase == .active, reporting == nil, let session, let (task, _) = unreported.first, let status = known[task]
     else { return }
     unreported[task] = nil

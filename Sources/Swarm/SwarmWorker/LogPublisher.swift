@@ -41,7 +41,7 @@ struct LogPublisher: Sendable {
   }
 
   /// Returns a container's new log lines for each subscription that follows it.
-  mutating func logged(
+  mutating func readNewLines(
     _ container: ContainerID, _ tasks: Table<TaskID, TaskRunner>, node: NodeID, engine: Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []

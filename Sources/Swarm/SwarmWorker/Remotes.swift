@@ -5,7 +5,7 @@ import SwarmModel
 /// and falls when a connection to it fails.
 ///
 /// Source: moby/swarmkit `remotes/remotes.go`.
-public struct Remotes: Sendable, Equatable, Archivable {
+public struct ManagerPicker: Sendable, Equatable, Archivable {
   static let observation: Int64 = 10
   static let limit: Int64 = 256
 
@@ -27,11 +27,11 @@ public struct Remotes: Sendable, Equatable, Archivable {
   public var peers: [ManagerPeer] { entries.map(\.peer) }
 
   /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
-  public mutating func listed(_ peer: ManagerPeer) { observe(peer, Remotes.observation) }
+  public mutating func recordListed(_ peer: ManagerPeer) { observe(peer, ManagerPicker.observation) }
 
   /// Lowers a manager's weight after a failed connection or session.
-  public mutating func failed(_ peer: ManagerPeer) {
-    if entries.contains(where: { $0.peer.addr == peer.addr }) { observe(peer, -Remotes.observation) }
+  public mutating func recordFailure(_ peer: ManagerPeer) {
+    if entries.contains(where: { $0.peer.addr == peer.addr }) { observe(peer, -ManagerPicker.observation) }
   }
 
   /// Removes the managers that are not among `peers`.
@@ -64,7 +64,7 @@ public struct Remotes: Sendable, Equatable, Archivable {
     }
     let sum = weight + entries[index].weight
     let mean = sum >= 0 ? (sum + 1) / 2 : sum / 2
-    entries[index].weight = min(max(mean, -Remotes.limit), Remotes.limit)
+    entries[index].weight = min(max(mean, -ManagerPicker.limit), ManagerPicker.limit)
   }
 
   public mutating func archive(_ a: inout Archive) { a.field(&entries) }

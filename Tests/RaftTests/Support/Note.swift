@@ -15,7 +15,7 @@ typealias Node = RaftNode<Note>
 typealias Message = RaftMessage<Note>
 typealias Entry = RaftEntry<Note>
 typealias Snapshot = RaftSnapshot<Note>
-typealias Durable = RaftDurable<Note>
+typealias Durable = RaftPersistedState<Note>
 typealias Ready = RaftReady<Note>
 
 extension RaftID: ExpressibleByIntegerLiteral {

@@ -112,19 +112,19 @@ struct Storm {
     let list = RaftMembership(members: ids.map { RaftMember(id: $0, payload: Shared(Op($0.raw))) })
     for place in seats.indices {
       if count == 1 {
-        seats[0].node = RaftNode.founding(
+        seats[0].node = RaftNode.bootstrap(
           ids[0], payload: Shared(Op(1)), config: config, at: now, dice: &dices[0])
-        seats[0].file = RaftWAL.file([RaftRecord<Op>.owner(ids[0])])
+        seats[0].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(ids[0])])
         started(0)
       } else {
         // All begin with the same committed additions, as if a founder had just added them.
         var records: [RaftRecord<Op>] = [.owner(ids[place])]
         records.append(.hardState(RaftHardState(term: 1, vote: nil, commit: UInt64(count))))
         for member in list.members {
-          let change = RaftEntryKind.change(RaftChange(.add, member.id))
+          let change = RaftEntryKind.change(RaftMembershipChange(.add, member.id))
           records.append(.entry(RaftEntry(term: 1, index: member.id.raw, kind: change, payload: member.payload)))
         }
-        seats[place].file = RaftWAL.file(records)
+        seats[place].file = RaftWAL.encodeFile(records)
         start(place)
       }
     }
@@ -348,7 +348,7 @@ struct Storm {
     guard let place = self.place(of: id), seats[place].file.isEmpty else { return }
     counts.membershipChanges += 1
     let list = seats[sponsor].node?.members.members ?? []
-    seats[place].file = RaftWAL.file([RaftRecord<Op>.owner(id)])
+    seats[place].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(id)])
     seats[place].sponsors = list
     seats[place].node = .joining(id, members: list, config: config, at: now, dice: &dices[place])
     started(place)
@@ -361,7 +361,7 @@ struct Storm {
     if seats[place].node?.compact(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
     if dice.chance(1, in: 2), let durable = try? RaftWAL.read(seats[place].file, of: Op.self).durable {
-      seats[place].file = RaftWAL.file(durable.records)
+      seats[place].file = RaftWAL.encodeFile(durable.records)
     }
   }
 
@@ -406,7 +406,7 @@ struct Storm {
       return report(message, succeeded: false)
     }
     let life = seats[place].life
-    switch seats[place].node?.reception(of: message) {
+    switch seats[place].node?.disposition(of: message) {
     case .step?: step(place, .message(message))
     case .checkCandidateFirst?:
       if isReachable(message.from, from: message.to) { step(place, .message(message)) }

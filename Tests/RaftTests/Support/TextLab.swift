@@ -50,12 +50,12 @@ struct TextLab {
     case "cluster": makeCluster(Int(words[1]) ?? 0)
     case "logs": rewriteLog(ids[0], words[2...].compactMap { UInt64($0) })
     case "found":
-      let node = Node.founding(ids[0], payload: Shared(Note(words[1])), config: config, at: .zero, dice: &dice)
-      members[ids[0]] = Member(node: node, file: RaftWAL.file([RaftRecord<Note>.owner(ids[0])]))
+      let node = Node.bootstrap(ids[0], payload: Shared(Note(words[1])), config: config, at: .zero, dice: &dice)
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<Note>.owner(ids[0])]))
     case "join":
       let list = members[existing: ids[1]].node?.members.members ?? []
       let node = Node.joining(ids[0], members: list, config: config, at: .zero, dice: &dice)
-      members[ids[0]] = Member(node: node, file: RaftWAL.file([RaftRecord<Note>.owner(ids[0])]))
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<Note>.owner(ids[0])]))
     case "tick": for _ in 0..<(Int(words.count > 2 ? words[2] : "1") ?? 1) { tick(ids[0]) }
     case "timeout": change(ids[0]) { node, _ in node.electionTimeoutTicks = Int(words[2]) ?? 0 }
     case "campaign": step(ids[0], .campaign)
@@ -63,8 +63,8 @@ struct TextLab {
       let note = Note(words[2])
       step(ids[0], .propose(Shared(note), size: option("size") ?? note.text.utf8.count))
     case "add", "remove", "update":
-      let action: RaftChange.Action = words[0] == "add" ? .add : words[0] == "remove" ? .remove : .update
-      step(ids[0], .proposeChange(RaftChange(action, ids[1]), Shared(Note(name(ids[1]))), size: 10))
+      let action: RaftMembershipChange.Action = words[0] == "add" ? .add : words[0] == "remove" ? .remove : .update
+      step(ids[0], .proposeChange(RaftMembershipChange(action, ids[1]), Shared(Note(name(ids[1]))), size: 10))
     case "transfer": step(ids[0], .transferLeadership(to: ids[1]))
     case "unreachable": step(ids[0], .unreachable(ids[1]))
     case "snapshot-sent": step(ids[0], .snapshotSent(to: ids[1], succeeded: words[3] == "ok"))
@@ -124,7 +124,7 @@ struct TextLab {
     for id in ids {
       let snapshot = Snapshot(index: 1, term: 1, voters: ids, membership: list, payload: Shared(Note("start")))
       let hard = RaftHardState(term: 1, vote: nil, commit: 1)
-      members[id] = Member(node: nil, file: RaftWAL.file([.owner(id), .snapshot(snapshot), .hardState(hard)]))
+      members[id] = Member(node: nil, file: RaftWAL.encodeFile([.owner(id), .snapshot(snapshot), .hardState(hard)]))
       restart(id)
       members.update(id) { $0.node?.campaignsIfAlone = false }
     }
@@ -136,7 +136,7 @@ struct TextLab {
     var records: [RaftRecord<Note>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
     records.append(.hardState(RaftHardState(term: terms.last ?? 1, vote: nil, commit: 1)))
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 2, term))) }
-    members.update(id) { $0.file = RaftWAL.file(records) }
+    members.update(id) { $0.file = RaftWAL.encodeFile(records) }
     restart(id)
   }
 
@@ -194,7 +194,7 @@ struct TextLab {
     network.removeAll { $0.to == id }
     for message in mine {
       guard let node = members[id]?.node else { continue }
-      switch node.reception(of: message) {
+      switch node.disposition(of: message) {
       case .step, .checkCandidateFirst: step(id, .message(message))
       case .misaddressed, .unknownCandidate: lines.append("\(name(id)) ignores \(message.text)")
       case .senderIsRemoved: lines.append("\(name(id)) tells \(name(message.from)) that it was removed")

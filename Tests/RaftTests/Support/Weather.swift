@@ -111,7 +111,7 @@ extension Storm {
     guard let leader = anyLeader(), let voters = seats[leader].node?.voters, voters.count < 7, seats.count < 16
     else { return }
     let id = RaftID(UInt64(seats.count) + 1)
-    step(leader, .proposeChange(RaftChange(.add, id), Shared(Op(id.raw)), size: 20))
+    step(leader, .proposeChange(RaftMembershipChange(.add, id), Shared(Op(id.raw)), size: 20))
   }
 
   /// Removes a member as the role manager would, unless that would lose the quorum.
@@ -123,7 +123,7 @@ extension Storm {
       place(of: id).map { seats[$0].node != nil } == true && !weather.isCut(from: node.id, to: id)
     }
     if !node.canRemove(target, reachable: reachable) || (target == node.id && node.voters.count < 3) { return }
-    if case .appended = step(leader, .proposeChange(RaftChange(.remove, target), nil, size: 10)) {
+    if case .appended = step(leader, .proposeChange(RaftMembershipChange(.remove, target), nil, size: 10)) {
       counts.membershipChanges += 1
     }
   }

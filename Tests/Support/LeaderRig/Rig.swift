@@ -53,7 +53,7 @@ package struct Rig<Component: LeaderComponent> {
 
   private mutating func tell(_ changes: [StoreChange], isOwn: Bool) {
     let events = changes.compactMap { store.apply($0) }
-    if isOwn { component.written(in: store, at: now) }
+    if isOwn { component.didCommitWrite(in: store, at: now) }
     for event in events { component.observe(event, in: store, at: now, dice: &dice) }
     component.commit(in: store, at: now, dice: &dice)
   }

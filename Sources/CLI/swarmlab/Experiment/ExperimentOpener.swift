@@ -20,7 +20,7 @@ struct ExperimentOpener {
       throw ExperimentError.badInput(
         "--open: there is no scenario '\(title)'; there are: \(all.map(\.title).joined(separator: "; ")).")
     }
-    let backend = try InProcessBackend(plan, seed: seed, recorder: Recorder(keepsLines: false))
+    let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
     var paused: Simulation?
     let result = try plan.run(scenario, seed: seed, on: backend) { paused = backend.simulation }
     guard var paused else {

@@ -204,7 +204,7 @@ enum LabSources {
 
   /// Creates a simulated cluster for a lab file.
   static func simulation(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any ClusterBackend {
-    do throws(FormingFailure) {
+    do throws(SwarmSetupError) {
       return try InProcessBackend(document, seed: seed, shelf: shelf)
     } catch {
       throw LabError.refused("the lab's swarm could not be formed: \(error.reason)")

@@ -5,24 +5,24 @@ import World
 /// Timeline recording for the dashboard. Nothing is recorded until `scene` is first called.
 extension ServedWorld {
   /// Returns the full state as of the last frame that was taken, and starts recording if necessary.
-  package func scene() -> Frame {
+  package func scene() -> TimelineFrame {
     let recorder = simulation.timeline ?? TimelineRecorder(world)
     simulation.timeline = recorder
-    return recorder.whole(at: world.now)
+    return recorder.fullFrame(at: world.now)
   }
 
   /// Removes and returns the completed frames.
-  package func takeCompletedFrames() -> [Frame] { simulation.timeline?.takeFrames() ?? [] }
+  package func takeCompletedFrames() -> [TimelineFrame] { simulation.timeline?.takeFrames() ?? [] }
 
   /// Removes and returns all frames up to the current instant.
-  package func takeAllFrames() -> [Frame] {
+  package func takeAllFrames() -> [TimelineFrame] {
     let world = simulation.world
     return simulation.timeline?.takeFrames(of: world) ?? []
   }
 
   /// The number of events until the timeline next changes, or nil if it does not change within a virtual minute.
   package var eventsUntilTimelineChange: Int? {
-    (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNews(in: world)
+    (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNextNotable(in: world)
   }
 
   package func stopRecordingTimeline() { simulation.timeline = nil }

@@ -21,8 +21,8 @@ extension ClusterVolumeSpec {
     }
     if let fields = try fields.object("AccessibilityRequirements", "TopologyRequirement") {
       var topology = Topology()
-      topology.requisite = try Place.list(fields, "Requisite")
-      topology.preferred = try Place.list(fields, "Preferred")
+      topology.requisite = try TopologySegments.list(fields, "Requisite")
+      topology.preferred = try TopologySegments.list(fields, "Preferred")
       self.topology = topology
     }
     if let fields = try fields.object("CapacityRange", "CapacityRange") {
@@ -50,7 +50,7 @@ extension ClusterVolumeSpec.AccessMode {
   }
 }
 
-extension ClusterVolumeSpec.Place {
+extension ClusterVolumeSpec.TopologySegments {
   fileprivate static func list(_ fields: JSONFields, _ key: String) throws(DecodingFault) -> [Self] {
     var places: [Self] = []
     for fields in try fields.objects(key, "Topology") {

@@ -37,7 +37,7 @@ extension Availability {
   }
 }
 
-extension SecretDraft {
+extension SecretOrConfigSpec {
   /// Decodes a secret or config spec. `type` is the Go type name; configs have the same fields except `Driver`.
   init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(DecodingFault) {
     let fields = try JSONFields(json, type)

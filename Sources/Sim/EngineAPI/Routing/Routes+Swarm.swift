@@ -112,16 +112,16 @@ extension EngineRouter {
       let filters = try input.filters()
       let filter = try input.checkedByManager { () throws(APIError) in
         try filters.validate("names", "name", "id", "label")
-        return NamedFilter(filters)
+        return SecretOrConfigFilter(filters)
       }
       return .control(.listSecrets(filter), .object)
     },
     Route("POST", "/secrets/create") { input throws(RouteFault) in
-      .control(.createSecret(try input.body { json throws(DecodingFault) in try SecretDraft(json) }), .created)
+      .control(.createSecret(try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json) }), .created)
     },
     Route("GET", "/secrets/{}") { input throws(RouteFault) in .control(.getSecret(input.name), .object) },
     Route("POST", "/secrets/{}/update") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretDraft(json) }
+      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json) }
       let version = try input.checked { () throws(APIError) in
         try input.query.plainVersion(of: "secret")
       }
@@ -135,17 +135,17 @@ extension EngineRouter {
       let filters = try input.filters()
       let filter = try input.checkedByManager { () throws(APIError) in
         try filters.validate("name", "id", "label")
-        return NamedFilter(filters)
+        return SecretOrConfigFilter(filters)
       }
       return .control(.listConfigs(filter), .object)
     },
     Route("POST", "/configs/create") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretDraft(json, "swarm.ConfigSpec") }
+      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
       return .control(.createConfig(draft), .created)
     },
     Route("GET", "/configs/{}") { input throws(RouteFault) in .control(.getConfig(input.name), .object) },
     Route("POST", "/configs/{}/update") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretDraft(json, "swarm.ConfigSpec") }
+      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
       let version = try input.checked { () throws(APIError) in
         try input.query.plainVersion(of: "config")
       }
@@ -254,7 +254,7 @@ extension TaskFilter {
   }
 }
 
-extension NamedFilter {
+extension SecretOrConfigFilter {
   fileprivate init(_ filters: FilterArguments) {
     self.init()
     names = filters["names"]

@@ -162,10 +162,10 @@ extension NodeIdentity {
     listenAddr = document["ListenAddr"].string ?? listenAddr
     advertiseAddr = document["AdvertiseAddr"].string ?? advertiseAddr
     guard let managers = document.array else { return }
-    remotes = Remotes()
+    remotes = ManagerPicker()
     for manager in managers {
       guard let addr = manager["addr"].string else { continue }
-      remotes.listed(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
+      remotes.recordListed(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
     }
   }
 }

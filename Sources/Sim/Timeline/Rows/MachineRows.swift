@@ -11,7 +11,7 @@ import World
 /// Builds the dashboard's rows for the actual state of machines and faults, which may differ from the swarm's view.
 struct MachineRows {
   let world: World
-  let roster: Roster
+  let roster: MembershipCache
 
   func row(of host: HostID) -> JSON {
     let node = world.node(host)

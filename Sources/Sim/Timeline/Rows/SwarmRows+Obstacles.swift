@@ -6,7 +6,7 @@ import SwarmStore
 import World
 
 /// One reason why some nodes cannot run a task.
-package struct Obstacle {
+package struct PlacementObstacle {
   package let filter: PlacementFilter
   package var nodes: [Node] = []
   /// The explanation, such as `2 nodes lack 512 MiB of memory: worker1 and worker2.`
@@ -28,36 +28,36 @@ extension SwarmRows {
   }
 
   /// Returns the placement obstacles for each task.
-  package func obstacles(to tasks: [SwarmTask]) -> [[Obstacle]] {
+  package func obstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
     var (scheduler, dice) = (Scheduler(), Dice(seed: 0, label: "obstacles"))
     scheduler.start(store, at: world.now, dice: &dice)
     return tasks.map { task in
-      var groups = Table<String, (verb: String, obstacle: Obstacle)>()
-      for (id, failed) in scheduler.verdicts(on: task) where task.nodeID ?? id == id {
+      var groups = Table<String, (verb: String, obstacle: PlacementObstacle)>()
+      for (id, failed) in scheduler.filterResults(on: task) where task.nodeID ?? id == id {
         guard let failed, let node = store.nodes[id]?.value else { continue }
-        let (one, many, object) = lack(of: node, failed, for: task)
+        let (one, many, object) = failurePhrase(of: node, failed, for: task)
         let isFirst = !groups.contains(object)
-        groups[object, default: (one, Obstacle(filter: failed))].obstacle.nodes.append(node)
+        groups[object, default: (one, PlacementObstacle(filter: failed))].obstacle.nodes.append(node)
         if !isFirst { groups[existing: object].verb = many }
       }
       return groups.map { object, group in
         var obstacle = group.obstacle
         let names = obstacle.nodes.map { name($0.id) }.sorted()
         obstacle.sentence =
-          "\(names.count) node\(names.count == 1 ? "" : "s") \(group.verb) \(object): \(names.inWords)."
+          "\(names.count) node\(names.count == 1 ? "" : "s") \(group.verb) \(object): \(names.englishList)."
         return obstacle
       }
     }
   }
 
   /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
-  private func lack(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
+  private func failurePhrase(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
     switch filter {
     case .ready where node.status.state == .ready:
       return ("is", "are", node.spec.availability == .drain ? "drained" : "paused")
     case .ready: return ("is", "are", node.status.state.word)
-    case .resource: return ("lacks", "lack", missingResources(on: node, for: task).inWords)
+    case .resource: return ("lacks", "lack", missingResources(on: node, for: task).englishList)
     case .constraint:
       let unmet = task.spec.placement?.constraints.first { (try? Constraint($0))?.allows(node) == false }
       return ("fails", "fail", "the constraint \(unmet ?? "")")

@@ -6,18 +6,18 @@ import SwarmNode
 import World
 
 /// Generates timeline events for injected faults as they begin and end.
-struct FaultStory {
+struct FaultEventBuilder {
   let world: World
 
-  func tell(since before: [ActiveFault]) -> [TimelineEvent] {
+  func events(since before: [ActiveFault]) -> [TimelineEvent] {
     let now = world.faults.active
     let ended = before.filter { !now.contains($0) }.map { active in
-      TimelineEvent(.repair, end(of: active.fault), about: names(active.fault.hosts))
+      TimelineEvent(.repair, endMessage(of: active.fault), about: names(active.fault.hosts))
     }
     let begun = now.filter { !before.contains($0) }.map { active in
       let off = active.fault.downedHost.map { [$0] } ?? []
       return TimelineEvent(
-        .failure, beginning(of: active.fault), about: names(active.fault.hosts),
+        .failure, startMessage(of: active.fault), about: names(active.fault.hosts),
         keys: [.init(.fault, active.id)] + names(off).map { .init(.off, $0) })
     }
     return ended + begun
@@ -25,8 +25,8 @@ struct FaultStory {
 
   private func names(_ hosts: [HostID]) -> [String] { hosts.map(world.name) }
 
-  private func beginning(of fault: Fault) -> String {
-    let nodes = names(fault.hosts).inWords
+  private func startMessage(of fault: Fault) -> String {
+    let nodes = names(fault.hosts).englishList
     return switch fault {
     case .kill: "\(nodes) is killed, and its containers with it."
     case .powerCut: "\(nodes) loses power, without a word to anybody."
@@ -47,7 +47,7 @@ struct FaultStory {
     case .cut: "The cable of \(nodes) is pulled. Its containers go on running."
     case .block: "Nothing passes between \(nodes) any more."
     case .partition(let some, let others):
-      "The network splits: \(names(some).inWords) on one side, \(names(others).inWords) on the other."
+      "The network splits: \(names(some).englishList) on one side, \(names(others).englishList) on the other."
     case .blockPort(_, let port, let transport):
       "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
     case .slow(_, let delay): "The cable of \(nodes) becomes slow: \(delay) more each way."
@@ -56,8 +56,8 @@ struct FaultStory {
     }
   }
 
-  private func end(of fault: Fault) -> String {
-    let nodes = names(fault.hosts).inWords
+  private func endMessage(of fault: Fault) -> String {
+    let nodes = names(fault.hosts).englishList
     return switch fault {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
       world.isThere(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
@@ -74,7 +74,7 @@ struct FaultStory {
 
 extension World {
   /// Returns the keys of the most severe faults that may make a machine unreachable on these ports.
-  func troubles(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
+  func unreachabilityCauses(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.Key] {
     func severity(_ fault: Fault) -> Int {
       switch fault {
       case .kill, .powerCut, .stop, .wipe, .freeze, .cut: 3

@@ -7,14 +7,14 @@ import SwarmStore
 import World
 
 /// Generates timeline events for a machine's own state changes: shutdown, leaving the swarm, locking and elections.
-struct MachineStory {
+struct MachineEventBuilder {
   let host: HostID
   let world: World
-  let roster: Roster
+  let roster: MembershipCache
 
   private var name: String { world.name(of: host) }
 
-  func tell(from old: Pulse, to new: Pulse) -> [TimelineEvent] {
+  func events(from old: NodeFingerprint, to new: NodeFingerprint) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
     if old.isUp, !new.isUp, !world.faults.keepsDown(host) {
       result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
@@ -25,17 +25,17 @@ struct MachineStory {
     if old.state != .locked, new.state == .locked {
       result.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
     }
-    if let raft = new.raft, let election = election(from: old.raft, to: raft) { result.append(election) }
-    return result.about([name])
+    if let raft = new.raft, let election = electionEvent(from: old.raft, to: raft) { result.append(election) }
+    return result.addingSubjects([name])
   }
 
-  private func election(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {
+  private func electionEvent(from old: RaftStatus?, to new: RaftStatus) -> TimelineEvent? {
     if old?.role == new.role && old?.leader == new.leader { return nil }
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
     func troubles(_ others: [NodeID]) -> [TimelineEvent.Key] {
-      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap { world.troubles(of: $0) }
+      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap { world.unreachabilityCauses(of: $0) }
     }
     switch new.role {
     case .leader where members.count <= 1:

@@ -7,23 +7,23 @@ import SwarmStore
 import World
 
 /// Generates timeline events for tasks: why each was created, where it was placed and how it ended.
-extension SwarmStory {
+extension StoreEventBuilder {
   private typealias Reason = (words: String, causes: [TimelineEvent.Key])
 
-  func tell(tasks changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
+  func taskEvents(tasks changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
     let changes = changes.compactMap { was, task in task.map { (was: was, task: $0) } }
       .filter { $0.task.serviceID != nil }.sorted { $0.task.slot < $1.task.slot }
     let made = changes.filter { $0.was == nil }.map(\.task)
-    let holders = holders(ofSlotsLike: made)
-    let steps = changes.flatMap { was, task in (was.map { self.steps(of: task, from: $0) } ?? []).about(["\(task.id)"])
+    let holders = previousTasks(ofSlotsLike: made)
+    let steps = changes.flatMap { was, task in (was.map { self.changeEvents(of: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
     }
-    return steps + made.flatMap { [birth(of: $0, after: holders[label($0)])].about(["\($0.id)"]) }
+    return steps + made.flatMap { [creationEvent(of: $0, after: holders[label($0)])].addingSubjects(["\($0.id)"]) }
   }
 
   private func label(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(name)) }
 
   /// Returns the tasks that previously occupied the slots of these tasks' services, by task label.
-  private func holders(ofSlotsLike made: [SwarmTask]) -> Table<String, SwarmTask> {
+  private func previousTasks(ofSlotsLike made: [SwarmTask]) -> Table<String, SwarmTask> {
     var holders = Table<String, SwarmTask>()
     for service in Set(made.compactMap(\.serviceID)).sorted() {
       let wanted = old.tasks(of: service).map(\.value).filter { $0.desiredState <= .complete }
@@ -32,7 +32,7 @@ extension SwarmStory {
     return holders
   }
 
-  private func birth(of task: SwarmTask, after holder: SwarmTask?) -> TimelineEvent {
+  private func creationEvent(of task: SwarmTask, after holder: SwarmTask?) -> TimelineEvent {
     guard let holder else {
       let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
       return TimelineEvent(
@@ -58,12 +58,12 @@ extension SwarmStory {
     return ("the service does not need it there", [])
   }
 
-  private func steps(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
+  private func changeEvents(of task: SwarmTask, from was: SwarmTask) -> [TimelineEvent] {
     let node = task.nodeID.map(name) ?? ""
     var result: [TimelineEvent] = []
     if was.nodeID == nil, task.nodeID != nil {
       let preferences = task.spec.placement?.preferences ?? []
-      let rule = preferences.isEmpty ? "" : "spreads over \(preferences.inWords), and then "
+      let rule = preferences.isEmpty ? "" : "spreads over \(preferences.englishList), and then "
       result.append(
         TimelineEvent(
           .detail,
@@ -73,7 +73,7 @@ extension SwarmStory {
     if task.isStuck, task.status.error != was.status.error {
       result.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
     }
-    if task.status.state != was.status.state, let step = step(of: task, from: was, on: node) { result.append(step) }
+    if task.status.state != was.status.state, let step = stateEvent(of: task, from: was, on: node) { result.append(step) }
     if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = reason(toReplace: task)
       let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
@@ -82,7 +82,7 @@ extension SwarmStory {
     return result
   }
 
-  private func step(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
+  private func stateEvent(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
     let (label, end) = (label(task), [TimelineEvent.Key(.end, task.id)])
     let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
     let restart = outage && was.status.state >= .starting ? [TimelineEvent.Key(.off, node)] : []
@@ -102,7 +102,7 @@ extension SwarmStory {
       let verb = task.status.state == .failed ? "fails" : "is rejected"
       let isUnfit = task.status.error == "assigned node no longer meets constraints"
       return TimelineEvent(
-        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastWords(of: task))",
+        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastLogLineSuffix(of: task))",
         about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
         because: isUnfit ? [.init(.labels, node)] : restart)
     case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
@@ -111,7 +111,7 @@ extension SwarmStory {
 
   private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world) } }
 
-  private func lastWords(of task: SwarmTask) -> String {
+  private func lastLogLineSuffix(of task: SwarmTask) -> String {
     guard let host = host(of: task),
       let log = world[host].container(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.elements(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty

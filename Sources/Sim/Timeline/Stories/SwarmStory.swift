@@ -8,24 +8,24 @@ import World
 /// Generates timeline events for the differences between two states of a swarm's store.
 ///
 /// The store does not record reasons, so they are inferred from the two states, using the orchestrators' rules.
-struct SwarmStory {
+struct StoreEventBuilder {
   let old: Store
   let new: Store
   let world: World
-  let roster: Roster
+  let roster: MembershipCache
 
   /// Returns the events for nodes, then services, then tasks, so that causes precede their effects.
-  func tell() -> [TimelineEvent] {
-    new.nodes.differences(from: old.nodes).flatMap { tell($0.old, $0.new) }
-      + new.services.differences(from: old.services).flatMap { tell($0.old, $0.new) }
-      + tell(tasks: new.tasks.differences(from: old.tasks))
+  func events() -> [TimelineEvent] {
+    new.nodes.differences(from: old.nodes).flatMap { nodeEvents($0.old, $0.new) }
+      + new.services.differences(from: old.services).flatMap { serviceEvents($0.old, $0.new) }
+      + taskEvents(tasks: new.tasks.differences(from: old.tasks))
   }
 
   func name(_ member: NodeID) -> String { roster.name(of: member, in: new.nodes.contains(member) ? new : old, world) }
 
   // MARK: Nodes
 
-  private func tell(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
+  private func nodeEvents(_ was: Node?, _ node: Node?) -> [TimelineEvent] {
     // A node without a description has no name to show yet.
     guard let known = node ?? was, known.description != nil else { return [] }
     let name = name(known.id)
@@ -35,7 +35,7 @@ struct SwarmStory {
     guard let was, was.description != nil else {
       return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.word).", about: [name])]
     }
-    var result = was.status.state == node.status.state ? [] : [status(of: node, name, was: was.status.state)]
+    var result = was.status.state == node.status.state ? [] : [statusEvent(of: node, name, was: was.status.state)]
     if was.role != node.role {
       result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.word).", keys: [.init(.labels, name)]))
     }
@@ -45,17 +45,17 @@ struct SwarmStory {
     }
     if was.spec.annotations.labels != node.spec.annotations.labels {
       let labels = node.spec.annotations.labels.map { "\($0.key)=\($0.value)" }
-      let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.inWords)."
+      let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.englishList)."
       result.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
     }
-    return result.about([name])
+    return result.addingSubjects([name])
   }
 
-  private func status(of node: Node, _ name: String, was: NodeState) -> TimelineEvent {
+  private func statusEvent(of node: Node, _ name: String, was: NodeState) -> TimelineEvent {
     let election = new.cluster.map { [TimelineEvent.Key(.leader, $0.value.id)] } ?? []
     switch node.status.state {
     case .down:
-      let troubles = roster.host(of: node.id, in: new, world).map { world.troubles(of: $0) }
+      let troubles = roster.host(of: node.id, in: new, world).map { world.unreachabilityCauses(of: $0) }
       return TimelineEvent(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
         because: (troubles ?? []) + (was == .unknown ? election : []))
@@ -69,7 +69,7 @@ struct SwarmStory {
 
   // MARK: Services
 
-  private func tell(_ was: Service?, _ service: Service?) -> [TimelineEvent] {
+  private func serviceEvents(_ was: Service?, _ service: Service?) -> [TimelineEvent] {
     guard let id = (service ?? was)?.id, let name = (service ?? was)?.name else { return [] }
     let (size, spec) = (TimelineEvent.Key(.size, id), TimelineEvent.Key(.spec, id))
     guard let service else {
@@ -92,14 +92,14 @@ struct SwarmStory {
       let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
       result.append(
         TimelineEvent(
-          .deploy, "Service \(name) \(verb): \(changes.inWords).", keys: [spec], because: status?.culprit ?? [])
+          .deploy, "Service \(name) \(verb): \(changes.englishList).", keys: [spec], because: status?.failedTaskKeys ?? [])
       )
     }
-    if let status, let news = progress(status, of: service) { result.append(news) }
-    return result.about(["\(id)"])
+    if let status, let news = updateEvent(status, of: service) { result.append(news) }
+    return result.addingSubjects(["\(id)"])
   }
 
-  private func progress(_ status: UpdateStatus, of service: Service) -> TimelineEvent? {
+  private func updateEvent(_ status: UpdateStatus, of service: Service) -> TimelineEvent? {
     let what = "The \(status.state.word.hasPrefix("rollback") ? "rollback" : "update") of \(service.name)"
     switch status.state {
     case .updating:
@@ -107,7 +107,7 @@ struct SwarmStory {
       let pace = config.parallelism == 0 ? "all tasks at once" : "\(config.parallelism) at a time"
       return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.word).")
     case .paused, .rollbackPaused:
-      return TimelineEvent(.failure, "\(what) is paused, because a new task has failed.", because: status.culprit)
+      return TimelineEvent(.failure, "\(what) is paused, because a new task has failed.", because: status.failedTaskKeys)
     case .completed, .rollbackCompleted: return TimelineEvent(.deploy, "\(what) is complete.")
     case .unknown, .rollbackStarted: return nil
     }
@@ -126,7 +126,7 @@ extension Availability {
 
 extension UpdateStatus {
   /// The key of the task failure that stopped an update. Docker's message ends with that task's ID.
-  fileprivate var culprit: [TimelineEvent.Key] {
+  fileprivate var failedTaskKeys: [TimelineEvent.Key] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }
 }

@@ -6,7 +6,7 @@ extension Allocator {
   /// Reallocates a node's addresses, if needed, after the node or one of its tasks changed.
   mutating func nodeChanged(_ id: NodeID, _ tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
-    if let node = tx.store.nodes[id]?.value, !hasItsAddresses(node) { reallocateNode(id, existingOnly: false, &tx) }
+    if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) { reallocateNode(id, existingOnly: false, &tx) }
   }
 
   /// Gives a node an address on each network that it needs and frees the others. Writes the node if anything changed.
@@ -31,7 +31,7 @@ extension Allocator {
       } catch {
         log("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
-        suspects[id] = Mark()
+        nodesToCheck[id] = SetMarker()
       }
     }
     if !existingOnly && release(&node, except: wanted) { changed = true }
@@ -44,7 +44,7 @@ extension Allocator {
       networks.deallocate(attachment, of: node.id)
     }
     somethingWasFreed = true
-    suspects[node.id] = nil
+    nodesToCheck[node.id] = nil
   }
 
   private mutating func release(_ node: inout Node, except wanted: [Shared<Network>]) -> Bool {

@@ -42,7 +42,7 @@ extension Allocator {
   mutating func serviceRemoved(_ service: Service) {
     unallocatedServices[service.id] = nil
     somethingWasFreed = true
-    if !networks.knows(service.id) { return }
+    if !networks.hasAllocation(service.id) { return }
     var service = service
     networks.releaseVirtualIPs(&service)
     ports.release(&service)

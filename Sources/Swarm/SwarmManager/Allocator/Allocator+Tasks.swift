@@ -4,10 +4,10 @@ import SwarmStore
 
 extension Allocator {
   /// Queues a new task, with the networks that exist now, for allocation at the end of the commit.
-  mutating func noteTask(_ id: TaskID, _ tx: Transaction) {
+  mutating func enqueueTask(_ id: TaskID, _ tx: Transaction) {
     guard let task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     if task.status.state >= .pending {
-      forget(id)
+      removeFromQueues(id)
       return
     }
     var service: Service?
@@ -16,7 +16,7 @@ extension Allocator {
       if service == nil { return }
     }
     let networks = attachments(of: task, service, in: tx.store)
-    noted.put(ArrivalList.Entry(id: id, networks: networks))
+    pendingTasks.put(PendingTaskQueue.Entry(id: id, networks: networks))
   }
 
   /// Frees the addresses of a task that has ended or is gone.
@@ -25,7 +25,7 @@ extension Allocator {
       networks.deallocate(task)
       somethingWasFreed = true
     }
-    forget(task.id)
+    removeFromQueues(task.id)
   }
 
   /// Allocates a task when a leader starts. The `existingOnly` pass restores the tasks that have addresses.
@@ -47,7 +47,7 @@ extension Allocator {
       tx.put(task, by: .allocator)
       return
     }
-    let entry = ArrivalList.Entry(id: id, networks: task.networks)
+    let entry = PendingTaskQueue.Entry(id: id, networks: task.networks)
     var ready: Shared<Service>?
     if let reason = allocateTask(entry, &tx, &ready) { unallocated.put(entry.failed(reason)) }
   }
@@ -55,12 +55,12 @@ extension Allocator {
   /// Allocates the queued tasks, then retries earlier failures if a retry is due.
   mutating func finishCommit(_ tx: inout Transaction) {
     var ready: Shared<Service>?
-    while let entry = noted.first {
+    while let entry = pendingTasks.first {
       if tx.isFull {
         push(.commit)
         return
       }
-      noted.remove(entry.id)
+      pendingTasks.remove(entry.id)
       if let reason = allocateTask(entry, &tx, &ready) { failedNow.put(entry.failed(reason)) }
     }
     let retry = isRetryDue(at: tx.now)
@@ -91,7 +91,7 @@ extension Allocator {
   }
 
   /// Ends the work for a commit, and queues the tasks that failed in it for the next retry.
-  mutating func settle(retried: Bool, at now: Instant) {
+  mutating func finishAllocationRound(retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
       somethingWasFreed = false
@@ -103,13 +103,13 @@ extension Allocator {
   ///
   /// `ready` caches the last service found to be allocated, because tasks arrive grouped by service.
   private mutating func allocateTask(
-    _ entry: ArrivalList.Entry, _ tx: inout Transaction, _ ready: inout Shared<Service>?
+    _ entry: PendingTaskQueue.Entry, _ tx: inout Transaction, _ ready: inout Shared<Service>?
   ) -> AllocationError? {
     guard let stored = tx.store.tasks[entry.id]?.value, stored.status.state <= .running else { return nil }
     var task = stored
     task.networks = entry.networks
     do {
-      if !networks.isAllocated(task) { try obtain(&task, tx, &ready) }
+      if !networks.isAllocated(task) { try allocateAddresses(&task, tx, &ready) }
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
@@ -123,7 +123,7 @@ extension Allocator {
     return nil
   }
 
-  private mutating func obtain(
+  private mutating func allocateAddresses(
     _ task: inout SwarmTask, _ tx: Transaction, _ ready: inout Shared<Service>?
   ) throws(AllocationError) {
     if let id = task.serviceID {
@@ -159,8 +159,8 @@ extension Allocator {
     return found
   }
 
-  private mutating func forget(_ id: TaskID) {
-    noted.remove(id)
+  private mutating func removeFromQueues(_ id: TaskID) {
+    pendingTasks.remove(id)
     failedNow.remove(id)
     unallocated.remove(id)
   }
@@ -177,9 +177,9 @@ extension SwarmTask {
   }
 }
 
-extension ArrivalList.Entry {
+extension PendingTaskQueue.Entry {
   /// Returns a copy of the entry with the reason for a failed attempt.
-  fileprivate func failed(_ reason: AllocationError) -> ArrivalList.Entry {
+  fileprivate func failed(_ reason: AllocationError) -> PendingTaskQueue.Entry {
     var entry = self
     entry.reason = reason
     return entry

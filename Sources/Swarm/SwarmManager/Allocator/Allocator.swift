@@ -74,15 +74,15 @@ public struct Allocator: LeaderComponent {
 
   /// The first failures since the manager last took them, for its log.
   var failures: [LoggedError] = []
-  var networks = NetworkBook(pools: PredefinedPool.swarm)
-  var ports = PortBook()
+  var networks = NetworkAllocator(pools: PredefinedPool.swarm)
+  var ports = PortAllocator()
   var ingress: NetworkID?
   /// The tasks to allocate at the end of this commit, in order of arrival.
-  var noted = ArrivalList()
+  var pendingTasks = PendingTaskQueue()
   /// Tasks that failed at the end of this commit.
-  var failedNow = ArrivalList()
+  var failedNow = PendingTaskQueue()
   /// Tasks that failed earlier and are tried again.
-  var unallocated = ArrivalList()
+  var unallocated = PendingTaskQueue()
   var unallocatedNetworks = Table<NetworkID, AllocationError>()
   /// Services whose allocation failed, as the attempt left them: it may have released their earlier allocations.
   var unallocatedServices = Table<ServiceID, (service: Service, reason: AllocationError)>()
@@ -93,7 +93,7 @@ public struct Allocator: LeaderComponent {
   private var needs = Table<NodeOnNetwork, Int>()
   /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
   /// Other nodes are checked only when they or their networks change.
-  var suspects = Table<NodeID, Mark>()
+  var nodesToCheck = Table<NodeID, SetMarker>()
   private var queue: [Work] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.
@@ -102,11 +102,11 @@ public struct Allocator: LeaderComponent {
   public init() {}
 
   /// Returns why a service's allocation failed, or nil if it succeeded or was not attempted.
-  public func refusal(of service: ServiceID) -> AllocationError? { unallocatedServices[service]?.reason }
+  public func allocationError(of service: ServiceID) -> AllocationError? { unallocatedServices[service]?.reason }
   /// Returns why a network's allocation failed, or nil if it succeeded or was not attempted.
-  public func refusal(of network: NetworkID) -> AllocationError? { unallocatedNetworks[network] }
+  public func allocationError(of network: NetworkID) -> AllocationError? { unallocatedNetworks[network] }
   /// Returns why a task's allocation failed, or nil if it succeeded or was not attempted.
-  public func refusal(of task: TaskID) -> AllocationError? {
+  public func allocationError(of task: TaskID) -> AllocationError? {
     unallocated.reason(of: task) ?? failedNow.reason(of: task)
   }
 
@@ -114,12 +114,12 @@ public struct Allocator: LeaderComponent {
 
   /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
-    networks = NetworkBook(pools: Allocator.pools(of: store.cluster?.value))
+    networks = NetworkAllocator(pools: Allocator.pools(of: store.cluster?.value))
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
-    for (_, box) in store.tasks { _ = count(box.value, by: 1) }
-    suspectAll(store)
+    for (_, box) in store.tasks { _ = adjustNetworkCounts(box.value, by: 1) }
+    markAllNodesForCheck(store)
     for existingOnly in [true, false] {
       queue += store.networks.keys.map { .network($0, existingOnly: existingOnly) } + [.boundary]
       queue += store.nodes.keys.map { .node($0, existingOnly: existingOnly) } + [.boundary]
@@ -137,10 +137,10 @@ public struct Allocator: LeaderComponent {
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
     case .network(nil, let new?):
-      if new.value.spec.isIngress { suspectAll(store) }
+      if new.value.spec.isIngress { markAllNodesForCheck(store) }
       queue.append(.networkCreated(new.value.id))
     case .network(let old?, nil):
-      suspectAll(store)
+      markAllNodesForCheck(store)
       queue.append(.networkRemoved(old))
     case .service(nil, let new?): queue.append(.serviceCreated(new.value.id))
     case .service(let old?, nil): queue.append(.serviceRemoved(old))
@@ -216,13 +216,13 @@ public struct Allocator: LeaderComponent {
     case .serviceRemoved(let box): serviceRemoved(box.value)
     case .nodeChanged(let id): nodeChanged(id, &tx)
     case .nodeRemoved(let box): nodeRemoved(box.value)
-    case .taskNew(let id): noteTask(id, tx)
+    case .taskNew(let id): enqueueTask(id, tx)
     case .taskEnded(let box): taskEnded(box.value)
     case .commit: finishCommit(&tx)
     case .retryNetworks(let after): retryNetworks(after: after, &tx)
     case .retryServices(let after): retryServices(after: after, &tx)
     case .retryTasks(let after): retryTasks(after: after, &tx)
-    case .settle(let retried): settle(retried: retried, at: tx.now)
+    case .settle(let retried): finishAllocationRound(retried: retried, at: tx.now)
     }
   }
 
@@ -231,8 +231,8 @@ public struct Allocator: LeaderComponent {
   private mutating func observeTask(
     _ old: SwarmTask?, _ new: Shared<SwarmTask>?, _ oldBox: Shared<SwarmTask>?, in store: Store
   ) {
-    let hasLost = old.map { count($0, by: -1) } ?? false
-    let hasGained = new.map { count($0.value, by: 1) } ?? false
+    let hasLost = old.map { adjustNetworkCounts($0, by: -1) } ?? false
+    let hasGained = new.map { adjustNetworkCounts($0.value, by: 1) } ?? false
     let moved = hasLost || hasGained
     guard let box = new ?? oldBox else { return }
     let task = box.value
@@ -240,29 +240,29 @@ public struct Allocator: LeaderComponent {
       // A task that had already ended has no addresses left to free.
       let wasAlive = old.map { $0.status.state <= .running } ?? true
       if wasAlive && (!task.networks.isEmpty || old?.status.state == .new) { queue.append(.taskEnded(box)) }
-      if let node = task.nodeID, moved || suspects.contains(node) { check(node, in: store) }
+      if let node = task.nodeID, moved || nodesToCheck.contains(node) { check(node, in: store) }
       return
     }
-    if let node = task.nodeID, moved || suspects.contains(node) { check(node, in: store) }
+    if let node = task.nodeID, moved || nodesToCheck.contains(node) { check(node, in: store) }
     if task.status.state < .pending { queue.append(.taskNew(task.id)) }
   }
 
   /// Queues a node whose addresses may not be the ones it needs.
   private mutating func check(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
-    if isBusy || !hasItsAddresses(node) {
+    if isBusy || !hasRequiredAddresses(node) {
       queue.append(.nodeChanged(id))
     } else {
-      suspects[id] = nil
+      nodesToCheck[id] = nil
     }
   }
 
-  private mutating func suspectAll(_ store: Store) {
-    for (id, _) in store.nodes { suspects[id] = Mark() }
+  private mutating func markAllNodesForCheck(_ store: Store) {
+    for (id, _) in store.nodes { nodesToCheck[id] = SetMarker() }
   }
 
   /// Whether a node has just the addresses that the tasks seen so far need.
-  func hasItsAddresses(_ node: Node) -> Bool {
+  func hasRequiredAddresses(_ node: Node) -> Bool {
     var wanted: [NetworkID] = []
     for (key, _) in needs.from(NodeOnNetwork(node.id, NetworkID(raw: 0))) {
       if key.node != node.id { break }
@@ -276,7 +276,7 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Adjusts the node's task count for each of a task's networks. Returns whether the set of needed networks changed.
-  private mutating func count(_ task: SwarmTask, by step: Int) -> Bool {
+  private mutating func adjustNetworkCounts(_ task: SwarmTask, by step: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
     for attachment in task.networks where attachment.network.value.isOverlay {

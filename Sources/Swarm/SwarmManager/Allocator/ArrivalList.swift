@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 
 /// A queue of tasks waiting for allocation, in order of arrival. A task that is added again keeps its position.
-struct ArrivalList: Sendable {
+struct PendingTaskQueue: Sendable {
   /// A waiting task, its network attachments when it was queued, and why its last allocation failed.
   struct Entry: Sendable {
     var id: TaskID
@@ -46,8 +46,8 @@ struct ArrivalList: Sendable {
   }
 
   /// Moves all entries of another queue to the end of this queue, in order.
-  mutating func append(_ other: inout ArrivalList) {
+  mutating func append(_ other: inout PendingTaskQueue) {
     for (_, entry) in other.entries { put(entry) }
-    other = ArrivalList()
+    other = PendingTaskQueue()
   }
 }

@@ -11,7 +11,7 @@ import SwarmModel
 /// first one without freeing it; here it is freed.
 ///
 /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator.go`.
-struct NetworkBook: Sendable {
+struct NetworkAllocator: Sendable {
   /// The allocations of one network.
   private struct Entry: Sendable {
     var isNodeLocal = false
@@ -25,9 +25,9 @@ struct NetworkBook: Sendable {
   private var space: AddressSpace
   private var vxlans = VXLANSpace()
   private var entries = Table<NetworkID, Entry>()
-  private var services = Table<ServiceID, Mark>()
-  private var tasks = Table<TaskID, Mark>()
-  private var nodes = Table<NodeOnNetwork, Mark>()
+  private var services = Table<ServiceID, SetMarker>()
+  private var tasks = Table<TaskID, SetMarker>()
+  private var nodes = Table<NodeOnNetwork, SetMarker>()
 
   /// Creates an empty allocator that takes subnets from the given pools.
   init(pools: [PredefinedPool]) { space = AddressSpace(pools) }
@@ -48,7 +48,7 @@ struct NetworkBook: Sendable {
       return
     }
     if !driver.isEmpty && driver != "overlay" { throw .driverNotFound(driver) }
-    let (ipam, pools) = try takePools(network)
+    let (ipam, pools) = try allocatePools(network)
     do {
       let text = network.driverState?.options?[VXLANSpace.option] ?? network.spec.driver?.options?[VXLANSpace.option]
       entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
@@ -78,7 +78,7 @@ struct NetworkBook: Sendable {
     return true
   }
 
-  private mutating func takePools(_ network: Network) throws(AllocationError) -> (IPAMOptions, [PoolID]) {
+  private mutating func allocatePools(_ network: Network) throws(AllocationError) -> (IPAMOptions, [PoolID]) {
     var driver = network.spec.ipam?.driver ?? Driver()
     if driver.name.isEmpty { driver.name = "default" }
     if driver.name != "default" { throw .ipamDriverNotFound(driver.name) }
@@ -124,14 +124,14 @@ struct NetworkBook: Sendable {
     let isBooked = services.contains(service.id)
     if !spec.joinedNetworks.isEmpty && !isDNSRR {
       if !isBooked || held.isEmpty { return false }
-      for wanted in spec.joinedNetworks where !held.contains(where: { wanted.names($0.network) }) { return false }
+      for wanted in spec.joinedNetworks where !held.contains(where: { wanted.targets($0.network) }) { return false }
     }
     for address in held {
       if isOnIngress(address) && spec.publishesByMesh {
         if !isBooked { return false }
         continue
       }
-      if !spec.joinedNetworks.contains(where: { $0.names(address.network) }) { return false }
+      if !spec.joinedNetworks.contains(where: { $0.targets(address.network) }) { return false }
     }
     return !(isDNSRR && isBooked)
   }
@@ -152,9 +152,9 @@ struct NetworkBook: Sendable {
     do throws(AllocationError) {
       for var address in endpoint.virtualIPs {
         let isWanted =
-          isOnIngress(address) && spec.publishesByMesh || spec.joinedNetworks.contains { $0.names(address.network) }
+          isOnIngress(address) && spec.publishesByMesh || spec.joinedNetworks.contains { $0.targets(address.network) }
         if isWanted {
-          try take(&address)
+          try reserve(&address)
           kept.append(address)
         } else {
           release(address)
@@ -164,10 +164,10 @@ struct NetworkBook: Sendable {
       // twice gets a second address if the first address did not fit into the old list.
       var seen = endpoint.virtualIPs
       seen.replaceSubrange(0..<kept.count, with: kept)
-      for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.names($0.network) }) {
+      for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.targets($0.network) }) {
         guard let network = NetworkID(wanted.target) else { throw .notAnAddress(wanted.target) }
         var address = VirtualIP(network: network, addr: "")
-        try take(&address)
+        try reserve(&address)
         if kept.count < seen.count { seen[kept.count] = address }
         kept.append(address)
       }
@@ -177,7 +177,7 @@ struct NetworkBook: Sendable {
       for address in kept { release(address) }
       throw error
     }
-    services[service.id] = kept.isEmpty ? nil : Mark()
+    services[service.id] = kept.isEmpty ? nil : SetMarker()
     endpoint.virtualIPs = kept
     service.endpoint = endpoint
   }
@@ -190,15 +190,15 @@ struct NetworkBook: Sendable {
     let spec = service.spec.value
     let wantsMore =
       spec.endpoint?.mode != .dnsrr
-      && spec.joinedNetworks.contains { wanted in !held.contains { wanted.names($0.network) } }
+      && spec.joinedNetworks.contains { wanted in !held.contains { wanted.targets($0.network) } }
     if !wantsMore { return false }
-    for var address in held { try? take(&address) }
-    services[service.id] = Mark()
+    for var address in held { try? reserve(&address) }
+    services[service.id] = SetMarker()
     return true
   }
 
   /// Returns whether a service currently holds virtual IPs.
-  func knows(_ service: ServiceID) -> Bool { services.contains(service) }
+  func hasAllocation(_ service: ServiceID) -> Bool { services.contains(service) }
 
   /// Frees a service's virtual addresses.
   mutating func releaseVirtualIPs(_ service: inout Service) {
@@ -210,7 +210,7 @@ struct NetworkBook: Sendable {
 
   private func isOnIngress(_ address: VirtualIP) -> Bool { entries[address.network]?.isIngress == true }
 
-  private mutating func take(_ address: inout VirtualIP) throws(AllocationError) {
+  private mutating func reserve(_ address: inout VirtualIP) throws(AllocationError) {
     guard let isNodeLocal = entries[address.network]?.isNodeLocal else { throw .unknownNetwork(address.network) }
     if isNodeLocal { return }
     var wanted: IPv4Interface?
@@ -219,7 +219,7 @@ struct NetworkBook: Sendable {
       if entries[address.network]?.endpoints.contains(given.key) == true { return }
       wanted = given
     }
-    guard let taken = try take(on: address.network, preferring: wanted?.address) else { throw .noVirtualIP }
+    guard let taken = try reserve(on: address.network, preferring: wanted?.address) else { throw .noVirtualIP }
     address.addr = taken.description
   }
 
@@ -239,20 +239,20 @@ struct NetworkBook: Sendable {
   }
 
   /// Returns whether a task currently holds addresses.
-  func knows(_ task: TaskID) -> Bool { tasks.contains(task) }
+  func hasAllocation(_ task: TaskID) -> Bool { tasks.contains(task) }
 
   /// Allocates an address on each of a task's networks, atomically.
   mutating func allocate(_ task: inout SwarmTask) throws(AllocationError) {
     for index in task.networks.indices {
       if entries[task.networks[index].network.value.id]?.isNodeLocal == true { continue }
       do {
-        try take(&task.networks[index])
+        try reserve(&task.networks[index])
       } catch {
         for earlier in task.networks.indices.prefix(upTo: index) { release(&task.networks[earlier]) }
         throw error
       }
     }
-    tasks[task.id] = Mark()
+    tasks[task.id] = SetMarker()
   }
 
   /// Frees a task's addresses.
@@ -270,8 +270,8 @@ struct NetworkBook: Sendable {
 
   /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
-    try take(&attachment)
-    nodes[NodeOnNetwork(node, attachment.network.value.id)] = Mark()
+    try reserve(&attachment)
+    nodes[NodeOnNetwork(node, attachment.network.value.id)] = SetMarker()
   }
 
   /// Frees a node's address on a network.
@@ -287,7 +287,7 @@ struct NetworkBook: Sendable {
   }
 
   /// Reserves one address for an attachment: the first available of those requested, or any if none is requested.
-  private mutating func take(_ attachment: inout NetworkAttachment) throws(AllocationError) {
+  private mutating func reserve(_ attachment: inout NetworkAttachment) throws(AllocationError) {
     let network = attachment.network.value.id
     guard entries.contains(network) else { throw .unknownNetwork(network) }
     let requested = attachment.addresses.isEmpty ? [""] : attachment.addresses
@@ -298,7 +298,7 @@ struct NetworkBook: Sendable {
         if text.includes(":") { continue }
         throw .notAnAddress(text)
       }
-      if let taken = try take(on: network, preferring: wanted) {
+      if let taken = try reserve(on: network, preferring: wanted) {
         attachment.addresses = requested
         attachment.addresses[index] = taken.description
         return
@@ -319,7 +319,7 @@ struct NetworkBook: Sendable {
   // MARK: One address
 
   /// Reserves an address from the first of a network's pools that can supply it; nil if no pool can.
-  private mutating func take(
+  private mutating func reserve(
     on network: NetworkID, preferring wanted: IPv4Address?
   ) throws(AllocationError) -> IPv4Interface? {
     for (index, pool) in entries[existing: network].pools.enumerated() {
@@ -343,7 +343,7 @@ struct NetworkBook: Sendable {
 }
 
 /// The empty value of a `SortedMap` that is used as a set.
-struct Mark: Sendable, Equatable {}
+struct SetMarker: Sendable, Equatable {}
 
 /// A map key made of a node ID and a network ID.
 struct NodeOnNetwork: Comparable, Sendable {
@@ -366,5 +366,5 @@ extension IPv4Interface {
 
 extension NetworkAttachmentConfig {
   /// Returns whether this attachment targets the given network.
-  func names(_ network: NetworkID) -> Bool { NetworkID(target) == network }
+  func targets(_ network: NetworkID) -> Bool { NetworkID(target) == network }
 }

@@ -7,7 +7,7 @@ import SwarmModel
 /// Ports in host mode are only copied: their nodes' engines open them.
 ///
 /// Source: moby/swarmkit `manager/allocator/portallocator.go`.
-struct PortBook: Sendable {
+struct PortAllocator: Sendable {
   private var spaces: [PortSpace] = Array(repeating: PortSpace(), count: 3)
 
   /// Whether a service holds the ports that its spec asks for.
@@ -55,7 +55,7 @@ struct PortBook: Sendable {
   /// Allocates a service's ports, explicit ones first and then dynamic ones. Unchanged ports keep their numbers.
   mutating func allocate(_ service: inout Service) throws(AllocationError) {
     guard service.spec.value.endpoint != nil else { return }
-    let wanted = PortBook.reconciled(service)
+    let wanted = PortAllocator.reconciled(service)
     release(&service)
     if wanted.isEmpty { return }
     var endpoint = service.endpoint ?? Endpoint()

@@ -47,7 +47,7 @@ public struct CAServer: LeaderComponent {
   /// The time needed to sign a certificate. Source: measured, a real 28.5.2 swarm.
   static let signingTime = Duration.microseconds(1500)
 
-  private struct Issue: Sendable {
+  private struct IssueRequest: Sendable {
     var ref: CallRef
     var csr: [UInt8]
     var role: NodeRole
@@ -55,7 +55,7 @@ public struct CAServer: LeaderComponent {
     var renewing: NodeID?
   }
 
-  private var requests: [Issue] = []
+  private var requests: [IssueRequest] = []
   private var answered: [(ref: CallRef, node: NodeID)] = []
   /// The requests being signed and their completion times, earliest first. One that changes meanwhile is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
@@ -93,7 +93,7 @@ public struct CAServer: LeaderComponent {
           replies.append((ref, .refused(ControlError(.notFound, text))))
           return
         }
-        requests.append(Issue(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
+        requests.append(IssueRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
         return
       }
       guard let role = role(of: token, cluster) else {
@@ -101,15 +101,15 @@ public struct CAServer: LeaderComponent {
         replies.append((ref, .refused(ControlError(.invalidArgument, text))))
         return
       }
-      requests.append(Issue(ref: ref, csr: csr, role: role, availability: availability))
+      requests.append(IssueRequest(ref: ref, csr: csr, role: role, availability: availability))
     case .status(let node):
       waiting.append((ref, node))
-      answerSettled(in: store)
+      replyToFinishedRequests(in: store)
     }
   }
 
   /// Cancels a pending call whose client has disconnected.
-  public mutating func hangUp(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: CallRef) {
     waiting.removeAll { $0.ref == ref }
     requests.removeAll { $0.ref == ref }
   }
@@ -167,14 +167,14 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Replies to the status calls whose certificate requests have finished.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) { answerSettled(in: store) }
+  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) { replyToFinishedRequests(in: store) }
 
   private func mustSign(_ node: Node) -> Bool {
     node.certificate.state == .renew
       || (node.certificate.state == .pending && node.spec.membership == .accepted)
   }
 
-  private mutating func answerSettled(in store: Store) {
+  private mutating func replyToFinishedRequests(in store: Store) {
     if waiting.isEmpty { return }
     var still: [(ref: CallRef, node: NodeID)] = []
     for call in waiting {
@@ -217,12 +217,12 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Confirms the stored requests to their nodes, which may then ask for the status.
-  public mutating func written(in store: Store, at now: Instant) {
+  public mutating func didCommitWrite(in store: Store, at now: Instant) {
     for call in answered { replies.append((call.ref, .issued(call.node))) }
     answered = []
   }
 
-  private mutating func store(_ request: Issue, _ tx: inout Transaction, dice: inout Dice) -> NodeID? {
+  private mutating func store(_ request: IssueRequest, _ tx: inout Transaction, dice: inout Dice) -> NodeID? {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
         let text = "node \(id) not found when attempting to renew certificate"

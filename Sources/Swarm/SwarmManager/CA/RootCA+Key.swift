@@ -8,18 +8,18 @@ extension RootCA {
     self.init()
     let key = P256.PrivateKey(dice: &dice)
     self.key = key.bytes
-    take(AuthorityCertificate.root(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
+    setCertificate(AuthorityCertificate.root(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
   }
 
   /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.
   init?(certificate: String, key: String) {
     self.init()
     self.key = Array(key.utf8)
-    take(certificate)
+    setCertificate(certificate)
     if subject.isEmpty { return nil }
   }
 
-  private mutating func take(_ certificate: String) {
+  private mutating func setCertificate(_ certificate: String) {
     self.certificate = certificate
     digest = hexText(SHA256.digest(certificate.utf8))
     guard let first = AuthorityCertificate.all(in: certificate)?.first else { return }

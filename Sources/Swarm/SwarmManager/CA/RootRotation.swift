@@ -14,7 +14,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/controlapi/ca_rotation.go`.
 enum RootRotation {
-  static let shortestLife = Duration.hours(365 * 24)
+  static let minimumValidity = Duration.hours(365 * 24)
 
   /// Applies the spec's CA settings to the cluster. Throws before changing anything if they are invalid.
   static func apply(to cluster: inout Cluster, at now: Instant, dice: inout Dice) throws(ControlError) {
@@ -65,7 +65,7 @@ enum RootRotation {
       guard key.publicKeyBits == first.publicKeyBits else { throw .keyMismatch }
     }
     if bundle.count > 1 { throw .severalRoots }
-    if first.notAfter < today + shortestLife { throw .rootExpiresTooSoon }
+    if first.notAfter < today + minimumValidity { throw .rootExpiresTooSoon }
     if key.isEmpty { throw .noExternalAuthority("desired") }
     return authority
   }

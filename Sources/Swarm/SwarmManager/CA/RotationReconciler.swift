@@ -15,11 +15,11 @@ struct RotationReconciler: Sendable {
   /// The authority that nodes should have their certificates from.
   private var issuer: RootCA?
   private var unconverged = Table<NodeID, Bool>()
-  private var lookAt: Instant?
+  private var nextCheck: Instant?
   private var toRotate: [NodeID] = []
   private var isFinishing = false
 
-  var nextDeadline: Instant? { lookAt }
+  var nextDeadline: Instant? { nextCheck }
   var wantsToWrite: Bool { !toRotate.isEmpty || isFinishing }
 
   /// Handles a change of the root CA, including the start or end of a rotation.
@@ -32,26 +32,26 @@ struct RotationReconciler: Sendable {
     unconverged.removeAll()
     toRotate = []
     isFinishing = false
-    lookAt = nil
+    nextCheck = nil
     if cluster.nextRootCA == nil { return }
-    for node in store.nodes.values { note(node.value) }
-    lookAt = now
+    for node in store.nodes.values { updateConvergence(node.value) }
+    nextCheck = now
   }
 
   mutating func nodeChanged(_ node: Node, in store: Store) {
-    if store.cluster?.value.nextRootCA != nil { note(node) }
+    if store.cluster?.value.nextRootCA != nil { updateConvergence(node) }
   }
 
   mutating func nodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
-  private mutating func note(_ node: Node) {
+  private mutating func updateConvergence(_ node: Node) {
     guard let issuer else { return }
     unconverged[node.id] = node.description?.trust.isIssued(by: issuer) == true ? nil : true
   }
 
   mutating func wake(in store: Store, at now: Instant) {
-    guard let due = lookAt, due <= now else { return }
-    lookAt = now + RotationReconciler.interval
+    guard let due = nextCheck, due <= now else { return }
+    nextCheck = now + RotationReconciler.interval
     if unconverged.isEmpty {
       isFinishing = true
       return
@@ -74,7 +74,7 @@ struct RotationReconciler: Sendable {
     if !isFinishing || tx.isFull { return }
     isFinishing = false
     guard var cluster = tx.store.cluster?.value, let next = cluster.nextRootCA else { return }
-    lookAt = nil
+    nextCheck = nil
     cluster.rootCA = next
     cluster.nextRootCA = nil
     cluster.crossSigned = ""

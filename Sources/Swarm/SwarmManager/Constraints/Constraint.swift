@@ -51,29 +51,29 @@ public struct Constraint: Sendable, Equatable {
   public func allows(_ node: Node) -> Bool {
     let key = lowercased(key)
     switch key {
-    case "node.id": return holds(for: node.id.description)
-    case "node.hostname": return holds(for: node.hostname)
-    case "node.ip": return holdsForAddress(node.status.addr)
-    case "node.role": return holds(for: node.role.word)
-    case "node.platform.os": return holds(for: node.description?.os ?? "")
-    case "node.platform.arch": return holds(for: node.description?.architecture ?? "")
+    case "node.id": return matches(for: node.id.description)
+    case "node.hostname": return matches(for: node.hostname)
+    case "node.ip": return matchesAddress(node.status.addr)
+    case "node.role": return matches(for: node.role.word)
+    case "node.platform.os": return matches(for: node.description?.os ?? "")
+    case "node.platform.arch": return matches(for: node.description?.architecture ?? "")
     default: break
     }
     if let label = labelName(after: "node.labels.", in: key) {
-      return holds(for: node.spec.annotations.labels[label] ?? "")
+      return matches(for: node.spec.annotations.labels[label] ?? "")
     }
     if let label = labelName(after: "engine.labels.", in: key) {
-      return holds(for: node.description?.engineLabels[label] ?? "")
+      return matches(for: node.description?.engineLabels[label] ?? "")
     }
     return false
   }
 
-  private func holds(for actual: String) -> Bool {
+  private func matches(for actual: String) -> Bool {
     (lowercased(actual) == lowercased(value)) == (op == .equal)
   }
 
   /// Matches a node's IP address. A value that is neither an address nor a subnet never matches, not even with `!=`.
-  private func holdsForAddress(_ text: String) -> Bool {
+  private func matchesAddress(_ text: String) -> Bool {
     let address = NetworkAddress(text)
     if let wanted = NetworkAddress(value) { return (wanted == address) == (op == .equal) }
     guard let subnet = NetworkPrefix(value) else { return false }

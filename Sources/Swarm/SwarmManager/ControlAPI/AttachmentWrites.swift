@@ -8,10 +8,10 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/resourceapi/allocator.go`.
 enum AttachmentWrites {
-  static func creation(
+  static func prepareCreate(
     of request: AttachmentRequest, in store: Store, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
-    let network = try relayed { () throws(ControlError) in try attachableNetwork(request.network, in: store) }
+    let network = try convertingToAPIError { () throws(ControlError) in try attachableNetwork(request.network, in: store) }
     var task = SwarmTask()
     task.id = TaskID(drawnFrom: &dice)
     task.nodeID = request.node

@@ -34,7 +34,7 @@ public struct ControlAPI: LeaderComponent {
   /// swarm with an empty list shows that empty list, for as long as it stays the leader.
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
-  public var showsInbuiltPool = true
+  public var showsDefaultPool = true
   /// How many replicas all services may have together.
   public var taskLimit: Int = InputLimits.tasks
 
@@ -45,7 +45,7 @@ public struct ControlAPI: LeaderComponent {
     _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, dice: inout Dice
   ) {
     do throws(APIError) {
-      if let reply = try ControlRead(store: store, raft: raft, showsInbuiltPool: showsInbuiltPool).reply(to: request) {
+      if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(to: request) {
         answers.append(ControlAnswer(id, .success(reply)))
       } else {
         let write = try ControlWrite(request, in: store, taskLimit: taskLimit, dice: &dice)
@@ -88,7 +88,7 @@ public struct ControlAPI: LeaderComponent {
   }
 
   /// Releases the response to the write that was just committed.
-  public mutating func written(in store: Store, at now: Instant) {
+  public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if let written { answers.append(written) }
     written = nil
   }

@@ -29,7 +29,7 @@ extension ControlError {
   static func notFound(_ kind: String, _ id: String) -> ControlError {
     ControlError(.notFound, "\(kind) \(id) not found")
   }
-  static func gone(_ kind: String, _ id: String) -> ControlError {
+  static func notFoundForRemoval(_ kind: String, _ id: String) -> ControlError {
     ControlError(.notFound, "could not find \(kind) \(id)")
   }
   static func pluginMissing(_ name: String) -> ControlError {
@@ -54,7 +54,7 @@ extension ControlError {
   // MARK: Services
 
   static func cpuTooSmall(nano: Int64) -> ControlError {
-    invalid("invalid cpu value \(goShortest(Double(nano) / 1e9)): Must be at least 0.001")
+    invalid("invalid cpu value \(formatLikeGo(Double(nano) / 1e9)): Must be at least 0.001")
   }
   static func memoryTooSmall(_ bytes: Int64) -> ControlError {
     invalid("invalid memory value \(bytes): Must be at least 4MiB")
@@ -76,7 +76,7 @@ extension ControlError {
       "CredentialSpec references config '\(config)', but that config isn't in config references with RuntimeTarget")
   }
   static let runtimeUnimplemented = unimplemented("RuntimeSpec: unimplemented runtime in service spec")
-  static func templateBroken(_ text: String) -> ControlError { invalid(text) }
+  static func invalidTemplate(_ text: String) -> ControlError { invalid(text) }
   static let imageMissing = invalid("ContainerSpec: image reference must be provided")
   static func imageInvalid(_ image: String) -> ControlError {
     invalid("ContainerSpec: \(image.goQuoted) is not a valid repository/tag")
@@ -180,7 +180,7 @@ extension ControlError {
 }
 
 /// Formats a number like Go's `%g`: `1e-07`, `0.0005`.
-private func goShortest(_ value: Double) -> String {
+private func formatLikeGo(_ value: Double) -> String {
   let text = value.description
   guard let mark = text.firstIndex(of: "e") else { return text.hasSuffix(".0") ? String(text.dropLast(2)) : text }
   var mantissa = text[..<mark]

@@ -19,11 +19,11 @@ public struct NodeFilter: Sendable, Equatable {
   /// Creates a filter that matches all nodes.
   public init() {}
 
-  func admits(_ node: Node) -> Bool {
+  func includes(_ node: Node) -> Bool {
     matches(node.id.description, prefixes: idPrefixes)
       && (namePrefixes.isEmpty || node.description != nil && matches(node.hostname, prefixes: namePrefixes))
-      && (engineLabels.isEmpty || node.description.map { has($0.engineLabels, engineLabels) } ?? false)
-      && has(node.spec.annotations.labels, nodeLabels)
+      && (engineLabels.isEmpty || node.description.map { containsLabels($0.engineLabels, engineLabels) } ?? false)
+      && containsLabels(node.spec.annotations.labels, nodeLabels)
       && (roles.isEmpty || roles.contains(node.role))
       && (memberships.isEmpty || memberships.contains(node.spec.membership))
   }
@@ -43,11 +43,11 @@ public struct ServiceFilter: Sendable, Equatable {
   /// Creates a filter that matches all services.
   public init() {}
 
-  func admits(_ service: Service) -> Bool {
+  func includes(_ service: Service) -> Bool {
     let spec = service.spec.value
     return matches(service.id.description, prefixes: idPrefixes) && matches(spec.name, prefixes: namePrefixes)
-      && has(spec.annotations.labels, labels) && (modes.isEmpty || modes.contains(spec.mode.word))
-      && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.word))
+      && containsLabels(spec.annotations.labels, labels) && (modes.isEmpty || modes.contains(spec.mode.word))
+      && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.filterName))
   }
 }
 
@@ -71,14 +71,14 @@ public struct TaskFilter: Sendable, Equatable {
   /// Creates a filter that matches all service tasks.
   public init() {}
 
-  func admits(_ task: SwarmTask, services: [ServiceID], nodes: [NodeID], in store: Store) -> Bool {
+  func includes(_ task: SwarmTask, services: [ServiceID], nodes: [NodeID], in store: Store) -> Bool {
     if !services.isEmpty, !(task.serviceID.map(services.contains) ?? false) { return false }
     if !nodes.isEmpty, !(task.nodeID.map(nodes.contains) ?? false) { return false }
     if !desiredStates.isEmpty && !desiredStates.contains(task.desiredState) { return false }
-    if !runtimes.isEmpty && !runtimes.contains(task.spec.runtime.word) { return false }
+    if !runtimes.isEmpty && !runtimes.contains(task.spec.runtime.filterName) { return false }
     if !matches(task.id.description, prefixes: idPrefixes) { return false }
     if !matches(task.name, prefixes: namePrefixes) { return false }
-    if !has(task.serviceSpec.value.annotations.labels, labels) { return false }
+    if !containsLabels(task.serviceSpec.value.annotations.labels, labels) { return false }
     return !isUpToDate || isCurrent(task, in: store)
   }
 
@@ -99,7 +99,7 @@ public struct NetworkFilter: Sendable, Equatable {
   /// Creates a filter that matches all networks except the predefined ones.
   public init() {}
 
-  func admits(_ network: Network) -> Bool {
+  func includes(_ network: Network) -> Bool {
     (includesPredefined || !network.isPredefined) && matches(network.id.description, prefixes: idPrefixes)
       && (names.isEmpty || names.contains(network.spec.annotations.name))
   }
@@ -108,7 +108,7 @@ public struct NetworkFilter: Sendable, Equatable {
 /// The filters of a request to list secrets or configs. Any name or ID may match, and all labels must match.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go` (`ListSecrets`).
-public struct NamedFilter: Sendable, Equatable {
+public struct SecretOrConfigFilter: Sendable, Equatable {
   /// Exact names, compared case-insensitively.
   public var names: [String] = []
   /// Name prefixes, compared case-insensitively.
@@ -119,8 +119,8 @@ public struct NamedFilter: Sendable, Equatable {
   /// Creates a filter that matches all secrets or configs.
   public init() {}
 
-  func admits(id: String, _ annotations: Annotations) -> Bool {
-    if !has(annotations.labels, labels) { return false }
+  func includes(id: String, _ annotations: Annotations) -> Bool {
+    if !containsLabels(annotations.labels, labels) { return false }
     if names.isEmpty && namePrefixes.isEmpty && idPrefixes.isEmpty { return true }
     let name = annotations.name.lowercased()
     return names.contains { $0.lowercased() == name } || namePrefixes.contains { name.hasPrefix($0.lowercased()) }
@@ -130,7 +130,7 @@ public struct NamedFilter: Sendable, Equatable {
 
 extension TaskRuntime {
   /// The runtime's name in a `runtime` filter.
-  var word: String {
+  var filterName: String {
     switch self {
     case .container: "container"
     case .attachment: "attachment"
@@ -145,6 +145,6 @@ private func matches(_ text: @autoclosure () -> String, prefixes: [String]) -> B
   return prefixes.contains { text.hasPrefix($0) }
 }
 
-private func has(_ labels: Labels, _ wanted: Labels) -> Bool {
+private func containsLabels(_ labels: Labels, _ wanted: Labels) -> Bool {
   wanted.allSatisfy { key, value in labels[key].map { value.isEmpty || $0 == value } ?? false }
 }

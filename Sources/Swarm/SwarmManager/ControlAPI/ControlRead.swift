@@ -4,18 +4,18 @@ import SwarmModel
 import SwarmStore
 
 /// Answers read-only control API requests from the current store.
-struct ControlRead {
+struct ControlReadHandler {
   let store: Store
   let raft: RaftView
-  let showsInbuiltPool: Bool
+  let showsDefaultPool: Bool
 
   /// Returns the reply to a read request, or nil if the request is a write.
   func reply(to request: ControlRequest) throws(APIError) -> ControlReply? {
-    let lookup = Lookup(store: store)
+    let lookup = ObjectResolver(store: store)
     switch request {
     case .getNode(let text): return .node(report(try lookup.node(text)))
     case .listNodes(let filter):
-      return .nodes(candidates(store.nodes, filter.idPrefixes).filter { filter.admits($0.value) }.map(report))
+      return .nodes(candidates(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(report))
     case .getService(let text, let insertDefaults):
       let service = try lookup.service(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)
@@ -24,16 +24,16 @@ struct ControlRead {
     case .listTasks(let filter): return .tasks(try tasks(filter, lookup))
     case .getNetwork(let text): return .network(try lookup.network(text))
     case .listNetworks(let filter):
-      return .networks(candidates(store.networks, filter.idPrefixes).filter { filter.admits($0.value) })
+      return .networks(candidates(store.networks, filter.idPrefixes).filter { filter.includes($0.value) })
     case .getSecret(let text): return .secret(try lookup.secret(text))
     case .listSecrets(let filter):
       return .secrets(
         store.secrets.values.filter {
-          !$0.value.isInternal && filter.admits(id: $0.value.id.description, $0.value.annotations)
+          !$0.value.isInternal && filter.includes(id: $0.value.id.description, $0.value.annotations)
         })
     case .getConfig(let text): return .config(try lookup.config(text))
     case .listConfigs(let filter):
-      return .configs(store.configs.values.filter { filter.admits(id: $0.value.id.description, $0.value.annotations) })
+      return .configs(store.configs.values.filter { filter.includes(id: $0.value.id.description, $0.value.annotations) })
     case .getVolume(let text): return .volume(try lookup.volume(text))
     case .listVolumes: return .volumes(store.volumes.values)
     case .getCluster: return .cluster(try cluster())
@@ -53,13 +53,13 @@ struct ControlRead {
   }
 
   private func services(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceReport] {
-    candidates(store.services, filter.idPrefixes).filter { filter.admits($0.value) }.map { service in
+    candidates(store.services, filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
       ServiceReport(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
   }
 
   /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
-  private func tasks(_ filter: TaskFilter, _ lookup: Lookup) throws(APIError) -> [Shared<SwarmTask>] {
+  private func tasks(_ filter: TaskFilter, _ lookup: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
     var services: [ServiceID] = []
     for text in filter.services { services.append(try lookup.service(text).value.id) }
     var nodes: [NodeID] = []
@@ -73,7 +73,7 @@ struct ControlRead {
     } else {
       candidates = self.candidates(store.tasks, filter.idPrefixes)
     }
-    return candidates.filter { filter.admits($0.value, services: services, nodes: nodes, in: store) }
+    return candidates.filter { filter.includes($0.value, services: services, nodes: nodes, in: store) }
   }
 
   /// Merges task lists into one list sorted by ID, without duplicates.
@@ -86,12 +86,12 @@ struct ControlRead {
   private func candidates<Object: StoreObject>(
     _ table: Table<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
   ) -> [Shared<Object>] {
-    prefixes.count == 1 ? Lookup.scan(table, prefix: prefixes[0]) : table.values
+    prefixes.count == 1 ? ObjectResolver.scan(table, prefix: prefixes[0]) : table.values
   }
 
   private func cluster() throws(APIError) -> Shared<Cluster> {
     guard let cluster = store.cluster else { throw .notInSwarm }
-    if !showsInbuiltPool || !cluster.value.defaultAddressPool.isEmpty { return cluster }
+    if !showsDefaultPool || !cluster.value.defaultAddressPool.isEmpty { return cluster }
     var shown = cluster.value
     shown.defaultAddressPool = ["10.0.0.0/8"]
     shown.subnetSize = 24

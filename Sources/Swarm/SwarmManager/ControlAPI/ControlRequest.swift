@@ -43,24 +43,24 @@ public enum ControlRequest: Sendable {
   case removeNetwork(String)
 
   /// Creates a secret.
-  case createSecret(SecretDraft)
+  case createSecret(SecretOrConfigSpec)
   /// Inspects a secret.
   case getSecret(String)
   /// Lists the secrets that match a filter.
-  case listSecrets(NamedFilter)
+  case listSecrets(SecretOrConfigFilter)
   /// Changes a secret's labels.
-  case updateSecret(String, version: UInt64, SecretDraft)
+  case updateSecret(String, version: UInt64, SecretOrConfigSpec)
   /// Removes a secret.
   case removeSecret(String)
 
   /// Creates a config.
-  case createConfig(SecretDraft)
+  case createConfig(SecretOrConfigSpec)
   /// Inspects a config.
   case getConfig(String)
   /// Lists the configs that match a filter.
-  case listConfigs(NamedFilter)
+  case listConfigs(SecretOrConfigFilter)
   /// Changes a config's labels.
-  case updateConfig(String, version: UInt64, SecretDraft)
+  case updateConfig(String, version: UInt64, SecretOrConfigSpec)
   /// Removes a config.
   case removeConfig(String)
 
@@ -153,7 +153,7 @@ public struct ServiceUpdate: Sendable, Equatable {
 }
 
 /// The spec of a secret or config, as a client submits it.
-public struct SecretDraft: Sendable, Equatable {
+public struct SecretOrConfigSpec: Sendable, Equatable {
   /// Name and labels.
   public var annotations = Annotations()
   /// The content; nil if absent.

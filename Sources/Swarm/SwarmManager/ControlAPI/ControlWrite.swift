@@ -17,10 +17,10 @@ enum ControlWrite: Sendable {
   case createNetwork(Network)
   case removeNetwork(NetworkID)
   case createSecret(Secret)
-  case updateSecret(SecretID, version: UInt64, SecretDraft)
+  case updateSecret(SecretID, version: UInt64, SecretOrConfigSpec)
   case removeSecret(SecretID)
   case createConfig(Config)
-  case updateConfig(ConfigID, version: UInt64, SecretDraft)
+  case updateConfig(ConfigID, version: UInt64, SecretOrConfigSpec)
   case removeConfig(ConfigID)
   case createVolume(ClusterVolume)
   case updateVolume(VolumeID, version: UInt64, Availability?)
@@ -31,31 +31,31 @@ enum ControlWrite: Sendable {
 
   /// Checks a request as far as that needs no transaction. Traps for a request that only reads.
   init(_ request: ControlRequest, in store: Store, taskLimit: Int, dice: inout Dice) throws(APIError) {
-    let lookup = Lookup(store: store)
+    let lookup = ObjectResolver(store: store)
     switch request {
     case .updateNode(let text, let version, let spec):
       self = .updateNode(try lookup.node(text).value.id, version: version, spec)
     case .removeNode(let text, let force): self = .removeNode(try lookup.node(text).value.id, force: force)
     case .createService(let submission):
-      self = try ServiceWrites.creation(of: submission, in: store, taskLimit: taskLimit, dice: &dice)
+      self = try ServiceWrites.prepareCreate(of: submission, in: store, taskLimit: taskLimit, dice: &dice)
     case .updateService(let text, let update):
-      self = try ServiceWrites.update(of: text, update, in: store, taskLimit: taskLimit, dice: &dice)
+      self = try ServiceWrites.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, dice: &dice)
     case .removeService(let text): self = .removeService(try lookup.service(text).value.id)
     case .removeTask(let text): self = .removeTask(try lookup.task(text).value.id)
-    case .createNetwork(let spec): self = try NetworkWrites.creation(of: spec, in: store, dice: &dice)
+    case .createNetwork(let spec): self = try NetworkWrites.prepareCreate(of: spec, in: store, dice: &dice)
     case .removeNetwork(let text):
       let network = try lookup.network(text).value
-      try relayed { () throws(ControlError) in try NetworkWrites.checkRemovable(network) }
+      try convertingToAPIError { () throws(ControlError) in try NetworkWrites.checkRemovable(network) }
       self = .removeNetwork(network.id)
-    case .createSecret(let draft): self = try SecretWrites.secret(from: draft, dice: &dice)
+    case .createSecret(let draft): self = try SecretWrites.prepareCreateSecret(from: draft, dice: &dice)
     case .updateSecret(let text, let version, let draft):
       self = .updateSecret(try lookup.secret(text).value.id, version: version, draft)
     case .removeSecret(let text): self = .removeSecret(try lookup.secret(text).value.id)
-    case .createConfig(let draft): self = try SecretWrites.config(from: draft, dice: &dice)
+    case .createConfig(let draft): self = try SecretWrites.prepareCreateConfig(from: draft, dice: &dice)
     case .updateConfig(let text, let version, let draft):
       self = .updateConfig(try lookup.config(text).value.id, version: version, draft)
     case .removeConfig(let text): self = .removeConfig(try lookup.config(text).value.id)
-    case .createVolume(let spec): self = try VolumeWrites.creation(of: spec, dice: &dice)
+    case .createVolume(let spec): self = try VolumeWrites.prepareCreate(of: spec, dice: &dice)
     case .updateVolume(let text, let version, let availability):
       let id = try lookup.volume(text).value.id
       // The engine resolves the volume by any of its names, but then passes the client's string to the swarm as an ID.
@@ -69,7 +69,7 @@ enum ControlWrite: Sendable {
       guard let cluster = store.cluster?.value else { throw .notInSwarm }
       self = try ClusterWrites.update(
         settings.merged(into: cluster.spec), version: cluster.meta.version, KeyRotation(), in: store)
-    case .attachNetwork(let request): self = try AttachmentWrites.creation(of: request, in: store, dice: &dice)
+    case .attachNetwork(let request): self = try AttachmentWrites.prepareCreate(of: request, in: store, dice: &dice)
     case .detachNetwork(let attachment, let node): self = .removeAttachment(attachment, node: node)
     case .getNode, .listNodes, .getService, .listServices, .getTask, .listTasks, .getNetwork, .listNetworks,
       .getSecret, .listSecrets, .getConfig, .listConfigs, .getVolume, .listVolumes, .getCluster, .getUnlockKey,

@@ -6,7 +6,7 @@ import SwarmStore
 /// Resolves a user's reference to a store object: first by exact ID, then by name, then by ID prefix.
 ///
 /// Source: moby/moby `daemon/cluster/helpers.go`.
-struct Lookup {
+struct ObjectResolver {
   let store: Store
 
   /// Finds a node by ID or hostname; several nodes may share a hostname.
@@ -63,7 +63,7 @@ struct Lookup {
   ) throws(APIError) -> Shared<Object> {
     if let id = ID<Object.Tag>(text), let object = table[id] { return object }
     var hits = named()
-    if hits.isEmpty { hits = Lookup.scan(table, prefix: text) }
+    if hits.isEmpty { hits = ObjectResolver.scan(table, prefix: text) }
     guard let hit = hits.first else { throw APIError(absent, "\(kind) \(text) not found") }
     if hits.count > 1 {
       throw APIError(.invalidParameter, "\(kind) \(text) is ambiguous (\(hits.count) matches found)")

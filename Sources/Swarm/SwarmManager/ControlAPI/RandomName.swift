@@ -17,7 +17,7 @@ enum RandomName {
   ]
 
   /// Returns a random name, which is not guaranteed to be unique.
-  static func draw(from dice: inout Dice) -> String {
+  static func generate(from dice: inout Dice) -> String {
     "\(adjectives[dice.int(in: 0..<adjectives.count)])_\(surnames[dice.int(in: 0..<surnames.count)])"
   }
 }

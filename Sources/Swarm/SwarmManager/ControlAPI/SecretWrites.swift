@@ -10,8 +10,8 @@ enum SecretWrites {
   private static let secretLimit = 512_000
   private static let configLimit = 1_024_000
 
-  static func secret(from draft: SecretDraft, dice: inout Dice) throws(APIError) -> ControlWrite {
-    try relayed { () throws(ControlError) in
+  static func prepareCreateSecret(from draft: SecretOrConfigSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+    try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if let driver = draft.driver {
         if driver.name.isEmpty { throw .secretDriverWithoutName }
@@ -30,8 +30,8 @@ enum SecretWrites {
     return .createSecret(secret)
   }
 
-  static func config(from draft: SecretDraft, dice: inout Dice) throws(APIError) -> ControlWrite {
-    try relayed { () throws(ControlError) in
+  static func prepareCreateConfig(from draft: SecretOrConfigSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+    try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if !(1..<configLimit).contains(draft.data?.count ?? 0) { throw .configSize }
     }
@@ -43,19 +43,19 @@ enum SecretWrites {
     return .createConfig(config)
   }
 
-  static func create<Object: StoredData>(
+  static func create<Object: SecretOrConfig>(
     _ object: Object, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     let name = object.annotations.name
-    if Object.named(name, in: tx.store) != nil { throw .alreadyExists(Object.word, name) }
+    if Object.named(name, in: tx.store) != nil { throw .alreadyExists(Object.kindName, name) }
     object.put(into: &tx)
     return .created(id: object.id.description, warnings: [])
   }
 
-  static func update<Object: StoredData>(
-    _ id: ID<Object.Tag>, version: UInt64, _ draft: SecretDraft, of: Object.Type, in tx: inout Transaction
+  static func update<Object: SecretOrConfig>(
+    _ id: ID<Object.Tag>, version: UInt64, _ draft: SecretOrConfigSpec, of: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard var object = Object.object(id, in: tx.store) else { throw .notFound(Object.word, id.description) }
+    guard var object = Object.object(id, in: tx.store) else { throw .notFound(Object.kindName, id.description) }
     // Empty data cannot be told from absent data on gRPC's wire.
     let data = draft.data.flatMap { $0.isEmpty ? nil : $0 } ?? object.data
     if draft.annotations.name != object.annotations.name || data != object.data { throw .onlyLabels }
@@ -65,25 +65,25 @@ enum SecretWrites {
     return .done
   }
 
-  static func remove<Object: StoredData>(
+  static func remove<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, of: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard let object = Object.object(id, in: tx.store) else { throw .gone(Object.word, id.description) }
+    guard let object = Object.object(id, in: tx.store) else { throw .notFoundForRemoval(Object.kindName, id.description) }
     let text = id.description
     // Ascending by the services' IDs.
     let users = tx.store.services.values.filter { service in
       service.value.spec.value.task.container.map { Object.references(in: $0).contains(text) } ?? false
     }
-    if !users.isEmpty { throw .inUse(Object.word, object.annotations.name, by: users.map(\.value.name)) }
+    if !users.isEmpty { throw .inUse(Object.kindName, object.annotations.name, by: users.map(\.value.name)) }
     Object.remove(id, from: &tx)
     return .done
   }
 }
 
 /// The interface shared by secrets and configs, which differ only in their limits.
-protocol StoredData: StoreObject {
+protocol SecretOrConfig: StoreObject {
   /// The name of the object type in error messages.
-  static var word: String { get }
+  static var kindName: String { get }
   var annotations: Annotations { get set }
   var data: [UInt8] { get }
   static func object(_ id: ID<Tag>, in store: Store) -> Self?
@@ -94,8 +94,8 @@ protocol StoredData: StoreObject {
   func put(into tx: inout Transaction)
 }
 
-extension Secret: StoredData {
-  static let word = "secret"
+extension Secret: SecretOrConfig {
+  static let kindName = "secret"
   static func object(_ id: SecretID, in store: Store) -> Secret? { store.secrets[id]?.value }
   static func named(_ name: String, in store: Store) -> Secret? { store.secret(named: name)?.value }
   static func references(in container: ContainerSpec) -> [String] { container.secrets.map(\.secretID) }
@@ -103,8 +103,8 @@ extension Secret: StoredData {
   func put(into tx: inout Transaction) { tx.put(self) }
 }
 
-extension Config: StoredData {
-  static let word = "config"
+extension Config: SecretOrConfig {
+  static let kindName = "config"
   static func object(_ id: ConfigID, in store: Store) -> Config? { store.configs[id]?.value }
   static func named(_ name: String, in store: Store) -> Config? { store.config(named: name)?.value }
   static func references(in container: ContainerSpec) -> [String] { container.configs.map(\.configID) }

@@ -34,9 +34,9 @@ enum ServiceValidation {
     try checkSecrets(of: container)
     try checkConfigs(of: container)
     do throws(TemplateError) {
-      _ = try TaskTemplate.trial.expand(container)
+      _ = try TaskTemplate.placeholder.expand(container)
     } catch {
-      throw .templateBroken(error.message)
+      throw .invalidTemplate(error.message)
     }
     try check(container)
   }
@@ -54,7 +54,7 @@ enum ServiceValidation {
     for reference in container.secrets {
       if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed("secret") }
       guard let file = reference.file else { throw .referenceWithoutTarget("secret") }
-      try claim(file.name, for: reference.secretName, "secret", among: &targets)
+      try reserveTarget(file.name, for: reference.secretName, "secret", among: &targets)
     }
   }
 
@@ -63,7 +63,7 @@ enum ServiceValidation {
     for reference in container.configs {
       if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed("config") }
       if let file = reference.file {
-        try claim(file.name, for: reference.configName, "config", among: &targets)
+        try reserveTarget(file.name, for: reference.configName, "config", among: &targets)
       } else if !reference.isRuntime {
         throw .referenceWithoutTarget("config")
       }
@@ -75,7 +75,7 @@ enum ServiceValidation {
     }
   }
 
-  private static func claim(
+  private static func reserveTarget(
     _ file: String, for name: String, _ kind: String, among targets: inout Table<String, String>
   ) throws(ControlError) {
     if file.isEmpty { throw .referenceWithoutFileName(kind) }

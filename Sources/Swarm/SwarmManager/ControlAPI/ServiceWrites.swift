@@ -9,11 +9,11 @@ import SwarmStore
 enum ServiceWrites {
   // MARK: Before the transaction
 
-  static func creation(
+  static func prepareCreate(
     of submission: ServiceSubmission, in store: Store, taskLimit: Int, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
-    let spec = try completed(submission, in: store, dice: &dice)
-    try relayed { () throws(ControlError) in
+    let spec = try resolvedSpec(submission, in: store, dice: &dice)
+    try convertingToAPIError { () throws(ControlError) in
       try ServiceValidation.check(spec)
       try checkNetworks(of: spec, in: store)
       try checkPorts(of: spec, except: nil, in: store)
@@ -27,16 +27,16 @@ enum ServiceWrites {
     return .createService(service)
   }
 
-  static func update(
+  static func prepareUpdate(
     of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, dice: inout Dice
   ) throws(APIError) -> ControlWrite {
-    var spec = try completed(update.submission, in: store, dice: &dice)
-    let service = try Lookup(store: store).service(text).value
+    var spec = try resolvedSpec(update.submission, in: store, dice: &dice)
+    let service = try ObjectResolver(store: store).service(text).value
     try keepCredentials(in: &spec, of: service, from: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
     }
-    try relayed { () throws(ControlError) in
+    try convertingToAPIError { () throws(ControlError) in
       try ServiceValidation.check(spec)
       try checkNetworks(of: spec, in: store)
       if let endpoint = spec.endpoint, endpoint != service.spec.value.endpoint {
@@ -49,7 +49,7 @@ enum ServiceWrites {
   }
 
   /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
-  private static func completed(
+  private static func resolvedSpec(
     _ submission: ServiceSubmission, in store: Store, dice: inout Dice
   ) throws(APIError) -> ServiceSpec {
     var spec = submission.spec
@@ -58,7 +58,7 @@ enum ServiceWrites {
       let target = spec[keyPath: networks][index].target
       spec[keyPath: networks][index].target = try networkID(of: target, submission.localNetworks, in: store)
     }
-    if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.draw(from: &dice) }
+    if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.generate(from: &dice) }
     return spec
   }
 
@@ -66,13 +66,13 @@ enum ServiceWrites {
   private static func networkID(
     of target: String, _ local: [ServiceSubmission.LocalNetwork], in store: Store
   ) throws(APIError) -> String {
-    let lookup = Lookup(store: store)
+    let lookup = ObjectResolver(store: store)
     do { return try lookup.network(target).value.id.description } catch {
       let match = local.first { $0.id == target } ?? local.first { $0.name == target }
       let begun = local.filter { $0.id.hasPrefix(target) }
       guard let match = match ?? (begun.count == 1 ? begun[0] : nil) else { throw error }
       guard match.isPredefined else { throw .localNetwork(match.name) }
-      guard let twin = try? lookup.network(match.name) else { throw .noPredefinedTwin(match.name) }
+      guard let twin = try? lookup.network(match.name) else { throw .predefinedNetworkNotFound(match.name) }
       return twin.value.id.description
     }
   }
@@ -205,7 +205,7 @@ extension APIError {
         + "such as those created with the overlay driver.")
   }
 
-  fileprivate static func noPredefinedTwin(_ name: String) -> APIError {
+  fileprivate static func predefinedNetworkNotFound(_ name: String) -> APIError {
     APIError(.notFound, "could not find the corresponding predefined swarm network: network \(name) not found")
   }
 }

@@ -10,8 +10,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWrites {
-  static func creation(of spec: ClusterVolumeSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
-    try relayed { () throws(ControlError) in
+  static func prepareCreate(of spec: ClusterVolumeSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+    try convertingToAPIError { () throws(ControlError) in
       if spec.annotations.name.isEmpty { throw ControlError(.invalidArgument, "meta: name must be provided") }
       guard let mode = spec.accessMode else { throw ControlError(.invalidArgument, "AccessMode must not be nil") }
       if mode.form == .unnamed {

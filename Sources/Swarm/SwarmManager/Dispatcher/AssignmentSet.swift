@@ -31,7 +31,7 @@ struct AssignmentSet: Sendable {
   func holds(_ config: ConfigID) -> Bool { configs.contains(config) }
 
   /// Builds the complete assignments message: the node's tasks from ASSIGNED on, including finished tasks.
-  mutating func complete(for node: NodeID, in store: Store) -> Assignments {
+  mutating func completeAssignments(for node: NodeID, in store: Store) -> Assignments {
     for task in store.tasks(on: node) where task.value.status.state >= .assigned { tasks[task.value.id] = task }
     var changes: [AssignmentChange] = []
     addDependencies(in: store, to: &changes)
@@ -41,7 +41,7 @@ struct AssignmentSet: Sendable {
   }
 
   /// Records a task change, and returns whether it must be sent to the agent.
-  mutating func note(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?) -> Bool {
+  mutating func recordChange(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?) -> Bool {
     guard let object = new else {
       guard let old, tasks.contains(old.value.id) else { return false }
       changed[old.value.id] = true
@@ -59,7 +59,7 @@ struct AssignmentSet: Sendable {
   }
 
   /// Builds a message with the changes since the last message, or returns nil if there are none.
-  mutating func incremental(for node: NodeID, in store: Store) -> Assignments? {
+  mutating func incrementalAssignments(for node: NodeID, in store: Store) -> Assignments? {
     let ids = changed.keys
     changed.removeAll()
     var taskChanges: [AssignmentChange] = []

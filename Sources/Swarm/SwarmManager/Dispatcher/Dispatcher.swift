@@ -23,7 +23,7 @@ public struct Dispatcher: LeaderComponent {
   static let graceMultiplier: Int64 = 3
   static let unknownGraceMultiplier: Int64 = 6
   /// Assignment changes are sent once a node has had no further change for this long.
-  static let assignmentQuiet = Duration.milliseconds(100)
+  static let assignmentDebounce = Duration.milliseconds(100)
   static let downPeriod = Duration.hours(24)
 
   /// An agent's session.
@@ -39,13 +39,13 @@ public struct Dispatcher: LeaderComponent {
   private var sessions = Table<NodeID, Session>()
   private var heartbeats = DeadlineHeap<NodeID>()
   private var downNodes = DeadlineHeap<NodeID>()
-  private var rates = RegistrationRates()
+  private var rates = RegistrationRateLimiter()
   private var streams = Table<CallRef, NodeID>()
 
   private var batch: DispatcherBatch
   private var period = Dispatcher.defaultPeriod
   private var assignmentDeadlines = DeadlineHeap<NodeID>()
-  private var sessionsToTell = Table<NodeID, Bool>()
+  private var sessionsToNotify = Table<NodeID, Bool>()
 
   private var managers: [ManagerPeer] = []
   /// The pending replies, which the manager drains.
@@ -71,20 +71,20 @@ public struct Dispatcher: LeaderComponent {
     case .session(let description, let resumed):
       register(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, dice: &dice)
     case .heartbeat(let session):
-      guard check(node, session, ref) else { return }
-      let next = drawPeriod(&dice)
+      guard validateSession(node, session, ref) else { return }
+      let next = jitteredPeriod(&dice)
       heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
       replies.append((ref, .heartbeat(period: next)))
     case .assignments(let session):
-      guard check(node, session, ref) else { return }
+      guard validateSession(node, session, ref) else { return }
       if let old = sessions[existing: node].assignments { streams[old.ref] = nil }
       streams[ref] = node
       var set = AssignmentSet(ref: ref)
-      replies.append((ref, .assignments(set.complete(for: node, in: store))))
+      replies.append((ref, .assignments(set.completeAssignments(for: node, in: store))))
       sessions[existing: node].assignments = set
     case .updateStatus(let session, let reports):
-      guard check(node, session, ref) else { return }
-      take(reports, from: node, ref: ref, in: store, at: now)
+      guard validateSession(node, session, ref) else { return }
+      handleStatusReports(reports, from: node, ref: ref, in: store, at: now)
     case .listen, .publish: preconditionFailure("log calls must go to the log broker")
     }
   }
@@ -93,20 +93,20 @@ public struct Dispatcher: LeaderComponent {
   public func isValid(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
 
   /// Closes a stream whose agent has disconnected. The node stays READY until it misses its heartbeats.
-  public mutating func hangUp(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: CallRef) {
     guard let node = streams.removeValue(ref) else { return }
     sessions.update(node) { session in
       if session.stream == ref { session.stream = nil }
       if session.assignments?.ref == ref { session.assignments = nil }
     }
-    batch.forget(ref)
+    batch.cancelRegistrations(ref)
   }
 
   /// Updates the list of managers, and queues a session message for every agent if it changed.
   public mutating func managersChanged(_ managers: [ManagerPeer], at now: Instant) {
     if managers == self.managers { return }
     self.managers = managers
-    for node in sessions.keys { sessionsToTell[node] = true }
+    for node in sessions.keys { sessionsToNotify[node] = true }
   }
 
   private mutating func register(
@@ -123,9 +123,9 @@ public struct Dispatcher: LeaderComponent {
       sessions[existing: node].stream = ref
       if known.description != description || known.status.addr != addr {
         batch.add(
-          Registration(node: node, ref: ref, addr: addr, description: description, session: resuming), at: now)
+          NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: resuming), at: now)
       } else {
-        tell(node, in: store)
+        sendSessionMessage(node, in: store)
       }
       return
     }
@@ -135,16 +135,16 @@ public struct Dispatcher: LeaderComponent {
       replies.append((ref, .refused(ControlError(.unavailable, text))))
       return
     }
-    drop(node, because: .sessionInvalid)
+    endSession(node, because: .sessionInvalid)
     downNodes.cancel(node)
     let session = SessionID(drawnFrom: &dice)
     sessions[node] = Session(id: session, addr: addr, stream: ref)
-    let next = drawPeriod(&dice)
+    let next = jitteredPeriod(&dice)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
-    batch.add(Registration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
+    batch.add(NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
-  private mutating func check(_ node: NodeID, _ session: SessionID, _ ref: CallRef) -> Bool {
+  private mutating func validateSession(_ node: NodeID, _ session: SessionID, _ ref: CallRef) -> Bool {
     guard let known = sessions[node] else {
       replies.append((ref, .refused(.nodeNotRegistered)))
       return false
@@ -156,7 +156,7 @@ public struct Dispatcher: LeaderComponent {
     return true
   }
 
-  private mutating func take(
+  private mutating func handleStatusReports(
     _ reports: [TaskStatusReport], from node: NodeID, ref: CallRef, in store: Store, at now: Instant
   ) {
     for report in reports {
@@ -170,7 +170,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Ends a node's session, and sends the error on its streams.
-  private mutating func drop(_ node: NodeID, because error: ControlError) {
+  private mutating func endSession(_ node: NodeID, because error: ControlError) {
     guard let session = sessions.removeValue(node) else { return }
     for ref in [session.stream, session.assignments?.ref] {
       guard let ref, streams.removeValue(ref) != nil else { continue }
@@ -178,11 +178,11 @@ public struct Dispatcher: LeaderComponent {
     }
     heartbeats.cancel(node)
     assignmentDeadlines.cancel(node)
-    batch.forget(node)
-    sessionsToTell[node] = nil
+    batch.cancelRegistrations(node)
+    sessionsToNotify[node] = nil
   }
 
-  private func drawPeriod(_ dice: inout Dice) -> Duration {
+  private func jitteredPeriod(_ dice: inout Dice) -> Duration {
     period + dice.duration(in: Duration.zero - Dispatcher.periodJitter..<Dispatcher.periodJitter)
   }
 
@@ -200,7 +200,7 @@ public struct Dispatcher: LeaderComponent {
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
         batch.addUnknown(status, of: id)
-        heartbeats.set(id, to: now + drawPeriod(&dice) * Dispatcher.unknownGraceMultiplier)
+        heartbeats.set(id, to: now + jitteredPeriod(&dice) * Dispatcher.unknownGraceMultiplier)
       }
     }
   }
@@ -217,18 +217,18 @@ public struct Dispatcher: LeaderComponent {
         rates.forget(id)
         if sessions[id] == nil { heartbeats.cancel(id) }
       } else if sessions.contains(id) {
-        sessionsToTell[id] = true
+        sessionsToNotify[id] = true
       }
     case .cluster(let old, let new):
       readPeriod(store)
-      if old?.value.rootCA != new?.value.rootCA { for node in sessions.keys { sessionsToTell[node] = true } }
+      if old?.value.rootCA != new?.value.rootCA { for node in sessions.keys { sessionsToNotify[node] = true } }
     case .secret(_, let new?):
       for (node, session) in sessions where session.assignments?.holds(new.value.id) == true {
-        modified(node, at: now)
+        scheduleAssignments(node, at: now)
       }
     case .config(_, let new?):
       for (node, session) in sessions where session.assignments?.holds(new.value.id) == true {
-        modified(node, at: now)
+        scheduleAssignments(node, at: now)
       }
     case .service, .network, .secret, .config, .volume: break
     }
@@ -237,14 +237,14 @@ public struct Dispatcher: LeaderComponent {
   /// Sends session messages for the nodes that changed, and completes the registrations of this commit.
   public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
     for registration in batch.takeWrittenRegistrations() {
-      sessionsToTell[registration.node] = nil
-      if sessions[registration.node]?.id == registration.session { tell(registration.node, in: store) }
+      sessionsToNotify[registration.node] = nil
+      if sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: store) }
     }
-    if sessionsToTell.isEmpty { return }
-    let nodes = sessionsToTell.keys
-    sessionsToTell.removeAll()
+    if sessionsToNotify.isEmpty { return }
+    let nodes = sessionsToNotify.keys
+    sessionsToNotify.removeAll()
     // A registration that waits for its batch gets its first message then.
-    for node in nodes where !batch.registers(node) { tell(node, in: store) }
+    for node in nodes where !batch.hasPendingRegistration(node) { sendSessionMessage(node, in: store) }
   }
 
   private mutating func taskChanged(
@@ -252,15 +252,15 @@ public struct Dispatcher: LeaderComponent {
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
     // Creations are not watched: a task only matters to its agent once the scheduler has touched it.
-    if sessions.update(node, { $0.assignments?.note(old, new) }) == true { modified(node, at: now) }
+    if sessions.update(node, { $0.assignments?.recordChange(old, new) }) == true { scheduleAssignments(node, at: now) }
   }
 
-  private mutating func modified(_ node: NodeID, at now: Instant) {
+  private mutating func scheduleAssignments(_ node: NodeID, at now: Instant) {
     guard let isFull = sessions.update(node, { $0.assignments?.isFull }) ?? nil else { return }
-    assignmentDeadlines.set(node, to: isFull ? now : now + Dispatcher.assignmentQuiet)
+    assignmentDeadlines.set(node, to: isFull ? now : now + Dispatcher.assignmentDebounce)
   }
 
-  private mutating func tell(_ node: NodeID, in store: Store) {
+  private mutating func sendSessionMessage(_ node: NodeID, in store: Store) {
     guard let session = sessions[node], let stream = session.stream, let object = store.nodes[node] else { return }
     let message = SessionMessage(
       session: session.id, node: object, managers: managers, trustRoot: store.cluster?.value.rootCA.certificate ?? "")
@@ -283,29 +283,29 @@ public struct Dispatcher: LeaderComponent {
 
   /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.
   public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
-    while let (_, node) = heartbeats.popFirst(upTo: now) { silent(node, in: store, at: now) }
+    while let (_, node) = heartbeats.popFirst(upTo: now) { handleHeartbeatTimeout(node, in: store, at: now) }
     while let (_, node) = downNodes.popFirst(upTo: now) { batch.orphanTasks(of: node) }
     while let (_, node) = assignmentDeadlines.popFirst(upTo: now) { sendAssignments(to: node, in: store) }
     batch.wake(at: now)
   }
 
-  private mutating func silent(_ node: NodeID, in store: Store, at now: Instant) {
+  private mutating func handleHeartbeatTimeout(_ node: NodeID, in store: Store, at now: Instant) {
     guard let object = store.nodes[node]?.value else {
-      drop(node, because: .nodeNotRegistered)
+      endSession(node, because: .nodeNotRegistered)
       return
     }
     var status = batch.status(of: node) ?? object.status
     let wasUnknown = status.state == .unknown && sessions[node] == nil
     status.state = .down
     status.message = wasUnknown ? #"heartbeat failure for node in "unknown" state"# : "heartbeat failure"
-    drop(node, because: .nodeNotRegistered)
+    endSession(node, because: .nodeNotRegistered)
     downNodes.set(node, to: now + Dispatcher.downPeriod)
     batch.add(status, of: node, at: now)
   }
 
   private mutating func sendAssignments(to node: NodeID, in store: Store) {
     guard let ref = sessions[node]?.assignments?.ref else { return }
-    let message = sessions.update(node) { $0.assignments?.incremental(for: node, in: store) }
+    let message = sessions.update(node) { $0.assignments?.incrementalAssignments(for: node, in: store) }
     if let message, let message { replies.append((ref, .assignments(message))) }
   }
 
@@ -320,7 +320,7 @@ public struct Dispatcher: LeaderComponent {
     if !tx.changes.isEmpty { return }
     // A registration that changes nothing writes nothing; it is complete all the same.
     for registration in batch.takeWrittenRegistrations()
-    where sessions[registration.node]?.id == registration.session { tell(registration.node, in: tx.store) }
+    where sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: tx.store) }
   }
 }
 

@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 /// An agent's registration, pending until its node is written to the store as READY.
-struct Registration: Sendable {
+struct NodeRegistration: Sendable {
   var node: NodeID
   /// The session stream that waits for this registration to be written.
   var ref: CallRef
@@ -23,8 +23,8 @@ struct DispatcherBatch: Sendable {
 
   /// The UNKNOWN node statuses that a new leader writes first, in a separate transaction.
   private var unknownStatuses = Table<NodeID, NodeStatus>()
-  private var registrations: [Registration] = []
-  private var written: [Registration] = []
+  private var registrations: [NodeRegistration] = []
+  private var written: [NodeRegistration] = []
   private var nodeStatuses = Table<NodeID, NodeStatus>()
   private var taskStatuses = Table<TaskID, TaskStatus>()
   private var orphanedNodes: [NodeID] = []
@@ -50,7 +50,7 @@ struct DispatcherBatch: Sendable {
   mutating func start(at now: Instant) { startedAt = now }
 
   /// Queues a registration, which overrides any pending status of the node.
-  mutating func add(_ registration: Registration, at now: Instant) {
+  mutating func add(_ registration: NodeRegistration, at now: Instant) {
     registrations.append(registration)
     nodeStatuses[registration.node] = nil
     schedule(at: now)
@@ -88,22 +88,22 @@ struct DispatcherBatch: Sendable {
   }
 
   /// Cancels the registrations of a stream that has ended.
-  mutating func forget(_ ref: CallRef) {
+  mutating func cancelRegistrations(_ ref: CallRef) {
     registrations.removeAll { $0.ref == ref }
     written.removeAll { $0.ref == ref }
   }
 
   /// Cancels the pending registrations of a node whose session has ended.
-  mutating func forget(_ node: NodeID) { registrations.removeAll { $0.node == node } }
+  mutating func cancelRegistrations(_ node: NodeID) { registrations.removeAll { $0.node == node } }
 
   /// Returns a node's pending status, if any.
   func status(of node: NodeID) -> NodeStatus? { nodeStatuses[node] }
 
   /// Whether a registration of this node waits to be written.
-  func registers(_ node: NodeID) -> Bool { registrations.contains { $0.node == node } }
+  func hasPendingRegistration(_ node: NodeID) -> Bool { registrations.contains { $0.node == node } }
 
   /// Removes and returns the registrations that the last transaction wrote, in order.
-  mutating func takeWrittenRegistrations() -> [Registration] {
+  mutating func takeWrittenRegistrations() -> [NodeRegistration] {
     defer { written = [] }
     return written
   }

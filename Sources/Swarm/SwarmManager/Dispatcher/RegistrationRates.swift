@@ -6,7 +6,7 @@ import SwarmModel
 /// The first registration never counts.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/nodes.go`, `CheckRateLimit`.
-struct RegistrationRates: Sendable {
+struct RegistrationRateLimiter: Sendable {
   static let window = Duration.seconds(8)
   static let limit = 3
 

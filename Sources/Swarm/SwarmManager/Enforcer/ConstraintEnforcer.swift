@@ -18,8 +18,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
 public struct ConstraintEnforcer: LeaderComponent {
-  private var changedNodes = Pending<NodeID>()
-  private var rejected = Line<TaskID>()
+  private var changedNodes = PendingSet<NodeID>()
+  private var rejected = FIFOQueue<TaskID>()
 
   public init() {}
 
@@ -28,12 +28,12 @@ public struct ConstraintEnforcer: LeaderComponent {
 
   /// Queues all active nodes for a check.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
-    for (_, node) in store.nodes { note(node.value) }
+    for (_, node) in store.nodes { enqueueIfActive(node.value) }
   }
 
   /// Queues an updated active node for a check.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
-    if case .node(.some, let new?) = event { note(new.value) }
+    if case .node(.some, let new?) = event { enqueueIfActive(new.value) }
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
@@ -46,7 +46,7 @@ public struct ConstraintEnforcer: LeaderComponent {
     }
   }
 
-  private mutating func note(_ node: Node) {
+  private mutating func enqueueIfActive(_ node: Node) {
     if node.spec.availability == .active { changedNodes.insert(node.id) }
   }
 
@@ -85,10 +85,10 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
       free.memoryBytes -= wanted.memoryBytes
       free.nanoCPUs -= wanted.nanoCPUs
     }
-    if !task.assignedGenericResources.allSatisfy({ offers($0, in: free.generic) }) {
+    if !task.assignedGenericResources.allSatisfy({ hasResource($0, in: free.generic) }) {
       return misplaced + [task.id]
     }
-    claim(task.assignedGenericResources, from: &free.generic)
+    consumeResources(task.assignedGenericResources, from: &free.generic)
   }
   return misplaced
 }
@@ -96,7 +96,7 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
 /// Returns whether an assigned generic resource is still available. The first of its kind decides: discrete or named.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
-private func offers(_ given: GenericResource, in resources: [GenericResource]) -> Bool {
+private func hasResource(_ given: GenericResource, in resources: [GenericResource]) -> Bool {
   for resource in resources where resource.kind == given.kind {
     switch (resource, given) {
     case (.discrete(_, let value), .discrete(_, let wanted)): return wanted <= value
@@ -110,7 +110,7 @@ private func offers(_ given: GenericResource, in resources: [GenericResource]) -
 /// Subtracts a task's generic resources from the node's resources, and removes those that reach zero.
 ///
 /// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
-private func claim(_ given: [GenericResource], from resources: inout [GenericResource]) {
+private func consumeResources(_ given: [GenericResource], from resources: inout [GenericResource]) {
   resources = resources.compactMap { resource in
     var left = resource
     for taken in given where taken.kind == resource.kind {

@@ -13,10 +13,10 @@ public struct LogBroker: LeaderComponent {
   private struct Subscription: Sendable {
     var selector: LogSelector
     /// The nodes that have not finished publishing.
-    var asked = Table<NodeID, Bool>()
+    var pendingNodes = Table<NodeID, Bool>()
     /// The nodes to which the subscription was sent.
-    var told = Table<NodeID, Bool>()
-    var complaints: [String] = []
+    var notifiedNodes = Table<NodeID, Bool>()
+    var warnings: [String] = []
     /// The warnings about unscheduled tasks, which are reported last.
     var unscheduled: [String] = []
   }
@@ -46,7 +46,7 @@ public struct LogBroker: LeaderComponent {
   /// Registers an agent's stream for subscriptions, and sends it those that are pending for its node.
   public mutating func listen(_ node: NodeID, ref: CallRef) {
     listeners[node] = ref
-    for (id, subscription) in subscriptions where subscription.asked.contains(node) { tell(node, of: id) }
+    for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) { sendSubscription(node, of: id) }
   }
 
   /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.
@@ -55,7 +55,7 @@ public struct LogBroker: LeaderComponent {
     guard subscriptions.contains(id) else { return }
     if !lines.isEmpty { toClients.append((id, .lines(lines))) }
     if isDone {
-      subscriptions.update(id) { $0.asked[node] = nil }
+      subscriptions.update(id) { $0.pendingNodes[node] = nil }
       endIfDone(id)
     }
   }
@@ -65,37 +65,37 @@ public struct LogBroker: LeaderComponent {
     var subscription = Subscription(selector: selector)
     for task in matching(selector, in: store) {
       if let node = task.nodeID {
-        subscription.asked[node] = true
+        subscription.pendingNodes[node] = true
       } else if !selector.follow {
         subscription.unscheduled.append("task \(task.id) has not been scheduled")
       }
     }
     subscriptions[ref] = subscription
-    for node in subscription.asked.keys {
+    for node in subscription.pendingNodes.keys {
       if listeners.contains(node) {
-        tell(node, of: ref)
+        sendSubscription(node, of: ref)
       } else if !selector.follow {
-        subscriptions[existing: ref].asked[node] = nil
-        subscriptions[existing: ref].complaints.append("node \(node) is not available")
+        subscriptions[existing: ref].pendingNodes[node] = nil
+        subscriptions[existing: ref].warnings.append("node \(node) is not available")
       }
     }
     endIfDone(ref)
   }
 
   /// Handles the disconnection of a subscribed client or of an agent's stream.
-  public mutating func hangUp(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: CallRef) {
     if let subscription = subscriptions.removeValue(ref) {
-      for node in subscription.told.keys {
+      for node in subscription.notifiedNodes.keys {
         if let listener = listeners[node] { toAgents.append((listener, .unsubscription(ref.number))) }
       }
       return
     }
     guard let node = listeners.first(where: { $0.value == ref })?.key else { return }
     listeners[node] = nil
-    for id in subscriptions.keys where subscriptions[existing: id].asked.contains(node) {
+    for id in subscriptions.keys where subscriptions[existing: id].pendingNodes.contains(node) {
       if subscriptions[existing: id].selector.follow { continue }
-      subscriptions[existing: id].asked[node] = nil
-      subscriptions[existing: id].complaints.append("node \(node) disconnected unexpectedly")
+      subscriptions[existing: id].pendingNodes[node] = nil
+      subscriptions[existing: id].warnings.append("node \(node) disconnected unexpectedly")
       endIfDone(id)
     }
   }
@@ -109,18 +109,18 @@ public struct LogBroker: LeaderComponent {
     return tasks
   }
 
-  private mutating func tell(_ node: NodeID, of id: CallRef) {
+  private mutating func sendSubscription(_ node: NodeID, of id: CallRef) {
     guard let listener = listeners[node], let subscription = subscriptions[id] else { return }
-    subscriptions[existing: id].told[node] = true
+    subscriptions[existing: id].notifiedNodes[node] = true
     toAgents.append((listener, .subscription(LogSubscription(id: id.number, selector: subscription.selector))))
   }
 
   private mutating func endIfDone(_ id: CallRef) {
-    guard let subscription = subscriptions[id], !subscription.selector.follow, subscription.asked.isEmpty else {
+    guard let subscription = subscriptions[id], !subscription.selector.follow, subscription.pendingNodes.isEmpty else {
       return
     }
     subscriptions[id] = nil
-    let complaints = (subscription.complaints + subscription.unscheduled).joined(separator: ", ")
+    let complaints = (subscription.warnings + subscription.unscheduled).joined(separator: ", ")
     let text =
       "warning: incomplete log stream. some logs could not be retrieved for the following reasons: \(complaints)"
     toClients.append((id, .ended(complaints.isEmpty ? "" : text)))
@@ -138,9 +138,9 @@ public struct LogBroker: LeaderComponent {
     for id in subscriptions.keys {
       let subscription = subscriptions[existing: id]
       if !subscription.selector.follow || !subscription.selector.matches(new.value) { continue }
-      if subscription.told.contains(node) { continue }
-      subscriptions[existing: id].asked[node] = true
-      tell(node, of: id)
+      if subscription.notifiedNodes.contains(node) { continue }
+      subscriptions[existing: id].pendingNodes[node] = true
+      sendSubscription(node, of: id)
     }
   }
 

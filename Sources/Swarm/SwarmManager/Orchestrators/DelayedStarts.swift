@@ -23,7 +23,7 @@ struct DelayedStarts: Sendable {
     var old: TaskID?
     var oldNode: NodeID?
     /// The time at which the replacement starts even if the old task has not stopped.
-    var patienceEnds: Instant
+    var oldTaskDeadline: Instant
     var isDelayOver = false
     var isDue = false
   }
@@ -32,7 +32,7 @@ struct DelayedStarts: Sendable {
   private var deadlines = DeadlineHeap<TaskID>()
   /// Replacements by the task that they wait for.
   private var awaiting = Table<TaskID, [TaskID]>()
-  private var due = Line<TaskID>()
+  private var due = FIFOQueue<TaskID>()
 
   init() {}
 
@@ -48,7 +48,7 @@ struct DelayedStarts: Sendable {
     _ replacement: TaskID, of service: ServiceID?, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
     cancel(replacement)
-    var start = Start(service: service, patienceEnds: now + DelayedStarts.oldTaskTimeout)
+    var start = Start(service: service, oldTaskDeadline: now + DelayedStarts.oldTaskTimeout)
     if let old, old.status.state <= .running {
       start.old = old.id
       start.oldNode = old.nodeID
@@ -86,7 +86,7 @@ struct DelayedStarts: Sendable {
   }
 
   /// Releases the replacements that wait for tasks on a node that is down or removed.
-  mutating func lost(_ node: NodeID) {
+  mutating func handleNodeLost(_ node: NodeID) {
     let released = Set(starts.lazy.filter { $0.value.oldNode == node }.compactMap(\.value.old))
     for old in released.sorted() { release(old) }
   }
@@ -105,10 +105,10 @@ struct DelayedStarts: Sendable {
   private mutating func endDelay(of replacement: TaskID, at now: Instant) {
     guard let start = starts[replacement] else { return }
     starts[existing: replacement].isDelayOver = true
-    if start.old == nil || start.patienceEnds <= now {
+    if start.old == nil || start.oldTaskDeadline <= now {
       makeDue(replacement)
     } else {
-      deadlines.set(replacement, to: start.patienceEnds)
+      deadlines.set(replacement, to: start.oldTaskDeadline)
     }
   }
 

@@ -18,7 +18,7 @@ func isDirty(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {
     return false
   }
   if let endpoint = task.endpoint, endpoint.spec != wanted.endpoint { return true }
-  return !isSameSpec && runs(task, otherThan: wanted.task)
+  return !isSameSpec && specDiffers(task, otherThan: wanted.task)
 }
 
 private func meetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
@@ -32,7 +32,7 @@ private func differsInPlacementAlone(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
   return moved == old
 }
 
-private func runs(_ task: SwarmTask, otherThan spec: TaskSpec) -> Bool {
+private func specDiffers(_ task: SwarmTask, otherThan spec: TaskSpec) -> Bool {
   let hasItsImage = task.desiredState <= .running && task.status.state >= .ready && task.status.state <= .running
   guard hasItsImage, let own = task.spec.container, case .container(var container) = spec.runtime else {
     return task.spec != spec

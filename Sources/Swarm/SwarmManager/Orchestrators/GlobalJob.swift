@@ -35,6 +35,6 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
     }
   }
   for id in failed { writes.append(.restart(id)) }
-  writes.raise(outdated, to: .remove)
-  writes.raise(stranded, to: .shutdown)
+  writes.raiseDesiredState(outdated, to: .remove)
+  writes.raiseDesiredState(stranded, to: .shutdown)
 }

@@ -44,18 +44,18 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var updates: UpdateSupervisor
   /// The global services with their parsed constraints.
   private var services = Table<ServiceID, [Constraint]>()
-  private var line = Line<Work>()
+  private var queue = FIFOQueue<Work>()
   private var waiting: Set<Work> = []
   private var writes = TaskWrites()
 
-  public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
+  public init(updating manner: UpdateBehavior = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
 
   /// Whether anything is to be started, restarted, reconciled or updated.
   public var wantsToWrite: Bool {
-    restarts.wantsToWrite || !line.isEmpty || !writes.isEmpty || updates.wantsToWrite
+    restarts.wantsToWrite || !queue.isEmpty || !writes.isEmpty || updates.wantsToWrite
   }
 
   /// Repairs what the previous leader left unfinished, then queues every global service for reconciliation.
@@ -75,10 +75,10 @@ public struct GlobalOrchestrator: LeaderComponent {
       })
     for id in orphans { writes.append(.delete(id)) }
     for id in stranded { writes.append(.raise(id, .shutdown)) }
-    for id in ended { note(.taskEnded(id)) }
+    for id in ended { enqueue(.taskEnded(id)) }
     for (id, service) in store.services where service.value.isGlobal {
-      learn(service.value)
-      note(.serviceChanged(id))
+      trackService(service.value)
+      enqueue(.serviceChanged(id))
     }
   }
 
@@ -92,16 +92,16 @@ public struct GlobalOrchestrator: LeaderComponent {
       if task.desiredState <= .running, task.status.state > .running, let service = task.serviceID,
         services.contains(service)
       {
-        note(.taskEnded(task.id))
+        enqueue(.taskEnded(task.id))
       }
     case .service(_, let new?):
       if new.value.isGlobal {
-        learn(new.value)
-        note(.serviceChanged(new.value.id))
+        trackService(new.value)
+        enqueue(.serviceChanged(new.value.id))
       }
-    case .service(let old?, nil): if old.value.isGlobal { forget(old.value.id) }
-    case .node(_, let new?): note(.nodeChanged(new.value.id))
-    case .node(let old?, nil): note(.nodeDeleted(old.value.id))
+    case .service(let old?, nil): if old.value.isGlobal { handleServiceRemoved(old.value.id) }
+    case .node(_, let new?): enqueue(.nodeChanged(new.value.id))
+    case .node(let old?, nil): enqueue(.nodeDeleted(old.value.id))
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -114,20 +114,20 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
-    for start in restarts.startDue(in: &tx) { updates.startEnded(start.replacement, of: start.service, at: tx.now) }
+    for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
     writes.write(to: &tx, restarts: &restarts, dice: &dice)
-    while !tx.isFull, let work = line.popFirst() {
+    while !tx.isFull, let work = queue.popFirst() {
       waiting.remove(work)
-      decide(work, in: &tx)
+      handle(work, in: &tx)
       writes.write(to: &tx, restarts: &restarts, dice: &dice)
     }
     updates.transact(&tx, restarts: &restarts, dice: &dice)
   }
 
-  private mutating func decide(_ work: Work, in tx: inout Transaction) {
+  private mutating func handle(_ work: Work, in tx: inout Transaction) {
     switch work {
     case .serviceChanged(let id): reconcile(id, in: &tx)
-    case .serviceDeleted(let id): writes.raise(tx.store.tasks(of: id), to: .remove)
+    case .serviceDeleted(let id): writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
     case .nodeChanged(let id): reconcile(id, in: tx.store)
     case .nodeDeleted(let id): writes.delete(globalTasks(on: id, in: tx.store))
     case .taskEnded(let id): replace(id, in: tx.store)
@@ -148,7 +148,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     for (id, node) in tx.store.nodes where !node.value.isInvalid {
       let slot = slots.removeValue(id) ?? []
       if !constraints.allow(node.value) {
-        writes.raise(slot, to: .shutdown)
+        writes.raiseDesiredState(slot, to: .shutdown)
       } else if node.value.spec.availability == .pause {
         continue
       } else if slot.isEmpty {
@@ -157,26 +157,26 @@ public struct GlobalOrchestrator: LeaderComponent {
         kept.append(slot)
       }
     }
-    for slot in [strays] + slots.values { writes.raise(slot, to: .shutdown) }
+    for slot in [strays] + slots.values { writes.raiseDesiredState(slot, to: .shutdown) }
     if !kept.isEmpty { updates.update(service, slots: kept, in: &tx) }
   }
 
-  private mutating func learn(_ service: Service) {
+  private mutating func trackService(_ service: Service) {
     services[service.id] = Constraint.of(service.spec.value.task.placement)
   }
 
-  private mutating func forget(_ service: ServiceID) {
+  private mutating func handleServiceRemoved(_ service: ServiceID) {
     services[service] = nil
-    restarts.forget(service)
+    restarts.clearHistory(service)
     updates.cancel(service)
-    note(.serviceDeleted(service))
+    enqueue(.serviceDeleted(service))
   }
 
   // MARK: Nodes
 
   private mutating func reconcile(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
-    if node.isInvalid { return writes.raise(globalTasks(on: id, in: store), to: .shutdown) }
+    if node.isInvalid { return writes.raiseDesiredState(globalTasks(on: id, in: store), to: .shutdown) }
     if node.spec.availability == .pause { return }
     var slots = Table<ServiceID, Slot>()
     for task in globalTasks(on: id, in: store) {
@@ -188,7 +188,7 @@ public struct GlobalOrchestrator: LeaderComponent {
       let dirty = slot.filter { isDirty($0.value, of: service.value, on: node) }
       let clean = slot.filter { task in !dirty.contains { $0 === task } }
       if clean.isEmpty { writes.append(.create(service, slot: 0, node: id)) }
-      writes.raise(dirty + clean.dropFirst(), to: .shutdown)
+      writes.raiseDesiredState(dirty + clean.dropFirst(), to: .shutdown)
     }
   }
 
@@ -206,8 +206,8 @@ public struct GlobalOrchestrator: LeaderComponent {
     writes.append(isUnfit ? .raise(id, .shutdown) : .restart(id))
   }
 
-  private mutating func note(_ work: Work) {
-    if waiting.insert(work).inserted { line.append(work) }
+  private mutating func enqueue(_ work: Work) {
+    if waiting.insert(work).inserted { queue.append(work) }
   }
 }
 

@@ -27,8 +27,8 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/jobs`.
 public struct JobsOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
-  private var deletedServices = Pending<ServiceID>()
-  private var changedServices = Pending<ServiceID>()
+  private var deletedServices = PendingSet<ServiceID>()
+  private var changedServices = PendingSet<ServiceID>()
   private var writes = TaskWrites()
 
   public init() {}
@@ -77,7 +77,7 @@ public struct JobsOrchestrator: LeaderComponent {
       if old.value.spec.value.mode.isJob {
         changedServices.remove(old.value.id)
         deletedServices.insert(old.value.id)
-        restarts.forget(old.value.id)
+        restarts.clearHistory(old.value.id)
       }
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
@@ -90,13 +90,13 @@ public struct JobsOrchestrator: LeaderComponent {
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
     _ = restarts.startDue(in: &tx)
     writes.write(to: &tx, restarts: &restarts, dice: &dice)
-    while !tx.isFull, decideNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
+    while !tx.isFull, reconcileNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.
-  private mutating func decideNext(in store: Store) -> Bool {
+  private mutating func reconcileNext(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raise(store.tasks(of: id), to: .remove)
+      writes.raiseDesiredState(store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       if let service = store.services[id] { reconcile(service, in: store) }
     } else {

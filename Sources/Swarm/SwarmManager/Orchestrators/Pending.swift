@@ -3,7 +3,7 @@ import SimBase
 /// A set of keys that wait to be processed, in ascending order.
 ///
 /// swarmkit keeps such sets in Go maps and walks them in no order; here it is the order of IDs, so that a seed replays.
-struct Pending<Key: Comparable & Sendable>: Sendable {
+struct PendingSet<Key: Comparable & Sendable>: Sendable {
   private var keys = Table<Key, Bool>()
 
   init() {}
@@ -28,7 +28,7 @@ struct Pending<Key: Comparable & Sendable>: Sendable {
 }
 
 /// A first-in, first-out queue.
-struct Line<Element: Sendable>: Sendable {
+struct FIFOQueue<Element: Sendable>: Sendable {
   private var elements: [Element] = []
   private var head = 0
 

@@ -42,5 +42,5 @@ func planReplicatedJob(
     slot += 1
   }
   for id in failed { writes.append(.restart(id)) }
-  writes.raise(outdated, to: .remove)
+  writes.raiseDesiredState(outdated, to: .remove)
 }

@@ -32,12 +32,12 @@ import SwarmStore
 public struct ReplicatedOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
-  private var endedTasks = Pending<TaskID>()
-  private var deletedServices = Pending<ServiceID>()
-  private var changedServices = Pending<ServiceID>()
+  private var endedTasks = PendingSet<TaskID>()
+  private var deletedServices = PendingSet<ServiceID>()
+  private var changedServices = PendingSet<ServiceID>()
   var writes = TaskWrites()
 
-  public init(updating manner: UpdateManner = .plain) { updates = UpdateSupervisor(manner) }
+  public init(updating manner: UpdateBehavior = .plain) { updates = UpdateSupervisor(manner) }
 
   /// When a delay of the restart supervisor or the updater ends.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -50,7 +50,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Repairs what the previous leader left unfinished, then queues every replicated service for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
-    var ended = Pending<TaskID>()
+    var ended = PendingSet<TaskID>()
     let orphans = TaskInit.check(
       store, at: now, restarts: &restarts, governs: { $0.isReplicated },
       place: { SlotKey(service: $1, slot: $0.slot) },
@@ -66,15 +66,15 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     updates.observe(event, at: now)
     switch event {
     case .task(_, let new?):
-      if governs(new.value, in: store) && mustRestart(new.value, in: store) { endedTasks.insert(new.value.id) }
+      if isReplicatedTask(new.value, in: store) && mustRestart(new.value, in: store) { endedTasks.insert(new.value.id) }
     case .task(let old?, nil):
-      if let service = old.value.serviceID, old.value.desiredState <= .running, governs(old.value, in: store) {
+      if let service = old.value.serviceID, old.value.desiredState <= .running, isReplicatedTask(old.value, in: store) {
         changedServices.insert(service)
       }
     case .node(_, let new?): if new.value.isInvalid { restartTasks(on: new.value.id, in: store) }
     case .node(let old?, nil): restartTasks(on: old.value.id, in: store)
     case .service(_, let new?): if new.value.isReplicated { changedServices.insert(new.value.id) }
-    case .service(let old?, nil): if old.value.isReplicated { forget(old.value.id) }
+    case .service(let old?, nil): if old.value.isReplicated { handleServiceRemoved(old.value.id) }
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -87,23 +87,23 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
-    for start in restarts.startDue(in: &tx) { updates.startEnded(start.replacement, of: start.service, at: tx.now) }
+    for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
     while !tx.isFull, let id = endedTasks.popFirst() {
       if let task = tx.store.tasks[id]?.value, task.desiredState <= .running {
         restarts.restart(id, in: &tx, dice: &dice)
       }
     }
     writes.write(to: &tx, restarts: &restarts, dice: &dice)
-    while !tx.isFull, decideNext(in: &tx) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
+    while !tx.isFull, reconcileNext(in: &tx) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
     updates.transact(&tx, restarts: &restarts, dice: &dice)
   }
 
   // MARK: Services
 
   /// Reconciles the next deleted or changed service. Returns false if none is left.
-  private mutating func decideNext(in tx: inout Transaction) -> Bool {
+  private mutating func reconcileNext(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raise(tx.store.tasks(of: id), to: .remove)
+      writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       reconcile(id, in: &tx)
     } else {
@@ -132,7 +132,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       let ordered = scaleDownOrder(running)
       updates.update(service, slots: Array(ordered[..<wanted]), in: &tx)
       writes.delete(dead.joined())
-      writes.raise(ordered[wanted...].joined(), to: .remove)
+      writes.raiseDesiredState(ordered[wanted...].joined(), to: .remove)
     } else {
       writes.delete(dead.joined())
       updates.update(service, slots: running, in: &tx)
@@ -154,22 +154,22 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     dead.removeAll { filled.contains($0[0].value.slot) }
   }
 
-  private mutating func forget(_ service: ServiceID) {
+  private mutating func handleServiceRemoved(_ service: ServiceID) {
     changedServices.remove(service)
     deletedServices.insert(service)
-    restarts.forget(service)
+    restarts.clearHistory(service)
     updates.cancel(service)
   }
 
   // MARK: Tasks
 
   private mutating func restartTasks(on node: NodeID, in store: Store) {
-    for task in store.tasks(on: node) where task.value.desiredState <= .running && governs(task.value, in: store) {
+    for task in store.tasks(on: node) where task.value.desiredState <= .running && isReplicatedTask(task.value, in: store) {
       endedTasks.insert(task.value.id)
     }
   }
 
-  private func governs(_ task: SwarmTask, in store: Store) -> Bool {
+  private func isReplicatedTask(_ task: SwarmTask, in store: Store) -> Bool {
     task.serviceID.flatMap { store.services[$0] }?.value.isReplicated ?? false
   }
 }

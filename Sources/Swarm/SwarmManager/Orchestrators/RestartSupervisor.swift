@@ -88,8 +88,8 @@ struct RestartSupervisor: Sendable {
     switch event {
     case .task(let old?, nil): starts.cancel(old.value.id)
     case .task(.some, let new?): starts.observe(new.value)
-    case .node(_, let new?): if new.value.status.state == .down { starts.lost(new.value.id) }
-    case .node(let old?, nil): starts.lost(old.value.id)
+    case .node(_, let new?): if new.value.status.state == .down { starts.handleNodeLost(new.value.id) }
+    case .node(let old?, nil): starts.handleNodeLost(old.value.id)
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -106,7 +106,7 @@ struct RestartSupervisor: Sendable {
   }
 
   /// Clears a service's restart history.
-  mutating func forget(_ service: ServiceID) { histories[service] = nil }
+  mutating func clearHistory(_ service: ServiceID) { histories[service] = nil }
 
   /// Whether the policy lets the task be replaced.
   mutating func mayRestart(_ task: SwarmTask, of service: Service) -> Bool {

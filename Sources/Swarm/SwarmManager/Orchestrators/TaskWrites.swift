@@ -22,16 +22,16 @@ enum TaskWrite: Sendable {
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go` (`Batch`).
 struct TaskWrites: Sendable {
-  private var line = Line<TaskWrite>()
+  private var queue = FIFOQueue<TaskWrite>()
 
   init() {}
 
-  var isEmpty: Bool { line.isEmpty }
+  var isEmpty: Bool { queue.isEmpty }
 
-  mutating func append(_ write: TaskWrite) { line.append(write) }
+  mutating func append(_ write: TaskWrite) { queue.append(write) }
 
   /// Adds writes that raise the desired state of tasks.
-  mutating func raise(_ tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
+  mutating func raiseDesiredState(_ tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
     for task in tasks where task.value.desiredState < state { append(.raise(task.value.id, state)) }
   }
 
@@ -42,7 +42,7 @@ struct TaskWrites: Sendable {
 
   /// Performs the queued writes until the transaction is full.
   mutating func write(to tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
-    while !tx.isFull, let write = line.popFirst() {
+    while !tx.isFull, let write = queue.popFirst() {
       switch write {
       case .create(let planned, let slot, let node):
         guard let service = tx.store.services[planned.value.id]?.value, service.spec === planned.value.spec else {

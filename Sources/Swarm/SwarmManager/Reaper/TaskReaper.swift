@@ -25,21 +25,21 @@ public struct TaskReaper: LeaderComponent {
   static let gatherLimit = 1000
 
   var limit: Int64 = 0
-  private var places = Pending<SlotKey>()
-  private var stopped = Pending<TaskID>()
-  var doomed = Pending<TaskID>()
+  private var dirtySlots = PendingSet<SlotKey>()
+  private var stopped = PendingSet<TaskID>()
+  var tasksToDelete = PendingSet<TaskID>()
 
   /// The time of the next check; nil until the next event.
   public private(set) var nextDeadline: Instant?
   /// Whether tasks are to be deleted.
-  public var wantsToWrite: Bool { !doomed.isEmpty }
+  public var wantsToWrite: Bool { !tasksToDelete.isEmpty }
 
   public init() {}
 
   /// Queues the stopped tasks that the previous leader did not delete.
   public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
-    for (_, task) in store.tasks { noteStopped(task.value) }
+    for (_, task) in store.tasks { enqueueIfStopped(task.value) }
     if !stopped.isEmpty { reap(store) }
   }
 
@@ -49,13 +49,13 @@ public struct TaskReaper: LeaderComponent {
     case .task(nil, let new?):
       // Tasks without a service have no slot.
       if let service = new.value.serviceID {
-        places.insert(SlotKey(service: service, slot: new.value.slot, node: new.value.nodeID))
+        dirtySlots.insert(SlotKey(service: service, slot: new.value.slot, node: new.value.nodeID))
       }
-    case .task(.some, let new?): noteStopped(new.value)
+    case .task(.some, let new?): enqueueIfStopped(new.value)
     case .cluster(.some, let new?): limit = new.value.spec.taskHistoryRetentionLimit
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: return
     }
-    if places.count + stopped.count > TaskReaper.gatherLimit {
+    if dirtySlots.count + stopped.count > TaskReaper.gatherLimit {
       nextDeadline = nil
       reap(store)
     } else if nextDeadline == nil {
@@ -72,19 +72,19 @@ public struct TaskReaper: LeaderComponent {
 
   /// Deletes tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
-    while !tx.isFull, let id = doomed.popFirst() { tx.remove(id, by: .reaper) }
+    while !tx.isFull, let id = tasksToDelete.popFirst() { tx.remove(id, by: .reaper) }
   }
 
-  private mutating func noteStopped(_ task: SwarmTask) {
+  private mutating func enqueueIfStopped(_ task: SwarmTask) {
     let state = task.status.state
     let isRemoved = task.desiredState == .remove && (state < .assigned || state >= .complete)
     if isRemoved || (task.serviceID == nil && state >= .orphaned) { stopped.insert(task.id) }
   }
 
   private mutating func reap(_ store: Store) {
-    while let id = stopped.popFirst() { doomed.insert(id) }
+    while let id = stopped.popFirst() { tasksToDelete.insert(id) }
     // Scan each service once, because thousands of its slots may be queued together.
-    var gathered = places.all[...]
+    var gathered = dirtySlots.all[...]
     while let service = gathered.first?.service {
       let own = gathered.prefix { $0.service == service }
       gathered = gathered.dropFirst(own.count)
@@ -94,14 +94,14 @@ public struct TaskReaper: LeaderComponent {
 
   private mutating func trim(_ id: ServiceID, _ own: ArraySlice<SlotKey>, in store: Store) {
     guard let service = store.services[id]?.value else {
-      for place in own { places.remove(place) }
+      for place in own { dirtySlots.remove(place) }
       return
     }
     let spec = service.spec.value
     var kept = limit
     if let attempts = spec.task.restart?.maxAttempts, attempts > 0 { kept = Int64(clamping: attempts &+ 1) }
     if kept < 0 || spec.mode.isJob {
-      for place in own { places.remove(place) }
+      for place in own { dirtySlots.remove(place) }
       return
     }
     var slots = Table<SlotKey, Slot>()
@@ -112,7 +112,7 @@ public struct TaskReaper: LeaderComponent {
       slots[key, default: []].append(task)
     }
     for place in own {
-      if !trim(slots[place] ?? [], to: Int(clamping: kept)) { places.remove(place) }
+      if !trim(slots[place] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(place) }
     }
   }
 
@@ -125,7 +125,7 @@ public struct TaskReaper: LeaderComponent {
       let task = box.value
       let willNeverRun = task.status.state < .assigned && task.desiredState > .running
       if task.status.state > .running || willNeverRun {
-        doomed.insert(task.id)
+        tasksToDelete.insert(task.id)
         excess -= 1
       } else {
         others += 1

@@ -54,14 +54,14 @@ public struct RoleManager: LeaderComponent {
     guard case .node(let old, let new) = event else { return }
     if let new {
       if new.value.role != new.value.spec.desiredRole {
-        decide(new.value, at: now)
+        reconcileRole(new.value, at: now)
       } else {
         pending[new.value.id] = nil
       }
     } else if let old {
       pending[old.value.id] = nil
       removed[old.value.id] = true
-      decideRemoval(old.value.id, at: now)
+      reconcileRemoval(old.value.id, at: now)
     }
   }
 
@@ -78,12 +78,12 @@ public struct RoleManager: LeaderComponent {
   private mutating func reconcile(_ store: Store, at now: Instant) {
     for id in pending.keys {
       pending[id] = false
-      if let node = store.nodes[id]?.value { decide(node, at: now) } else { pending[id] = nil }
+      if let node = store.nodes[id]?.value { reconcileRole(node, at: now) } else { pending[id] = nil }
     }
-    for id in removed.keys { decideRemoval(id, at: now) }
+    for id in removed.keys { reconcileRemoval(id, at: now) }
   }
 
-  private mutating func decide(_ node: Node, at now: Instant) {
+  private mutating func reconcileRole(_ node: Node, at now: Instant) {
     let wasAsked = pending[node.id] ?? false
     pending[node.id] = wasAsked
     if node.spec.desiredRole == .manager {
@@ -108,7 +108,7 @@ public struct RoleManager: LeaderComponent {
     return true
   }
 
-  private mutating func decideRemoval(_ node: NodeID, at now: Instant) {
+  private mutating func reconcileRemoval(_ node: NodeID, at now: Instant) {
     if view.member(on: node) == nil {
       removed[node] = nil
       return

@@ -2,13 +2,13 @@ import SimBase
 import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
-struct Candidate: Comparable, Sendable {
+struct NodeCandidate: Comparable, Sendable {
   /// Packed from high bits to low: recent failures (if at the limit), the service's tasks, and all tasks.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
 
-  static func < (a: Candidate, b: Candidate) -> Bool {
+  static func < (a: NodeCandidate, b: NodeCandidate) -> Bool {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
@@ -29,19 +29,19 @@ struct Candidate: Comparable, Sendable {
 /// Source: moby/swarmkit `manager/scheduler/decision_tree.go`, `nodeset.go` (`tree`), `nodeheap.go`.
 struct DecisionTree {
   /// A subtree, which covers the nodes with the same label values so far.
-  struct Part {
+  struct Subtree {
     /// The number of the service's active tasks on this subtree's nodes.
     var tasks = 0
     /// The child subtrees by label value; empty for a leaf.
     var branches = Table<String, Int>()
     /// The best nodes of a leaf; a heap with the worst on top once it is full.
-    var candidates: [Candidate] = []
+    var candidates: [NodeCandidate] = []
     /// Whether tasks have been placed on the leaf's nodes before.
     var isUsed = false
   }
 
   /// All subtrees, starting with the root.
-  private(set) var parts = [Part()]
+  private(set) var subtrees = [Subtree()]
   /// How many nodes a leaf keeps.
   private let limit: Int
 
@@ -50,52 +50,52 @@ struct DecisionTree {
   /// Returns the leaf for these label values, creating it if needed, and adds `tasks` to each subtree on the path.
   mutating func descend(_ values: [String], counting tasks: Int) -> Int {
     var part = 0
-    parts[part].tasks += tasks
+    subtrees[part].tasks += tasks
     for value in values {
-      if let next = parts[part].branches[value] {
+      if let next = subtrees[part].branches[value] {
         part = next
       } else {
-        parts.append(Part())
-        parts[part].branches[value] = parts.count - 1
-        part = parts.count - 1
+        subtrees.append(Subtree())
+        subtrees[part].branches[value] = subtrees.count - 1
+        part = subtrees.count - 1
       }
-      parts[part].tasks += tasks
+      subtrees[part].tasks += tasks
     }
     return part
   }
 
   /// Returns whether a leaf accepts a node: if it is not full, or if the node is better than its worst node.
-  func hasRoom(for candidate: Candidate, in leaf: Int) -> Bool {
-    parts[leaf].candidates.count < limit || candidate.rank < parts[leaf].candidates[0].rank
+  func hasRoom(for candidate: NodeCandidate, in leaf: Int) -> Bool {
+    subtrees[leaf].candidates.count < limit || candidate.rank < subtrees[leaf].candidates[0].rank
   }
 
   /// Inserts a node into a leaf that has room for it, replacing the worst node if the leaf is full.
-  mutating func take(_ candidate: Candidate, into leaf: Int) {
-    let count = parts[leaf].candidates.count
+  mutating func insert(_ candidate: NodeCandidate, into leaf: Int) {
+    let count = subtrees[leaf].candidates.count
     if count < limit {
-      parts[leaf].candidates.append(candidate)
-      if count + 1 == limit { parts[leaf].candidates.heapify() }
+      subtrees[leaf].candidates.append(candidate)
+      if count + 1 == limit { subtrees[leaf].candidates.heapify() }
     } else {
-      parts[leaf].candidates[0] = candidate
-      parts[leaf].candidates.siftDown(0)
+      subtrees[leaf].candidates[0] = candidate
+      subtrees[leaf].candidates.siftDown(0)
     }
   }
 
   /// Moves a leaf's candidates out of the tree, so that they can be mutated in place.
-  mutating func lend(_ leaf: Int) -> [Candidate] {
-    var lent: [Candidate] = []
-    swap(&lent, &parts[leaf].candidates)
+  mutating func takeCandidates(_ leaf: Int) -> [NodeCandidate] {
+    var lent: [NodeCandidate] = []
+    swap(&lent, &subtrees[leaf].candidates)
     return lent
   }
 
   /// Puts a leaf's candidates back, and marks the leaf as used.
-  mutating func giveBack(_ candidates: [Candidate], to leaf: Int) {
-    parts[leaf].candidates = candidates
-    parts[leaf].isUsed = true
+  mutating func returnCandidates(_ candidates: [NodeCandidate], to leaf: Int) {
+    subtrees[leaf].candidates = candidates
+    subtrees[leaf].isUsed = true
   }
 }
 
-extension [Candidate] {
+extension [NodeCandidate] {
   /// Arranges the array as a heap with the worst node on top.
   fileprivate mutating func heapify() {
     for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(start) }

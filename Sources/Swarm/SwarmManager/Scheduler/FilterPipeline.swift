@@ -16,7 +16,7 @@ struct FilterPipeline: Sendable {
   private let maxReplicas: Int32
   private let mountsClusterVolume: Bool
   /// The requirements beyond CPU and memory; nil if the task has none.
-  private let needs: Needs?
+  private let needs: NodeRequirements?
   private var failures: SIMD8<Int32> = .zero
 
   /// Sets up the filters that a task needs.
@@ -28,7 +28,7 @@ struct FilterPipeline: Sendable {
     reserves = wanted.nanoCPUs != 0 || wanted.memoryBytes != 0 || !wanted.generic.isEmpty
     maxReplicas = Int32(clamping: spec.placement?.maxReplicas ?? 0)
     mountsClusterVolume = spec.container?.mounts.contains { $0.kind == .cluster } ?? false
-    needs = Needs(of: task, spec)
+    needs = NodeRequirements(of: task, spec)
   }
 
   /// Returns whether a node passes all filters, and counts a failure. `held` is the service's active tasks on the node.
@@ -65,7 +65,7 @@ struct FilterPipeline: Sendable {
 }
 
 /// A task's requirements beyond CPU and memory: generic resources, plugins, constraints, platforms and host ports.
-private struct Needs: Sendable {
+private struct NodeRequirements: Sendable {
   private var generic: [GenericResource]
   private var volumeDrivers: [String] = []
   private var networkDrivers: [String] = []
@@ -97,10 +97,10 @@ private struct Needs: Sendable {
 
   /// The first filter that a node fails.
   func firstMissing(_ node: NodeInfo) -> PlacementFilter? {
-    if !generic.allSatisfy(node.generic.suffice) { return .resource }
+    if !generic.allSatisfy(node.generic.hasEnough) { return .resource }
     if !hasPlugins(node.node.value.description) { return .plugin }
     if !constraints.isEmpty && !constraints.allow(node.node.value) { return .constraint }
-    if !platforms.isEmpty && !runsOn(node.node.value.description) { return .platform }
+    if !platforms.isEmpty && !supportsPlatform(node.node.value.description) { return .platform }
     if !hostPorts.isEmpty && node.hostPorts.contains(where: hostPorts.contains) { return .hostPort }
     return nil
   }
@@ -108,17 +108,17 @@ private struct Needs: Sendable {
   /// Checks a node's plugins. A node without a description passes; one that lists no log plugins passes the log check.
   private func hasPlugins(_ node: NodeDescription?) -> Bool {
     guard let plugins = node?.plugins else { return true }
-    for name in volumeDrivers where !has(plugins, "Volume", name) { return false }
-    for name in networkDrivers where !has(plugins, "Network", name) { return false }
-    if let logDriver, !has(plugins, "Log", logDriver), plugins.contains(where: { $0.type == "Log" }) { return false }
+    for name in volumeDrivers where !hasPlugin(plugins, "Volume", name) { return false }
+    for name in networkDrivers where !hasPlugin(plugins, "Network", name) { return false }
+    if let logDriver, !hasPlugin(plugins, "Log", logDriver), plugins.contains(where: { $0.type == "Log" }) { return false }
     return true
   }
 
-  private func has(_ plugins: [EnginePlugin], _ type: String, _ name: String) -> Bool {
+  private func hasPlugin(_ plugins: [EnginePlugin], _ type: String, _ name: String) -> Bool {
     plugins.contains { $0.type == type && ($0.name == name || $0.name == name + ":latest") }
   }
 
-  private func runsOn(_ node: NodeDescription?) -> Bool {
+  private func supportsPlatform(_ node: NodeDescription?) -> Bool {
     guard let node else { return false }
     let architecture = canonical(node.architecture)
     return platforms.contains { platform in

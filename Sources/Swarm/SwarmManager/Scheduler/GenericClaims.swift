@@ -9,7 +9,7 @@ extension [GenericResource] {
   func of(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
   /// Returns whether there is enough for one reservation. Tasks reserve only counts, even of named kinds.
-  func suffice(for wish: GenericResource) -> Bool {
+  func hasEnough(for wish: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = wish else { return false }
     let held = of(kind: kind)
     switch held.first {
@@ -68,17 +68,17 @@ extension [GenericResource] {
         }
       }
     }
-    fit(to: node)
+    sanitize(to: node)
   }
 
   /// Resets, at the list's end, each kind that the node no longer has in this form or in this amount.
-  private mutating func fit(to node: [GenericResource]) {
+  private mutating func sanitize(to node: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []
     for piece in self {
       let described = node.of(kind: piece.kind)
-      if piece.isPlausible(where: described) {
+      if piece.isConsistent(where: described) {
         kept.append(piece)
       } else if !kindsReset.contains(piece.kind) {
         kindsReset.append(piece.kind)
@@ -91,7 +91,7 @@ extension [GenericResource] {
 
 extension GenericResource {
   /// Returns whether this free resource is consistent with what the node advertises for its kind.
-  fileprivate func isPlausible(where described: [GenericResource]) -> Bool {
+  fileprivate func isConsistent(where described: [GenericResource]) -> Bool {
     switch self {
     case .discrete(_, let value):
       if described.count == 1, case .discrete(_, let all) = described[0] { return value <= all }

@@ -22,12 +22,12 @@ struct NodeLoad: Sendable {
     memoryBytes = node.description?.resources.memoryBytes ?? 0
   }
 
-  mutating func take(_ wanted: Resources) {
+  mutating func reserve(_ wanted: Resources) {
     nanoCPUs -= wanted.nanoCPUs
     memoryBytes -= wanted.memoryBytes
   }
 
-  mutating func giveBack(_ held: Resources) {
+  mutating func release(_ held: Resources) {
     nanoCPUs += held.nanoCPUs
     memoryBytes += held.memoryBytes
   }
@@ -53,11 +53,11 @@ struct NodeInfo: Sendable {
     generic = node.value.description?.resources.generic ?? []
   }
 
-  mutating func open(_ ports: [HostPort]) {
+  mutating func reservePorts(_ ports: [HostPort]) {
     for port in ports where !hostPorts.contains(port) { hostPorts.append(port) }
   }
 
-  mutating func close(_ ports: [HostPort]) {
+  mutating func releasePorts(_ ports: [HostPort]) {
     for port in ports { hostPorts.removeAll { $0 == port } }
   }
 }
@@ -80,7 +80,7 @@ struct FailureLog: Sendable {
   private var histories: [History] = []
 
   /// Records a task failure for this service and spec version, and drops expired failures.
-  mutating func note(_ service: ServiceID, specVersion: UInt64, at now: Instant) {
+  mutating func record(_ service: ServiceID, specVersion: UInt64, at now: Instant) {
     for index in histories.indices { histories[index].instants.removeAll { now - $0 >= FailureLog.window } }
     histories.removeAll { $0.instants.isEmpty }
     if let index = histories.firstIndex(where: { $0.service == service && $0.specVersion == specVersion }) {

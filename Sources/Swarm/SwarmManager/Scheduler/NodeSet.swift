@@ -20,7 +20,7 @@ struct NodeSet: Sendable {
   /// The position of a node, or nil.
   func position(of id: NodeID?) -> Int? {
     guard let id else { return nil }
-    let place = place(of: id)
+    let place = insertionIndex(of: id)
     return place < ids.count && ids[place] == id ? place : nil
   }
 
@@ -29,7 +29,7 @@ struct NodeSet: Sendable {
   /// Adds a node, or updates it and recomputes its unreserved resources.
   mutating func put(_ node: Shared<Node>) {
     let id = node.value.id
-    let place = place(of: id)
+    let place = insertionIndex(of: id)
     if place == ids.count || ids[place] != id {
       ids.insert(id, at: place)
       loads.insert(NodeLoad(node.value), at: place)
@@ -44,7 +44,7 @@ struct NodeSet: Sendable {
     infos[place].generic = node.value.description?.resources.generic ?? []
     if node.value.description == nil { return }
     for (_, record) in infos[place].tasks {
-      if let reserved = record.reservations { loads[place].take(reserved) }
+      if let reserved = record.reservations { loads[place].reserve(reserved) }
       if !record.assigned.isEmpty { infos[place].generic.consume(record.assigned) }
     }
   }
@@ -52,7 +52,7 @@ struct NodeSet: Sendable {
   /// Removes a node and its task records.
   mutating func remove(_ id: NodeID) {
     guard let place = position(of: id) else { return }
-    for (_, record) in infos[place].tasks where record.isActive { count(record.service, at: place, by: -1) }
+    for (_, record) in infos[place].tasks where record.isActive { adjustActiveCount(record.service, at: place, by: -1) }
     ids.remove(at: place)
     loads.remove(at: place)
     infos.remove(at: place)
@@ -80,28 +80,28 @@ struct NodeSet: Sendable {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
       infos[position].tasks[record.id] = record
-      count(record.service, at: position, by: record.isActive ? 1 : -1)
+      adjustActiveCount(record.service, at: position, by: record.isActive ? 1 : -1)
       return
     }
     record.assigned = []
     if let reserved = record.reservations {
-      loads[position].take(reserved)
+      loads[position].reserve(reserved)
       if !reserved.generic.isEmpty { record.assigned = infos[position].generic.claim(reserved.generic) }
     }
     let ports = record.hostPorts
-    if !ports.isEmpty { infos[position].open(ports) }
+    if !ports.isEmpty { infos[position].reservePorts(ports) }
     infos[position].tasks[record.id] = record
-    if record.isActive { count(record.service, at: position, by: 1) }
+    if record.isActive { adjustActiveCount(record.service, at: position, by: 1) }
   }
 
   /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
   mutating func remove(_ id: TaskID, at position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
-    if known.isActive { count(known.service, at: position, by: -1) }
+    if known.isActive { adjustActiveCount(known.service, at: position, by: -1) }
     let ports = known.hostPorts
-    if !ports.isEmpty { infos[position].close(ports) }
-    if let reserved = known.reservations { loads[position].giveBack(reserved) }
+    if !ports.isEmpty { infos[position].releasePorts(ports) }
+    if let reserved = known.reservations { loads[position].release(reserved) }
     if let described = infos[position].node.value.description?.resources.generic, !described.isEmpty {
       infos[position].generic.reclaim(known.assigned, on: described)
     }
@@ -109,18 +109,18 @@ struct NodeSet: Sendable {
   }
 
   /// Records that a task of this service and spec version failed on the node at `position`.
-  mutating func noteFailure(of service: ServiceID, specVersion: UInt64, at position: Int, _ now: Instant) {
-    infos[position].failures.note(service, specVersion: specVersion, at: now)
+  mutating func recordFailure(of service: ServiceID, specVersion: UInt64, at position: Int, _ now: Instant) {
+    infos[position].failures.record(service, specVersion: specVersion, at: now)
     loads[position].hasFailures = true
   }
 
-  private mutating func count(_ service: ServiceID, at position: Int, by step: Int32) {
+  private mutating func adjustActiveCount(_ service: ServiceID, at position: Int, by step: Int32) {
     loads[position].active += step
     let isEmpty = active[service, default: Table()].add(step, to: ids[position])
     if isEmpty { active[service] = nil }
   }
 
-  private func place(of id: NodeID) -> Int {
+  private func insertionIndex(of id: NodeID) -> Int {
     var low = 0
     var high = ids.count
     while low < high {

@@ -89,16 +89,16 @@ struct PlacementPass {
     pipeline = FilterPipeline(for: model)
     tree = DecisionTree(limit: group.members.count)
     held = nodes.activeTasks(of: group.service)
-    let spreads = (model.spec.placement?.preferences ?? []).compactMap(Spread.init)
+    let spreads = (model.spec.placement?.preferences ?? []).compactMap(SpreadPreference.init)
     for position in 0..<nodes.count {
       var labels: [String] = []
       for spread in spreads { labels.append(spread.value(of: nodes.infos[position].node.value)) }
       let leaf = tree.descend(labels, counting: Int(held[position]))
-      let candidate = Candidate(rank: rank(position), position: Int32(position))
-      if tree.hasRoom(for: candidate, in: leaf) && passes(position) { tree.take(candidate, into: leaf) }
+      let candidate = NodeCandidate(rank: rank(position), position: Int32(position))
+      if tree.hasRoom(for: candidate, in: leaf) && passes(position) { tree.insert(candidate, into: leaf) }
     }
     _ = spread(group.members.count, over: 0)
-    if group.placed < group.members.count { explainRest() }
+    if group.placed < group.members.count { handleUnplacedTasks() }
   }
 
   private func rank(_ position: Int) -> UInt64 {
@@ -107,7 +107,7 @@ struct PlacementPass {
     if load.hasFailures {
       failures = nodes.infos[position].failures.count(group.service, specVersion: group.specVersion, at: now)
     }
-    return Candidate.rank(failures: failures, ofService: held[position], all: load.active)
+    return NodeCandidate.rank(failures: failures, ofService: held[position], all: load.active)
   }
 
   private mutating func passes(_ position: Int) -> Bool {
@@ -117,11 +117,11 @@ struct PlacementPass {
   /// Spreads `count` tasks evenly over a subtree's branches, counting the tasks that they had before the pass.
   /// Returns the number of tasks placed.
   private mutating func spread(_ count: Int, over part: Int) -> Int {
-    let branches = tree.parts[part].branches.values
+    let branches = tree.subtrees[part].branches.values
     if branches.isEmpty { return fill(part, with: count) }
     var isFull = Array(repeating: false, count: branches.count)
     var open = branches.count
-    var tasksInOpen = tree.parts[part].tasks
+    var tasksInOpen = tree.subtrees[part].tasks
     var placed = 0
     var isConverging = true
     while placed != count && open > 0 && isConverging {
@@ -129,7 +129,7 @@ struct PlacementPass {
       let wanted = (tasksInOpen + count - placed) / open
       var remainder = (tasksInOpen + count - placed) % open
       for (index, branch) in branches.enumerated() where !isFull[index] {
-        let had = tree.parts[branch].tasks
+        let had = tree.subtrees[branch].tasks
         guard had < wanted || (had == wanted && remainder > 0) else { continue }
         isConverging = true
         let share = wanted - had + (remainder > 0 ? 1 : 0)
@@ -149,18 +149,18 @@ struct PlacementPass {
 
   /// Places tasks on a leaf's nodes, best first. Returns the number of tasks placed.
   private mutating func fill(_ leaf: Int, with count: Int) -> Int {
-    let isAgain = tree.parts[leaf].isUsed
-    var candidates = tree.lend(leaf)
-    if isAgain { drop(&candidates) }
+    let isAgain = tree.subtrees[leaf].isUsed
+    var candidates = tree.takeCandidates(leaf)
+    if isAgain { removeUnsuitable(&candidates) }
     candidates.sort()
     let placed = fill(&candidates, with: count)
-    tree.giveBack(candidates, to: leaf)
+    tree.returnCandidates(candidates, to: leaf)
     return placed
   }
 
   /// Gives each node tasks until it ranks no better than the next node; after the last node, assigns them round-robin.
   /// A node that no longer passes the filters is skipped from then on.
-  private mutating func fill(_ candidates: inout [Candidate], with count: Int) -> Int {
+  private mutating func fill(_ candidates: inout [NodeCandidate], with count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
     var pointer = 0
@@ -193,7 +193,7 @@ struct PlacementPass {
 
   /// Removes the candidates that no longer pass the filters. The last one is swapped into the gap, as in swarmkit,
   /// because the order of the checks affects the failure counts.
-  private mutating func drop(_ candidates: inout [Candidate]) {
+  private mutating func removeUnsuitable(_ candidates: inout [NodeCandidate]) {
     var index = 0
     while index < candidates.count {
       if passes(Int(candidates[index].position)) {
@@ -213,7 +213,7 @@ struct PlacementPass {
   }
 
   /// Records why the remaining tasks were not placed and requeues them, except those with an older spec or no service.
-  private mutating func explainRest() {
+  private mutating func handleUnplacedTasks() {
     let reason = pipeline.explanation
     for index in group.members[group.placed...] {
       let box = tasks[index]
@@ -235,7 +235,7 @@ struct PlacementPass {
 /// A spread preference over a node or engine label, such as `node.labels.zone`. Other descriptors are ignored.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go` (`tree`).
-private struct Spread {
+private struct SpreadPreference {
   private let label: String
   private let isEngineLabel: Bool
 

@@ -65,7 +65,7 @@ public struct Scheduler: LeaderComponent {
   /// Tasks that have a node and wait for its confirmation.
   private var pendingPreassigned = Table<TaskID, Shared<SwarmTask>>()
   /// Tasks that came with a node, confirmed or not: their failures are not the scheduler's choice.
-  private var preassigned = Table<TaskID, Mark>()
+  private var preassigned = Table<TaskID, SetMarker>()
 
   private var stage = Stage.idle
   /// The current pass's decisions in task ID order; nil for a task without a decision.
@@ -74,10 +74,10 @@ public struct Scheduler: LeaderComponent {
   private var failed: [Decision] = []
   private var passTime = Instant.zero
   /// Events that came while a pass was being written.
-  private var held: [StoreEvent] = []
+  private var deferredEvents: [StoreEvent] = []
   private var holdsCommit = false
 
-  private var somethingRelevant = false
+  private var hasRelevantChange = false
   private var debounceStart = Instant.zero
   private var timer: Instant?
 
@@ -85,7 +85,7 @@ public struct Scheduler: LeaderComponent {
 
   /// Returns the first filter that each node would fail for a task, or nil for a suitable node, in order of node ID.
   /// It is used by `explain` and changes nothing.
-  public func verdicts(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
+  public func filterResults(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
     let held = nodes.activeTasks(of: task.serviceID ?? ServiceID(raw: 0))
     return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailure(nodes, $0, held: held[$0])) }
@@ -101,14 +101,14 @@ public struct Scheduler: LeaderComponent {
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
       _ = track(id, box)
     }
-    somethingRelevant = true
+    hasRelevantChange = true
     beginPass(store, at: now)
   }
 
   /// Handles a task or node event, or defers it while a pass is being written.
   public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
     switch event {
-    case .task, .node: if stage == .idle { handle(event, at: now) } else { held.append(event) }
+    case .task, .node: if stage == .idle { handle(event, at: now) } else { deferredEvents.append(event) }
     case .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
@@ -160,7 +160,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Moves to the next stage once the last decision is committed.
-  public mutating func written(in store: Store, at now: Instant) {
+  public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { endStage(store, at: now) }
   }
 
@@ -173,20 +173,20 @@ public struct Scheduler: LeaderComponent {
   }
 
   private mutating func endStage(_ store: Store, at now: Instant) {
-    takeBackFailures()
+    rollBackFailedDecisions()
     decisions.removeAll()
     written = 0
     if stage == .writingPreassigned {
       stage = .writingQueue
-      if somethingRelevant {
-        somethingRelevant = false
+      if hasRelevantChange {
+        hasRelevantChange = false
         decisions = decideQueue(store, at: now)
       }
       if !decisions.isEmpty { return }
     }
     stage = .idle
-    let events = held
-    held.removeAll()
+    let events = deferredEvents
+    deferredEvents.removeAll()
     for event in events { handle(event, at: now) }
     if holdsCommit {
       holdsCommit = false
@@ -229,7 +229,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func apply(_ index: Int, _ tx: inout Transaction) {
     guard let decision = decisions[index] else { return }
     guard let stored = tx.store.tasks[decision.record.id] else {
-      forget(decision.record.id, on: decision.record.node)
+      untrack(decision.record.id, on: decision.record.node)
       return
     }
     let status = status(of: decision)
@@ -265,7 +265,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Undoes the decisions for tasks that changed in the store during the pass.
-  private mutating func takeBackFailures() {
+  private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
       if let position = nodes.position(of: decision.record.node) { nodes.remove(id, at: position) }
@@ -280,26 +280,26 @@ public struct Scheduler: LeaderComponent {
     switch event {
     case .node(_, let new?):
       nodes.put(new)
-      somethingRelevant = true
+      hasRelevantChange = true
     case .node(let old?, nil): nodes.remove(old.value.id)
-    case .task(let old, let new?): if changed(old, new, at: now) { somethingRelevant = true }
-    case .task(let old?, nil): if forget(old) { somethingRelevant = true }
+    case .task(let old, let new?): if handleTaskChange(old, new, at: now) { hasRelevantChange = true }
+    case .task(let old?, nil): if untrack(old) { hasRelevantChange = true }
     case .task, .node, .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
 
   /// Handles a created or updated task, and returns whether the queue needs another pass.
-  private mutating func changed(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>, at now: Instant) -> Bool {
+  private mutating func handleTaskChange(_ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>, at now: Instant) -> Bool {
     let state = new.value.status.state
     if state < .pending { return false }
     let isKnown = old.map { $0.value.status.state >= .pending && $0.value.status.state <= .running } ?? false
     if state > .running {
       guard isKnown, let old else { return false }
-      if state == .failed || state == .rejected { noteFailure(new.value, at: now) }
-      forget(old)
+      if state == .failed || state == .rejected { recordFailure(new.value, at: now) }
+      untrack(old)
       return true
     }
-    if isKnown, let old, new.value.nodeID == nil || state == .pending { forget(old) }
+    if isKnown, let old, new.value.nodeID == nil || state == .pending { untrack(old) }
     return track(new.value.id, new)
   }
 
@@ -310,7 +310,7 @@ public struct Scheduler: LeaderComponent {
       return true
     }
     if box.value.status.state == .pending {
-      preassigned[id] = Mark()
+      preassigned[id] = SetMarker()
       pendingPreassigned[id] = box
     } else if let position = nodes.position(of: node) {
       var record = TaskRecord(box)
@@ -319,20 +319,20 @@ public struct Scheduler: LeaderComponent {
     return false
   }
 
-  private mutating func noteFailure(_ task: SwarmTask, at now: Instant) {
+  private mutating func recordFailure(_ task: SwarmTask, at now: Instant) {
     guard !preassigned.contains(task.id), let position = nodes.position(of: task.nodeID) else { return }
-    nodes.noteFailure(
+    nodes.recordFailure(
       of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, at: position, now)
   }
 
   /// Removes a task from its node, and returns whether it was on one. A queued task stays until the next pass.
   @discardableResult
-  private mutating func forget(_ box: Shared<SwarmTask>) -> Bool {
-    forget(box.value.id, on: box.value.nodeID)
+  private mutating func untrack(_ box: Shared<SwarmTask>) -> Bool {
+    untrack(box.value.id, on: box.value.nodeID)
   }
 
   @discardableResult
-  private mutating func forget(_ id: TaskID, on node: NodeID?) -> Bool {
+  private mutating func untrack(_ id: TaskID, on node: NodeID?) -> Bool {
     if node != nil {
       preassigned[id] = nil
       pendingPreassigned[id] = nil

@@ -56,7 +56,7 @@ public struct SchedulerBenchmark: Sendable {
       var tx = Transaction(store, version: version, at: now)
       scheduler.transact(&tx, dice: &dice)
       let events = tx.changes.compactMap { store.apply($0) }
-      scheduler.written(in: store, at: now)
+      scheduler.didCommitWrite(in: store, at: now)
       for event in events { scheduler.observe(event, in: store, at: now, dice: &dice) }
       scheduler.commit(in: store, at: now, dice: &dice)
     }

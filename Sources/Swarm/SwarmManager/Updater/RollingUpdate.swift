@@ -48,14 +48,14 @@ struct RollingUpdate: Sendable {
   private enum Worker: Sendable {
     case idle
     case taken(slot: Int)
-    case starting(slot: Int, Arrival)
+    case starting(slot: Int, NewTaskProgress)
     case coming(slot: Int)
     case clearing(slot: Int)
     case sleeping
   }
 
   /// What a worker does once the delayed start of its task has ended.
-  private enum Arrival: Sendable {
+  private enum NewTaskProgress: Sendable {
     /// The task is an existing clean task, so the worker does not wait for it.
     case notAwaited
     /// A new task, not RUNNING yet when last seen.
@@ -65,7 +65,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// The result of shutting down a slot's old tasks.
-  private enum ShutDown {
+  private enum ShutdownResult {
     /// The last task that was shut down; nil if none was desired to run when the update began.
     case stopping(SwarmTask?)
     /// Every task that was desired to run has already been shut down or deleted by another component.
@@ -82,25 +82,25 @@ struct RollingUpdate: Sendable {
   private var phase = Phase.handingOut
   /// Whether the failure action has ended the update early.
   private var isStopped = false
-  private var steps = Line<UpdateStep>()
+  private var steps = FIFOQueue<UpdateStep>()
 
   private var workers: [Worker]
   private var nextSlot = 0
-  private var idle = Line<Int>()
+  private var idle = FIFOQueue<Int>()
   private var busyCount = 0
   /// Workers that have something to write.
-  private var writers = Line<Int>()
+  private var writers = FIFOQueue<Int>()
   private var sleepers = DeadlineHeap<Int>()
   /// The workers, keyed by the task whose start they wait for.
   private var awaiting = Table<TaskID, Int>()
 
   /// The tasks that this update made, with the instant at which they were seen RUNNING or beyond.
-  private var made = Table<TaskID, Instant?>()
-  private var failed = Pending<TaskID>()
-  private var unjudged = Line<TaskID>()
+  private var createdTasks = Table<TaskID, Instant?>()
+  private var failed = PendingSet<TaskID>()
+  private var deferredFailures = FIFOQueue<TaskID>()
 
   /// How long a rollback lasts that has no slot to replace.
-  private static let emptyRun = Duration.milliseconds(50)
+  private static let emptyRollbackDuration = Duration.milliseconds(50)
 
   /// Starts an update of the given dirty slots.
   init(of service: Shared<Service>, slots: [Slot], at now: Instant) {
@@ -114,7 +114,7 @@ struct RollingUpdate: Sendable {
     workers = Array(repeating: .idle, count: count)
     for worker in workers.indices { idle.append(worker) }
     if service.value.updateStatus == nil { steps.append(.begin) }
-    handOut(at: now)
+    assignSlotsToWorkers(at: now)
   }
 
   /// Whether the update has finished and all its writes are done.
@@ -133,28 +133,28 @@ struct RollingUpdate: Sendable {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
       switch phase {
-      case .handingOut, .monitoring: judge(task.id, at: now)
-      case .draining: if !isStopped && made.contains(task.id) { unjudged.append(task.id) }
+      case .handingOut, .monitoring: checkFailure(task.id, at: now)
+      case .draining: if !isStopped && createdTasks.contains(task.id) { deferredFailures.append(task.id) }
       case .over: break
       }
     }
     guard let worker = awaiting[task.id] else { return }
     switch workers[worker] {
     case .starting(let slot, .awaited): workers[worker] = .starting(slot: slot, .arrived(state))
-    case .coming(let slot): arrive(task.id, as: state, for: worker, slot: slot, at: now)
+    case .coming(let slot): handleNewTaskState(task.id, as: state, for: worker, slot: slot, at: now)
     case .idle, .taken, .starting, .clearing, .sleeping: break
     }
   }
 
   /// Handles the end of a task's delayed start.
-  mutating func startEnded(_ task: TaskID, at now: Instant) {
+  mutating func handleDelayedStart(_ task: TaskID, at now: Instant) {
     guard let worker = awaiting[task], case .starting(let slot, let arrival) = workers[worker] else { return }
     switch arrival {
     case .notAwaited:
       awaiting[task] = nil
       sleep(worker, at: now)
     case .awaited: workers[worker] = .coming(slot: slot)
-    case .arrived(let state): arrive(task, as: state, for: worker, slot: slot, at: now)
+    case .arrived(let state): handleNewTaskState(task, as: state, for: worker, slot: slot, at: now)
     }
   }
 
@@ -180,7 +180,7 @@ struct RollingUpdate: Sendable {
 
   // MARK: Phases
 
-  private mutating func handOut(at now: Instant) {
+  private mutating func assignSlotsToWorkers(at now: Instant) {
     guard phase == .handingOut else { return }
     while nextSlot < slots.count, let worker = idle.popFirst() {
       workers[worker] = .taken(slot: nextSlot)
@@ -203,8 +203,8 @@ struct RollingUpdate: Sendable {
     }
     // Otherwise the monitoring would be over before a task that came before the last delay has been watched.
     if config.delay >= monitor { monitor = config.delay + .seconds(1) }
-    phase = .monitoring(until: now + (slots.isEmpty ? RollingUpdate.emptyRun : monitor))
-    while let task = unjudged.popFirst() { judge(task, at: now) }
+    phase = .monitoring(until: now + (slots.isEmpty ? RollingUpdate.emptyRollbackDuration : monitor))
+    while let task = deferredFailures.popFirst() { checkFailure(task, at: now) }
   }
 
   private mutating func complete() {
@@ -216,8 +216,8 @@ struct RollingUpdate: Sendable {
 
   /// Counts an ended task once if it is a failure of this update, and takes the failure action if the ratio is
   /// exceeded.
-  private mutating func judge(_ task: TaskID, at now: Instant) {
-    guard phase != .over, let entry = made[task], !failed.contains(task) else { return }
+  private mutating func checkFailure(_ task: TaskID, at now: Instant) {
+    guard phase != .over, let entry = createdTasks[task], !failed.contains(task) else { return }
     if let arrived = entry, now - arrived > monitor { return }
     failed.insert(task)
     guard Float(failed.count) / Float(slots.count) > config.maxFailureRatio else { return }
@@ -239,9 +239,9 @@ struct RollingUpdate: Sendable {
   // MARK: Workers
 
   /// Handles a worker's new task having started or ended.
-  private mutating func arrive(_ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant) {
+  private mutating func handleNewTaskState(_ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant) {
     awaiting[task] = nil
-    made[task] = .some(now)
+    createdTasks[task] = .some(now)
     if config.order == .startFirst && state == .running {
       workers[worker] = .clearing(slot: slot)
       writers.append(worker)
@@ -262,7 +262,7 @@ struct RollingUpdate: Sendable {
     switch phase {
     case .handingOut:
       idle.append(worker)
-      handOut(at: now)
+      assignSlotsToWorkers(at: now)
     case .draining: if busyCount == 0 { endDrain(at: now) }
     case .monitoring, .over: break
     }
@@ -274,7 +274,7 @@ struct RollingUpdate: Sendable {
     _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice
   ) {
     if let clean = cleanTask(in: slots[slot], store: tx.store) {
-      use(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
+      reuseCleanTask(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
     } else {
       replace(slot, by: worker, in: &tx, restarts: &restarts, dice: &dice)
     }
@@ -292,7 +292,7 @@ struct RollingUpdate: Sendable {
     return found
   }
 
-  private mutating func use(
+  private mutating func reuseCleanTask(
     _ clean: Shared<SwarmTask>, in slot: Int, by worker: Int, in tx: inout Transaction,
     restarts: inout RestartSupervisor
   ) {
@@ -321,7 +321,7 @@ struct RollingUpdate: Sendable {
       at: tx.now, dice: &dice)
     task.desiredState = .ready
     tx.put(task, by: .orchestrator)
-    made[task.id] = .some(nil)
+    createdTasks[task.id] = .some(nil)
     awaiting[task.id] = worker
     workers[worker] = .starting(slot: slot, .awaited)
     var old: SwarmTask?
@@ -330,7 +330,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// Sets the desired state SHUTDOWN on the tasks that were desired to run when the update began.
-  private func shutDown(_ tasks: Slot, in tx: inout Transaction) -> ShutDown {
+  private func shutDown(_ tasks: Slot, in tx: inout Transaction) -> ShutdownResult {
     var (last, isTooLate): (SwarmTask?, Bool) = (nil, false)
     for task in tasks where task.value.desiredState <= .running {
       guard let current = tx.store.tasks[task.value.id]?.value, current.desiredState <= .running else {

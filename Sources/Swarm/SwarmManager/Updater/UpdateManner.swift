@@ -1,5 +1,5 @@
 /// Selects how rolling updates behave where swarmkit is nondeterministic.
-public enum UpdateManner: Sendable {
+public enum UpdateBehavior: Sendable {
   /// Slots are updated in numeric order, and a rollback without slots completes immediately. Used by format 1
   /// histories.
   case plain

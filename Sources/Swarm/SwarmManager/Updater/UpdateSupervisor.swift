@@ -15,11 +15,11 @@ import SwarmStore
 struct UpdateSupervisor: Sendable {
   private var updates = Table<ServiceID, RollingUpdate>()
   private var deadlines = DeadlineHeap<ServiceID>()
-  private var writers = Pending<ServiceID>()
+  private var writers = PendingSet<ServiceID>()
 
-  private let manner: UpdateManner
+  private let manner: UpdateBehavior
 
-  init(_ manner: UpdateManner) { self.manner = manner }
+  init(_ manner: UpdateBehavior) { self.manner = manner }
 
   /// When `wake` is to be called.
   var nextDeadline: Instant? { deadlines.first?.instant }
@@ -46,7 +46,7 @@ struct UpdateSupervisor: Sendable {
       return
     }
     updates[id] = RollingUpdate(of: service, slots: dirty, at: tx.now)
-    settle(id)
+    reschedule(id)
   }
 
   /// Cancels a service's update. Replacement tasks with a delayed start are still started.
@@ -62,14 +62,14 @@ struct UpdateSupervisor: Sendable {
       updates.contains(id)
     else { return }
     updates[existing: id].observe(new.value, at: now)
-    settle(id)
+    reschedule(id)
   }
 
   /// Notifies a service's update that the delayed start of a replacement task has ended.
-  mutating func startEnded(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
+  mutating func handleDelayedStart(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
-    updates[existing: service].startEnded(replacement, at: now)
-    settle(service)
+    updates[existing: service].handleDelayedStart(replacement, at: now)
+    reschedule(service)
   }
 
   /// Wakes the updates whose delay or monitoring period has expired.
@@ -77,7 +77,7 @@ struct UpdateSupervisor: Sendable {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       if !updates.contains(id) { continue }
       updates[existing: id].wake(at: now)
-      settle(id)
+      reschedule(id)
     }
   }
 
@@ -85,12 +85,12 @@ struct UpdateSupervisor: Sendable {
   mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
     while !tx.isFull, let id = writers.popFirst() {
       updates[existing: id].transact(&tx, restarts: &restarts, dice: &dice)
-      settle(id)
+      reschedule(id)
     }
   }
 
   /// Removes a finished update, or else refreshes its deadline and whether it has writes pending.
-  private mutating func settle(_ id: ServiceID) {
+  private mutating func reschedule(_ id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
     if isOver { return cancel(id) }
