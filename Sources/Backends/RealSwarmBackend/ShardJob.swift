@@ -87,8 +87,8 @@ package final class ShardJob {
         }
         guard state == "complete", read.insert(id).inserted else { continue }
         let logs = try? engine.send(EngineRequest("GET", "/tasks/\(id)/logs?stdout=1"), limit: .seconds(60))
-        var frames = LogFrames(isFramed: true)
-        let pieces = frames.take(logs?.status == 200 ? logs?.body ?? [] : [])
+        var frames = LogFrameDecoder(isFramed: true)
+        let pieces = frames.decode(logs?.status == 200 ? logs?.body ?? [] : [])
         output(String(decoding: pieces.flatMap(\.0), as: UTF8.self))
       }
     }

@@ -111,7 +111,7 @@ final class TerminalHost: CLIHost {
       observer: host.map(PausedClockNotice.observer(ofHost:)))
   }
 
-  func converse(with stream: any EngineStream) { TerminalBridge.join(stream) }
+  func relayTerminal(with stream: any EngineStream) { TerminalBridge.relay(stream) }
 
   func remove(_ path: String) throws(FileTrouble) {
     do { try Files.remove(path) } catch { throw FileTrouble(reason: TerminalHost.reason(error)) }

@@ -4,7 +4,7 @@ import SimBase
 
 /// The declaration of a `docker compose` subcommand: its usage, flags and implementation.
 struct ComposeCommand: Sendable {
-  typealias Run = @Sendable (ComposeCall) throws(Failure) -> Void
+  typealias Run = @Sendable (ComposeInvocation) throws(CLIError) -> Void
 
   /// The usage line, such as `up [OPTIONS] [SERVICE...]`.
   var use: String
@@ -38,14 +38,14 @@ extension Option.Kind {
 }
 
 /// One invocation of a Compose command, with its flags, arguments, session and project options.
-struct ComposeCall {
+struct ComposeInvocation {
   /// The command's name, such as `up`.
   let command: String
   let session: Session
   let flags: Flags
   let arguments: [String]
-  let form: ComposeCommandLine.Form
-  let notices: Notices
+  let form: ComposeCommandLine.InvocationStyle
+  let notices: WarningPrinter
   /// How progress is shown.
   let mode: Progress.Mode
   /// Whether standard output is coloured.
@@ -54,10 +54,10 @@ struct ComposeCall {
 
   init(
     _ command: String, _ session: Session, _ globals: Flags, _ flags: Flags, _ arguments: [String],
-    _ form: ComposeCommandLine.Form
-  ) throws(Failure) {
+    _ form: ComposeCommandLine.InvocationStyle
+  ) throws(CLIError) {
     (self.command, self.session, self.flags, self.arguments, self.form) = (command, session, flags, arguments, form)
-    notices = Notices(session, isLegacy: form == .standalone)
+    notices = WarningPrinter(session, isLegacy: form == .standalone)
     let ansi = globals.given("ansi") ?? session.host.environment("COMPOSE_ANSI") ?? "auto"
     let progress = globals.given("progress") ?? session.host.environment("COMPOSE_PROGRESS") ?? ""
     mode = try Progress.Mode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
@@ -80,7 +80,7 @@ struct ComposeCall {
   var engine: DaemonClient { session.engine() }
 
   /// Loads the project, enables the profiles of the named services, and drops what those services do not need.
-  func project(_ services: [String] = [], options: ProjectOptions? = nil) throws(Failure) -> Project {
+  func project(_ services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> Project {
     let options = options ?? self.options
     var project = try ProjectLoader(options, session, notices).load()
     project = try project.enabling(services).selecting(services)
@@ -88,9 +88,9 @@ struct ComposeCall {
   }
 
   /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
-  func projectOrName(_ services: [String] = []) throws(Failure) -> (project: Project?, name: String) {
+  func projectOrName(_ services: [String] = []) throws(CLIError) -> (project: Project?, name: String) {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
-    do throws(Failure) {
+    do throws(CLIError) {
       let project = try project(services)
       return (project, project.name)
     } catch {
@@ -100,16 +100,16 @@ struct ComposeCall {
   }
 
   /// Returns the project's name, loading the Compose files only if no flag or variable gives it.
-  func projectName() throws(Failure) -> String {
+  func projectName() throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
     if let name = session.host.environment("COMPOSE_PROJECT_NAME"), !name.isEmpty { return name }
     return try project().name
   }
 
   /// Runs `work` with a progress display. The final state stays on screen whether `work` succeeds or throws.
-  func showing<Result>(
-    _ title: String = "Running", _ work: (Progress) throws(Failure) -> Result
-  ) throws(Failure) -> Result {
+  func withProgress<Result>(
+    _ title: String = "Running", _ work: (Progress) throws(CLIError) -> Result
+  ) throws(CLIError) -> Result {
     let isLegacy = form == .standalone
     let progress = isLegacy ? LegacyProgress(self) : Progress(session: session, mode: mode, title: title)
     defer { progress.finish() }
@@ -117,7 +117,7 @@ struct ComposeCall {
   }
 
   /// Returns whether the boolean environment variable `name` is true.
-  func isOn(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isOn(name) }
+  func isEnvironmentFlagSet(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isOn(name) }
 
   /// The value of `--timeout`, in seconds to wait for a container to stop, or nil if not given.
   var timeout: String? { flags.isSet("timeout") ? flags.text("timeout") : nil }

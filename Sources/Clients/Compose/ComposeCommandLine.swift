@@ -16,7 +16,7 @@ public enum ComposeCommandLine {
   public static let version = "2.40.3"
 
   /// How the command was called.
-  public enum Form: Sendable {
+  public enum InvocationStyle: Sendable {
     /// As `docker compose`.
     case plugin
     /// As `docker-compose`, with the output of version 1.29 where that differs.
@@ -29,12 +29,12 @@ public enum ComposeCommandLine {
   }
 
   /// Runs a command line, given without the program name, and returns its exit status.
-  public static func run(_ arguments: [String], as form: Form, in host: any CLIHost) -> Int32 {
+  public static func run(_ arguments: [String], as form: InvocationStyle, in host: any CLIHost) -> Int32 {
     run(arguments, as: form, in: Session(host: host, globals: GlobalOptions()))
   }
 
-  private static func run(_ arguments: [String], as form: Form, in session: Session) -> Int32 {
-    do throws(Failure) {
+  private static func run(_ arguments: [String], as form: InvocationStyle, in session: Session) -> Int32 {
+    do throws(CLIError) {
       try dispatch(arguments, form, session)
       return 0
     } catch {
@@ -43,7 +43,7 @@ public enum ComposeCommandLine {
     }
   }
 
-  private static func dispatch(_ words: [String], _ form: Form, _ session: Session) throws(Failure) {
+  private static func dispatch(_ words: [String], _ form: InvocationStyle, _ session: Session) throws(CLIError) {
     let parser = CommandParser(options: ComposeTree.globalOptions, endsAtArgument: true, host: session.host)
     guard case .parsed(let flags, let rest) = try parsed(words, by: parser) else {
       return session.write(ComposeTree.help(in: session))
@@ -57,38 +57,38 @@ public enum ComposeCommandLine {
     guard let name = words.first, name != "--help" else { return session.write(ComposeTree.help(in: session)) }
     guard let command = ComposeTree.commands.first(where: { $0.name == name }) else {
       session.write(ComposeTree.help(in: session))
-      throw Failure("unknown docker command: \("compose \(name)".goQuoted)")
+      throw CLIError("unknown docker command: \("compose \(name)".goQuoted)")
     }
     try run(command, Array(words.dropFirst()), flags, form, session)
   }
 
   private static func run(
-    _ command: ComposeCommand, _ words: [String], _ globals: Flags, _ form: Form, _ session: Session
-  ) throws(Failure) {
+    _ command: ComposeCommand, _ words: [String], _ globals: Flags, _ form: InvocationStyle, _ session: Session
+  ) throws(CLIError) {
     let options = command.options(for: session)
     let parser = CommandParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
     guard case .parsed(let flags, let arguments) = try parsed(words, by: parser) else {
       return session.write(command.help(in: session))
     }
-    if flags.isOn("dry-run") { throw Failure("the built-in docker compose has no dry run") }
+    if flags.isOn("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
     if arguments.count < command.minimum {
-      throw Failure("requires at least \(command.minimum) arg(s), only received \(arguments.count)")
+      throw CLIError("requires at least \(command.minimum) arg(s), only received \(arguments.count)")
     }
-    let call = try ComposeCall(command.name, session, globals, flags, arguments, form)
+    let call = try ComposeInvocation(command.name, session, globals, flags, arguments, form)
     if form == .standalone, let legacy = command.legacy { return try legacy(call) }
     try command.run(call)
   }
 
-  private static func parsed(_ words: [String], by parser: CommandParser) throws(Failure) -> CommandParser.Outcome {
+  private static func parsed(_ words: [String], by parser: CommandParser) throws(CLIError) -> CommandParser.Outcome {
     do throws(FlagTrouble) { return try parser.parse(words) } catch { throw error.failure }
   }
 }
 
 extension ComposeCommandLine {
   /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
-  package static func services(of file: String, project: String, in host: any CLIHost) throws(Failure) -> [JSON.Field] {
+  package static func services(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field] {
     let session = Session(host: host, globals: GlobalOptions())
-    let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, Notices(session))
+    let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, WarningPrinter(session))
     let services = try loader.load().services
     return try (loader.model()["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }

@@ -52,7 +52,7 @@ public protocol CLIHost: AnyObject {
   ) throws(EngineUnreachable) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
   /// A host that cannot do both concurrently sends all of its input first.
-  func converse(with stream: any EngineStream)
+  func relayTerminal(with stream: any EngineStream)
   /// Copies standard input to `stream` until EOF. A host that can do so in the background returns at once.
   func sendInput(to stream: any EngineStream)
   /// Whether the user has pressed ^C since the command began.
@@ -75,9 +75,9 @@ extension CLIHost {
   public func linkTarget(_ path: String) -> String? { nil }
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
-  package func contents(of path: String) throws(Failure) -> [UInt8] {
+  package func contents(of path: String) throws(CLIError) -> [UInt8] {
     do throws(FileTrouble) { return try readFile(absolute(path)) } catch {
-      throw Failure("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
+      throw CLIError("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
     }
   }
 
@@ -98,7 +98,7 @@ extension CLIHost {
   }
 
   /// Sends all of standard input, then prints the stream's output.
-  public func converse(with stream: any EngineStream) {
+  public func relayTerminal(with stream: any EngineStream) {
     sendInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }
   }

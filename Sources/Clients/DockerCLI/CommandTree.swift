@@ -72,7 +72,7 @@ enum CommandTree {
 
   /// Returns the text of `docker --help`, with the commands grouped into sections.
   static func rootHelp(in session: Session) -> String {
-    let standing = session.engine().standing
+    let standing = session.engine().swarmStatus
     let column = max(11, root.children.map { $0.name.count + 1 }.max() ?? 0)
     // An asterisk marks a plugin command.
     let plugins = session.plugins.map { Command(use: $0.name + "*", short: $0.summary) }

@@ -15,7 +15,7 @@ public enum DockerCommandLine {
   /// Runs a command line, given without the program name, and returns its exit status. `plugins` adds commands such as
   /// `compose`.
   public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerPlugin] = []) -> Int32 {
-    do throws(Failure) {
+    do throws(CLIError) {
       try dispatch(arguments, in: host, plugins)
       return 0
     } catch {
@@ -26,7 +26,7 @@ public enum DockerCommandLine {
 
   private static func dispatch(
     _ words: [String], in host: any CLIHost, _ plugins: [DockerPlugin]
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let root = CommandTree.root
     let parser = CommandParser(
       options: CommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
@@ -34,7 +34,7 @@ public enum DockerCommandLine {
     do throws(FlagTrouble) {
       outcome = try parser.parse(words)
     } catch {
-      throw Failure(
+      throw CLIError(
         "\(error.reason)\n\nUsage:  \(root.useLine("docker"))\n\nRun 'docker --help' for more information", status: 125)
     }
     guard case .parsed(let flags, let rest) = outcome else {
@@ -45,13 +45,13 @@ public enum DockerCommandLine {
     }
     let level = flags.text("log-level")
     guard ["panic", "fatal", "error", "warn", "warning", "info", "debug", "trace"].contains(level) else {
-      throw Failure("Unable to parse logging level: \(level)")
+      throw CLIError("Unable to parse logging level: \(level)")
     }
     if flags.list("host").count > 1 {
-      throw Failure("Failed to initialize: unable to resolve docker endpoint: specify only one -H")
+      throw CLIError("Failed to initialize: unable to resolve docker endpoint: specify only one -H")
     }
     if let host = flags.list("host").first, !host.isEmpty, !flags.text("context").isEmpty {
-      throw Failure("conflicting options: cannot specify both --host and --context")
+      throw CLIError("conflicting options: cannot specify both --host and --context")
     }
     let globals = GlobalOptions(
       host: flags.list("host").first, context: flags.given("context"), configFolder: flags.given("config"),
@@ -64,12 +64,12 @@ public enum DockerCommandLine {
     if first == "help" { return try help(on: Array(rest.dropFirst()), in: session) }
     let plugin = plugins.first { $0.name == first }
     guard let command = root.child(first) ?? plugin.map({ Command(use: $0.name, short: $0.summary) }) else {
-      throw Failure("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
+      throw CLIError("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
     }
     // A missing context is reported before anything else, except by `docker context` itself.
     if first != "context", let name = session.missingContext {
       let path = ContextStore(session: session).path(of: name)
-      throw Failure(
+      throw CLIError(
         "Failed to initialize: unable to resolve docker endpoint: context \(name.goQuoted): context not found: open"
           + " \(path): no such file or directory")
     }
@@ -81,7 +81,7 @@ public enum DockerCommandLine {
   /// Handles `docker --help`, and `docker --help ps`, which prints the help of `ps`.
   private static func rootHelp(
     _ outcome: CommandParser.Outcome, _ host: any CLIHost, _ plugins: [DockerPlugin]
-  ) throws(Failure) {
+  ) throws(CLIError) {
     guard case .help(let isShort, let words) = outcome else { return }
     let session = Session(host: host, globals: GlobalOptions(), plugins: plugins)
     if let plugin = plugins.first(where: { $0.name == words.first }) {
@@ -94,14 +94,14 @@ public enum DockerCommandLine {
     if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host) }
   }
 
-  private static func run(_ plugin: DockerPlugin, _ words: [String], in session: Session) throws(Failure) {
+  private static func run(_ plugin: DockerPlugin, _ words: [String], in session: Session) throws(CLIError) {
     let status = plugin.run(words, session)
-    if status != 0 { throw Failure("", status: status) }
+    if status != 0 { throw CLIError("", status: status) }
   }
 
   private static func run(
     _ command: Command, path: String, _ words: [String], in session: Session
-  ) throws(Failure) {
+  ) throws(CLIError) {
     if command.needsExperimentalEngine { return try refuseExperimental(command, path: path, words, in: session) }
     if let (child, rest) = command.child(calledBy: words) {
       return try run(child, path: "\(path) \(child.name)", rest, in: session)
@@ -113,7 +113,7 @@ public enum DockerCommandLine {
     do throws(FlagTrouble) {
       outcome = try parser.parse(words)
     } catch {
-      throw Failure("\(error.reason)\n\n\(usage)\n\nRun '\(path) --help' for more information", status: 125)
+      throw CLIError("\(error.reason)\n\n\(usage)\n\nRun '\(path) --help' for more information", status: 125)
     }
     guard case .parsed(let flags, let arguments) = outcome else {
       if case .help(byShorthand: true, _) = outcome {
@@ -127,14 +127,14 @@ public enum DockerCommandLine {
     guard let body = command.run else {
       if let word = arguments.first {
         let options = command.options.isEmpty ? "" : " [OPTIONS]"
-        throw Failure(
+        throw CLIError(
           "docker: unknown command: \(path) \(word)\n\nUsage:  \(path)\(options)\n\n"
             + "Run '\(path) --help' for more information")
       }
       return write(session.help(on: command, path: path), to: .error, session.host)
     }
-    if let (complaint, hint) = command.arity.complaint(arguments.count) {
-      throw Failure("docker: '\(path)' \(complaint)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
+    if let (complaint, hint) = command.arity.countError(arguments.count) {
+      throw CLIError("docker: '\(path)' \(complaint)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
     }
     try body(Invocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
@@ -142,16 +142,16 @@ public enum DockerCommandLine {
   /// Reports that a command requires an engine with experimental features, whatever its arguments.
   private static func refuseExperimental(
     _ command: Command, path: String, _ words: [String], in session: Session
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let child = words.first { !$0.hasPrefix("-") }.flatMap { command.child($0) }
     let name = child.map { "\(path) \($0.name)" } ?? path
     let text = "\(name) is only supported on a Docker daemon with experimental features enabled"
     if words.contains("--help") { return session.print(text) }
-    throw Failure(text)
+    throw CLIError(text)
   }
 
   /// Handles `docker help COMMAND...`.
-  private static func help(on words: [String], in session: Session) throws(Failure) {
+  private static func help(on words: [String], in session: Session) throws(CLIError) {
     var command = CommandTree.root
     var path = "docker"
     if words == ["help"] {
@@ -162,7 +162,7 @@ public enum DockerCommandLine {
     }
     for (place, word) in words.enumerated() {
       guard let child = command.child(word) else {
-        throw Failure("unknown help topic: \(words[place...].joined(separator: " "))")
+        throw CLIError("unknown help topic: \(words[place...].joined(separator: " "))")
       }
       command = child
       path += " " + child.name

@@ -24,7 +24,7 @@ public enum MachineCommandLine {
     _ arguments: [String], calledAs program: String = "docker-machine", engine: String?,
     door: @escaping (String) -> String? = { _ in nil }, in host: any CLIHost
   ) -> Int32 {
-    do throws(Failure) {
+    do throws(CLIError) {
       try dispatch(arguments, program, engine, door, host)
       return 0
     } catch {
@@ -35,24 +35,24 @@ public enum MachineCommandLine {
 
   private static func dispatch(
     _ words: [String], _ program: String, _ engine: String?, _ door: @escaping (String) -> String?, _ host: any CLIHost
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
     let help = MachineHelp.text(program: name, in: host)
     let flags: MachineFlags
     let rest: [String]
-    do throws(FlagReader.Trouble) {
-      (flags, rest) = try FlagReader(flags: MachineSession.flags(in: host), environment: host.environment).read(words)
+    do throws(GoFlagParser.UsageError) {
+      (flags, rest) = try GoFlagParser(flags: MachineSession.flags(in: host), environment: host.environment).parse(words)
     } catch {
       write((error.isTwice ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
-      throw Failure(error.reason, status: 0)
+      throw CLIError(error.reason, status: 0)
     }
     if flags.isOn("help") { return write(help) }
     let version = "\(name) version \(MachineHelp.version)\n"
     if flags.isOn("version") { return write(version) }
     guard let verb = rest.first else { return write(help) }
     let unknown = { (word: String) in
-      Failure("\(name): '\(word)' is not a \(name) command. See '\(program) --help'.")
+      CLIError("\(name): '\(word)' is not a \(name) command. See '\(program) --help'.")
     }
     if verb == "help" || verb == "h" {
       guard let topic = rest.dropFirst().first else { return write(help) }
@@ -66,22 +66,22 @@ public enum MachineCommandLine {
   }
 
   /// Parses a command's flags and runs the command.
-  static func run(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(Failure) {
+  static func run(_ command: MachineCommand, _ words: [String], in session: MachineSession) throws(CLIError) {
     if command.takesWordsAsTheyAre {
       return try command.run(
-        MachineCall(session: session, command: command, flags: MachineFlags(), arguments: words))
+        MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: words))
     }
     let flags: MachineFlags
     let arguments: [String]
-    do throws(FlagReader.Trouble) {
-      let reader = FlagReader(flags: command.flags + [MachineSession.help], environment: session.host.environment)
-      (flags, arguments) = try reader.readAnywhere(words)
+    do throws(GoFlagParser.UsageError) {
+      let reader = GoFlagParser(flags: command.flags + [MachineSession.help], environment: session.host.environment)
+      (flags, arguments) = try reader.parseInterspersed(words)
     } catch {
       session.write((error.isTwice ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelp.text(of: command))
       // The real docker-machine exits with status 0 after a flag error.
-      throw Failure(error.reason, status: 0)
+      throw CLIError(error.reason, status: 0)
     }
     if flags.isOn("help") { return session.write(MachineHelp.text(of: command)) }
-    try command.run(MachineCall(session: session, command: command, flags: flags, arguments: arguments))
+    try command.run(MachineInvocation(session: session, command: command, flags: flags, arguments: arguments))
   }
 }

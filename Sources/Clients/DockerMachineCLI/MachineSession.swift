@@ -49,8 +49,8 @@ final class MachineSession {
   }
 
   /// The lab's machines. The first access pings the engine.
-  private(set) lazy var inventory = Inventory(
-    engine: EngineCalls(address: address, host: host), store: store, door: door)
+  private(set) lazy var inventory = MachineInventory(
+    engine: SimpleEngineClient(address: address, host: host), store: store, door: door)
 
   /// The name that the program was called by, for hints.
   var program: String { line[0] }
@@ -60,22 +60,22 @@ final class MachineSession {
   /// Writes a line to standard output.
   func print(_ line: String) { write(line + "\n") }
   /// Writes a progress message.
-  func say(_ line: String) { host.write(Array((line + "\n").utf8), to: messages) }
+  func log(_ line: String) { host.write(Array((line + "\n").utf8), to: messages) }
   /// Writes a driver's progress messages, each prefixed with the machine's name.
-  func say(_ lines: [String], of machine: String) { for line in lines { say("(\(machine)) \(line)") } }
+  func log(_ lines: [String], of machine: String) { for line in lines { log("(\(machine)) \(line)") } }
   /// Writes a line to standard error.
   func complain(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
   /// Prompts on standard output and returns true if the answer begins with `y`.
   ///
   /// Throws the error messages of Go's `fmt.Scanln` if there is no answer.
-  func confirms(_ question: String) throws(Failure) -> Bool {
+  func confirms(_ question: String) throws(CLIError) -> Bool {
     write(question + " (y/n): ")
     var bytes: [UInt8] = []
     while !bytes.contains(UInt8(ascii: "\n")), let more = host.readInput() { bytes += more }
-    if bytes.isEmpty { throw Failure("EOF") }
+    if bytes.isEmpty { throw CLIError("EOF") }
     let answer = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self).trimmed()
-    if answer.isEmpty { throw Failure("unexpected newline") }
+    if answer.isEmpty { throw CLIError("unexpected newline") }
     return answer.lowercased().hasPrefix("y")
   }
 }

@@ -8,12 +8,12 @@ extension BlockingClient {
     host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
   ) throws(EngineUnreachable) {
     let endpoint = try SocketEndpoint(EngineAddress(host), credentials: credentials, verifying: verifying)
-    let waiter = WallWaiter(observer: observer)
+    let waiter = WallClockWaiter(observer: observer)
     self.init(waiter) { request throws(EngineUnreachable) in try endpoint.open(request, waking: waiter.wakeup) }
   }
 }
 
-private final class WallWaiter: Waiter {
+private final class WallClockWaiter: Waiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
   /// How long the client has slept since the observer was last notified.

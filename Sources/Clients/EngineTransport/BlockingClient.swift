@@ -15,13 +15,13 @@ package final class BlockingClient: EngineClient {
   package func sleep(_ duration: Duration) { waiter.sleep(duration) }
 
   package func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse {
-    try BlockingStream(begin(request), waiter).whole()
+    try BlockingStream(begin(request), waiter).readWholeResponse()
   }
 
   package func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>] {
     let exchanges = requests.map { request in Result { () throws(EngineUnreachable) in try begin(request) } }
     return exchanges.map { exchange in
-      Result { () throws(EngineUnreachable) in try BlockingStream(exchange.get(), waiter).whole() }
+      Result { () throws(EngineUnreachable) in try BlockingStream(exchange.get(), waiter).readWholeResponse() }
     }
   }
 
@@ -48,7 +48,7 @@ private final class BlockingStream: EngineStream {
 
   deinit { exchange.close() }
 
-  func whole() throws(EngineUnreachable) -> EngineResponse {
+  func readWholeResponse() throws(EngineUnreachable) -> EngineResponse {
     var response = head
     while let more = read() { response.body += more }
     try exchange.end?.get()

@@ -57,16 +57,16 @@ package final class SocketEndpoint: @unchecked Sendable {
     return SocketExchange(request, to: self, waking: wakeup)
   }
 
-  func takeIdle() -> ClientConnection? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
+  func takeIdleConnection() -> ClientConnection? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
 
-  func keep(_ connection: ClientConnection) {
+  func keepForReuse(_ connection: ClientConnection) {
     idle?.channel.close(promise: nil)
     idle = connection
   }
 
   func connect(then use: @escaping (Result<ClientConnection, EngineUnreachable>) -> Void) {
-    dial().assumeIsolated().flatMap { [self] in greet($0) }.flatMapThrowing { try ClientConnection($0) }
-      .whenComplete { [self] in use($0.mapError(describe)) }
+    dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing { try ClientConnection($0) }
+      .whenComplete { [self] in use($0.mapError(unreachableError)) }
   }
 
   private func dial() -> EventLoopFuture<any Channel> {
@@ -92,7 +92,7 @@ package final class SocketEndpoint: @unchecked Sendable {
     }
   }
 
-  private func greet(_ channel: any Channel) -> EventLoopFuture<any Channel> {
+  private func startTLSIfNeeded(_ channel: any Channel) -> EventLoopFuture<any Channel> {
     guard let tls, case .tcp(let host, _) = address else { return Self.loop.makeSucceededFuture(channel) }
     let handshake = Self.loop.makePromise(of: Void.self)
     do {
@@ -102,7 +102,7 @@ package final class SocketEndpoint: @unchecked Sendable {
     return handshake.futureResult.map { channel }
   }
 
-  private func describe(_ error: any Error) -> EngineUnreachable {
+  private func unreachableError(_ error: any Error) -> EngineUnreachable {
     if let error = error as? TLSError { return EngineUnreachable(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
     let words: String =
@@ -126,13 +126,13 @@ private final class CommandErrorHandler: ChannelInboundHandler {
   init(errors: Int32) { self.errors = errors }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .inputClosed? = event as? ChannelEvent, let words = lastWords() { context.fireErrorCaught(words) }
+    if case .inputClosed? = event as? ChannelEvent, let words = lastStandardErrorLine() { context.fireErrorCaught(words) }
     context.fireUserInboundEventTriggered(event)
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(lastWords() ?? error) }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(lastStandardErrorLine() ?? error) }
 
-  private func lastWords() -> EngineUnreachable? {
+  private func lastStandardErrorLine() -> EngineUnreachable? {
     let text = String(decoding: (try? Files.readSome(errors)) ?? [], as: UTF8.self)
     return text.split(whereSeparator: \.isNewline).last.map { EngineUnreachable(reason: String($0)) }
   }

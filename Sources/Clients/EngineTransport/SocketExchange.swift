@@ -27,7 +27,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   init(_ request: EngineRequest, to endpoint: SocketEndpoint, waking wakeup: BinarySemaphore) {
     (self.endpoint, self.wakeup) = (endpoint, wakeup)
     SocketEndpoint.loop.execute { [self] in
-      guard let kept = endpoint.takeIdle() else { return connect(for: request) }
+      guard let kept = endpoint.takeIdleConnection() else { return connect(for: request) }
       retry = request
       send(request, on: kept)
     }
@@ -47,7 +47,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   func write(_ bytes: [UInt8]) {
     state.withLockedValue { $0.unsent += bytes.count }
     onChannel { [self] channel in
-      channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in self.change { $0.unsent -= bytes.count } }
+      channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in self.updateStateAndWake { $0.unsent -= bytes.count } }
     }
   }
 
@@ -58,7 +58,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   }
 
   func close() {
-    change { $0.end = $0.end ?? .failure(EngineUnreachable(reason: "context canceled")) }
+    updateStateAndWake { $0.end = $0.end ?? .failure(EngineUnreachable(reason: "context canceled")) }
     onChannel { $0.close(promise: nil) }
   }
 
@@ -66,7 +66,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     SocketEndpoint.loop.execute { [self] in if let connection { body(connection.channel) } }
   }
 
-  private func change(_ body: (inout State) -> Void) {
+  private func updateStateAndWake(_ body: (inout State) -> Void) {
     state.withLockedValue(body)
     wakeup.signal()
   }
@@ -87,7 +87,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     (self.connection, connection.exchange) = (connection, self)
     connection.http.onHead = { [weak self] head in
       self?.retry = nil
-      self?.change { $0.head = head }
+      self?.updateStateAndWake { $0.head = head }
     }
     connection.http.onEnd = { [weak self] in self?.finish(.success(()), keepingConnection: $0) }
     connection.http.send(request, host: endpoint.address.hostHeader)
@@ -95,7 +95,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
 
   func receive(_ bytes: ByteBuffer) {
     var isFull = false
-    change {
+    updateStateAndWake {
       $0.bytes.append(contentsOf: bytes.readableBytesView)
       isFull = $0.bytes.count > Self.window
     }
@@ -106,11 +106,11 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     if let connection = connection.take() {
       connection.exchange = nil
       _ = connection.channel.setOption(.autoRead, value: true)
-      if keepingConnection { endpoint.keep(connection) } else { connection.channel.close(promise: nil) }
+      if keepingConnection { endpoint.keepForReuse(connection) } else { connection.channel.close(promise: nil) }
     }
     // The server may have closed the reused connection while it was idle, so the request is retried on a new one.
     if let request = retry.take(), end == nil { return connect(for: request) }
-    change { $0.end = $0.end ?? result }
+    updateStateAndWake { $0.end = $0.end ?? result }
   }
 }
 

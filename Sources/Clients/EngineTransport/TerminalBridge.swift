@@ -13,7 +13,7 @@ import OSSupport
 /// either side may send at any time.
 public enum TerminalBridge {
   /// Relays input and output until the stream closes, then restores the terminal's settings.
-  public static func join(_ stream: any EngineStream) {
+  public static func relay(_ stream: any EngineStream) {
     var before = termios()
     let isTerminal = tcgetattr(0, &before) == 0
     if isTerminal {

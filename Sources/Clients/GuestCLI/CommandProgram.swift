@@ -18,14 +18,14 @@ struct CommandProgram: NetProgram {
   private let command: ExternalCommand
   private let hasTerminal: Bool
   /// The replies that the command has received so far, in the order of its requests.
-  private var replies: [Told] = []
+  private var replies: [CommandReply] = []
   /// The request that the command is blocked on.
-  private var wanted: Want?
+  private var wanted: BlockingRequest?
   /// The number of the command's actions that have already been posted.
-  private var done = 0
+  private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
-  private var streams: [Int: Inflow] = [:]
-  private var input = Inflow()
+  private var streams: [Int: ReceiveBuffer] = [:]
+  private var input = ReceiveBuffer()
   private var isReadingInput = false
   /// The number of replies that the command had received when ^C was pressed.
   private var interruption: Int?
@@ -49,9 +49,9 @@ struct CommandProgram: NetProgram {
       case .answer?, .head?: replies.append(.response(response))
       default: return
       }
-    case .received(let socket, let bytes): streams[socket.number, default: Inflow()].take(bytes)
-    case .finished(let socket), .reset(let socket): streams[socket.number, default: Inflow()].hasEnded = true
-    case .input(let bytes): input.take(bytes)
+    case .received(let socket, let bytes): streams[socket.number, default: ReceiveBuffer()].append(bytes)
+    case .finished(let socket), .reset(let socket): streams[socket.number, default: ReceiveBuffer()].hasEnded = true
+    case .input(let bytes): input.append(bytes)
     case .inputEnded: input.hasEnded = true
     case .signal:
       interruption = interruption ?? replies.count
@@ -63,24 +63,24 @@ struct CommandProgram: NetProgram {
       }
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
-    if case .bytes(let stream)? = wanted, replies.count == answered {
-      guard let more = streams[stream]?.next() else { return }
+    if case .bytes(let stream)? = wanted, replies.count == replyCountWhenBlocked {
+      guard let more = streams[stream]?.nextReply() else { return }
       replies.append(more)
-    } else if case .input? = wanted, replies.count == answered {
-      guard let more = input.next() else { return }
+    } else if case .input? = wanted, replies.count == replyCountWhenBlocked {
+      guard let more = input.nextReply() else { return }
       replies.append(more)
     }
-    if replies.count > answered { advance(in: place, at: now, into: &out) }
+    if replies.count > replyCountWhenBlocked { advance(in: place, at: now, into: &out) }
   }
 
   /// The number of replies that the command had received when it last blocked.
-  private var answered = 0
+  private var replyCountWhenBlocked = 0
 
   /// Runs the command with all replies so far, until it exits or blocks on a new request.
-  private mutating func resumed(in place: NetPlace, at now: Instant) -> ReplayingCLIHost {
+  private mutating func runUntilBlocked(in place: NetPlace, at now: Instant) -> ReplayingCLIHost {
     let date = Epoch.fixed.date(now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
-    if let thread, thread.host.replies.count == answered {
+    if let thread, thread.host.replies.count == replyCountWhenBlocked {
       (thread.host.replies, thread.host.streams, thread.host.interruption) = (replies, streams, interruption)
       (thread.host.place, thread.host.date) = (place, date)
       thread.goOn()
@@ -99,11 +99,11 @@ struct CommandProgram: NetProgram {
   private mutating func advance(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
     while true {
       nextDeadline = nil
-      let host = resumed(in: place, at: now)
+      let host = runUntilBlocked(in: place, at: now)
       (replies, streams) = (host.replies, host.streams)
-      for order in host.orders.dropFirst(done) { out.post(order) }
-      done = max(done, host.orders.count)
-      (wanted, answered) = (host.wanted, replies.count)
+      for order in host.orders.dropFirst(postedActionCount) { out.post(order) }
+      postedActionCount = max(postedActionCount, host.orders.count)
+      (wanted, replyCountWhenBlocked) = (host.wanted, replies.count)
       switch host.wanted {
       case nil:
         thread = nil
@@ -114,12 +114,12 @@ struct CommandProgram: NetProgram {
         nextDeadline = now + span
         return
       case .bytes(let stream):
-        guard let more = streams[stream]?.next() else { return }
+        guard let more = streams[stream]?.nextReply() else { return }
         replies.append(more)
       case .input:
         if !isReadingInput { out.post(.readInput) }
         isReadingInput = true
-        guard let more = input.next() else { return }
+        guard let more = input.nextReply() else { return }
         replies.append(more)
       }
     }
@@ -135,11 +135,11 @@ extension SocketNumber {
 }
 
 /// A buffer of received bytes that have not been read yet.
-struct Inflow: Sendable {
+struct ReceiveBuffer: Sendable {
   private var bytes: [UInt8] = []
   var hasEnded = false
 
-  mutating func take(_ more: [UInt8]) { bytes += more }
+  mutating func append(_ more: [UInt8]) { bytes += more }
 
   /// Removes and returns the buffered bytes, which may be none. Returns nil at the end of the stream.
   mutating func takeAll() -> [UInt8]? {
@@ -149,7 +149,7 @@ struct Inflow: Sendable {
   }
 
   /// Returns the reply to a blocking read, or nil if the reader has to wait.
-  mutating func next() -> Told? {
+  mutating func nextReply() -> CommandReply? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
     return .bytes(bytes)
@@ -157,7 +157,7 @@ struct Inflow: Sendable {
 }
 
 /// A recorded reply to one of a command's requests.
-enum Told: Sendable {
+enum CommandReply: Sendable {
   /// An engine's response, or just its head; nil if the engine is unreachable.
   case response(EngineResponse?)
   /// Bytes that were read; nil at the end of a stream, or for a missing file.
@@ -171,7 +171,7 @@ enum Told: Sendable {
 }
 
 /// A request that a command is blocked on.
-enum Want: Sendable {
+enum BlockingRequest: Sendable {
   case answer(EngineRequest, Int)
   case head(EngineRequest, Int)
   case bytes(Int)

@@ -6,12 +6,12 @@ import OSSupport
 /// command run strictly in turn, so the order is deterministic. On deinit the command is abandoned and runs to its end.
 final class CommandThread: @unchecked Sendable {
   let host: ReplayingCLIHost
-  private let handoff: Turns
+  private let handoff: ThreadHandoff
 
   /// Starts the command's thread, suspended until the first `resume()`.
   init(_ host: ReplayingCLIHost, _ body: @escaping () -> Int32) {
     self.host = host
-    let handoff = Turns()
+    let handoff = ThreadHandoff()
     self.handoff = handoff
     host.handoff = handoff
     startThread { [unowned host] in
@@ -36,7 +36,7 @@ final class CommandThread: @unchecked Sendable {
 }
 
 /// Hands control back and forth between the simulation and a command's thread, so that only one runs at a time.
-final class Turns: Sendable {
+final class ThreadHandoff: Sendable {
   enum Side {
     case world
     case command

@@ -8,20 +8,20 @@ import SimSockets
 /// run out. An abandoned command gets no replies, so that it terminates, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
-  var replies: [Told]
+  var replies: [CommandReply]
   /// The request that the command is blocked on; nil while it runs and after it exits.
-  private(set) var wanted: Want?
+  private(set) var wanted: BlockingRequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
   /// Whether the command will receive no further replies.
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
-  var handoff = Turns()
+  var handoff = ThreadHandoff()
   /// The actions that the command has performed, in order.
   private(set) var orders: [NetOrder] = []
 
   /// Bytes received on each socket that the command has not read yet.
-  var streams: [Int: Inflow]
+  var streams: [Int: ReceiveBuffer]
   /// The command's view of its machine, the current time, and the number of replies received before ^C was pressed.
   var place: NetPlace
   var date: Timestamp
@@ -29,12 +29,12 @@ final class ReplayingCLIHost: CLIHost {
 
   private let command: ExternalCommand
   private let hasTerminal: Bool
-  private var heard = 0
+  private var replayPosition = 0
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ place: NetPlace, replies: [Told], interruption: Int?, hasTerminal: Bool,
-    date: Timestamp, streams: [Int: Inflow]
+    _ command: ExternalCommand, _ place: NetPlace, replies: [CommandReply], interruption: Int?, hasTerminal: Bool,
+    date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {
     self.streams = streams
     (self.command, self.place, self.replies, self.interruption) = (command, place, replies, interruption)
@@ -44,34 +44,34 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: Replies
 
   /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
-  fileprivate func hear(_ want: @autoclosure () -> Want) -> Told? {
-    while heard == replies.count && !isAbandoned {
+  fileprivate func awaitReply(_ want: @autoclosure () -> BlockingRequest) -> CommandReply? {
+    while replayPosition == replies.count && !isAbandoned {
       wanted = want()
       handoff.pass(to: .world)
       handoff.await(.command)
       wanted = nil
     }
     if isAbandoned { return nil }
-    heard += 1
-    return replies[heard - 1]
+    replayPosition += 1
+    return replies[replayPosition - 1]
   }
 
   /// Returns the result of a non-blocking lookup. The first result is recorded, so that replays see the same value.
-  fileprivate func look(_ find: () -> Told) -> Told? {
+  fileprivate func recordedLookup(_ find: () -> CommandReply) -> CommandReply? {
     if isAbandoned { return nil }
-    if heard == replies.count { replies.append(find()) }
-    heard += 1
-    return replies[heard - 1]
+    if replayPosition == replies.count { replies.append(find()) }
+    replayPosition += 1
+    return replies[replayPosition - 1]
   }
 
   /// Returns the bytes received on a socket so far, without blocking.
-  fileprivate func arrived(on socket: Int) -> [UInt8]? {
-    let found = look { .bytes(streams[socket, default: Inflow()].takeAll()) }
+  fileprivate func availableBytes(on socket: Int) -> [UInt8]? {
+    let found = recordedLookup { .bytes(streams[socket, default: ReceiveBuffer()].takeAll()) }
     if case .bytes(let bytes)? = found { return bytes }
     return nil
   }
 
-  fileprivate func order(_ order: NetOrder) { if !isAbandoned { orders.append(order) } }
+  fileprivate func recordAction(_ order: NetOrder) { if !isAbandoned { orders.append(order) } }
 
   fileprivate func nextSocket() -> Int {
     lastSocket += 1
@@ -80,24 +80,24 @@ final class ReplayingCLIHost: CLIHost {
 
   // MARK: CLIHost
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) { order(.write(stream == .error ? .error : .output, bytes)) }
+  func write(_ bytes: [UInt8], to stream: CLIStream) { recordAction(.write(stream == .error ? .error : .output, bytes)) }
 
-  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = hear(.input) { bytes } else { nil } }
+  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(.input) { bytes } else { nil } }
 
   func isTerminal(_ stream: CLIStream) -> Bool { hasTerminal }
   var terminalSize: (columns: Int, rows: Int)? { hasTerminal ? (80, 24) : nil }
-  var isInterrupted: Bool { isAbandoned || interruption.map { heard > $0 } ?? false }
+  var isInterrupted: Bool { isAbandoned || interruption.map { replayPosition > $0 } ?? false }
   var workingDirectory: String { command.directory }
   func environment(_ name: String) -> String? { command.environment[name] }
 
   func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
-    guard case .bytes(let bytes?)? = look({ .bytes(place.read(absolute(path))) }) else {
+    guard case .bytes(let bytes?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) else {
       throw FileTrouble(reason: isFolder(path) ? "is a directory" : "no such file or directory")
     }
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { order(.save(path: absolute(path), bytes)) }
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { recordAction(.save(path: absolute(path), bytes)) }
   func makeFolder(_ path: String) throws(FileTrouble) {}
   func mode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
@@ -107,7 +107,7 @@ final class ReplayingCLIHost: CLIHost {
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }
-    if case .bytes(_?)? = look({ .bytes(place.read(absolute(path))) }) { return true }
+    if case .bytes(_?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) { return true }
     return false
   }
 
@@ -115,7 +115,7 @@ final class ReplayingCLIHost: CLIHost {
   func list(_ folder: String) -> [String] { names(in: folder) ?? [] }
 
   private func names(in folder: String) -> [String]? {
-    if case .names(let names)? = look({ .names(place.list(absolute(folder))) }) { names } else { nil }
+    if case .names(let names)? = recordedLookup({ .names(place.list(absolute(folder))) }) { names } else { nil }
   }
 
   private func absolute(_ path: String) -> String { FileTree.absolute(path, from: command.directory) }
@@ -127,33 +127,33 @@ final class ReplayingCLIHost: CLIHost {
     return ReplayingClient(self)
   }
 
-  fileprivate var now: Timestamp { if case .date(let date)? = look({ .date(date) }) { date } else { date } }
+  fileprivate var now: Timestamp { if case .date(let date)? = recordedLookup({ .date(date) }) { date } else { date } }
 }
 
 /// The client through which a replayed command reaches its own machine's Docker engine.
 private final class ReplayingClient: EngineClient {
   private let host: ReplayingCLIHost
-  private static let silence = "dial unix /var/run/docker.sock: connect: no such file or directory"
+  private static let unreachableReason = "dial unix /var/run/docker.sock: connect: no such file or directory"
 
   init(_ host: ReplayingCLIHost) { self.host = host }
 
   func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse {
     let socket = host.nextSocket()
-    guard case .response(let response?)? = host.hear(.answer(request, socket)) else {
-      throw EngineUnreachable(reason: ReplayingClient.silence)
+    guard case .response(let response?)? = host.awaitReply(.answer(request, socket)) else {
+      throw EngineUnreachable(reason: ReplayingClient.unreachableReason)
     }
     return response
   }
 
   func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
     let socket = host.nextSocket()
-    guard case .response(let head?)? = host.hear(.head(request, socket)) else {
-      throw EngineUnreachable(reason: ReplayingClient.silence)
+    guard case .response(let head?)? = host.awaitReply(.head(request, socket)) else {
+      throw EngineUnreachable(reason: ReplayingClient.unreachableReason)
     }
     return ReplayingStream(host, socket, head)
   }
 
-  func sleep(_ duration: Duration) { _ = host.hear(.time(duration)) }
+  func sleep(_ duration: Duration) { _ = host.awaitReply(.time(duration)) }
   var now: Timestamp { host.now }
 }
 
@@ -166,9 +166,9 @@ private final class ReplayingStream: EngineStream {
     (self.host, self.socket, self.head) = (host, socket, head)
   }
 
-  func read() -> [UInt8]? { if case .bytes(let bytes)? = host.hear(.bytes(socket)) { bytes } else { nil } }
-  func readNow() -> [UInt8]? { host.arrived(on: socket) }
-  func write(_ bytes: [UInt8]) { host.order(.send(.own(socket), bytes)) }
-  func closeWriting() { host.order(.finish(.own(socket))) }
-  func close() { host.order(.close(.own(socket))) }
+  func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(.bytes(socket)) { bytes } else { nil } }
+  func readNow() -> [UInt8]? { host.availableBytes(on: socket) }
+  func write(_ bytes: [UInt8]) { host.recordAction(.send(.own(socket), bytes)) }
+  func closeWriting() { host.recordAction(.finish(.own(socket))) }
+  func close() { host.recordAction(.close(.own(socket))) }
 }

@@ -21,7 +21,7 @@ struct ContextVerb: ParsableCommand {
     let node = try node ?? folder.plan().nodes.first?.name
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
-    do throws(Failure) {
+    do throws(CLIError) {
       try folder.contexts.save(
         name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
     } catch {

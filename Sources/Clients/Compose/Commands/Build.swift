@@ -25,8 +25,8 @@ enum Build {
     ], legacy: LegacyBuild.run, run: run)
 
   /// Returns an image builder configured from the command's flags.
-  static func building(_ call: ComposeCall, _ project: Project) -> ImageBuilding {
-    var building = ImageBuilding(call: call, project: project)
+  static func makeBuilder(_ call: ComposeInvocation, _ project: Project) -> ServiceImageBuilder {
+    var building = ServiceImageBuilder(call: call, project: project)
     building.arguments = call.flags.list("build-arg")
     building.memory = call.flags.given("memory")
     building.hasNoCache = call.flags.isOn("no-cache")
@@ -35,15 +35,15 @@ enum Build {
     return building
   }
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     for flag in ["print", "check", "provenance", "sbom", "ssh"] where call.flags.isSet(flag) {
-      throw Failure("--\(flag) needs BuildKit, which the built-in docker compose does not have")
+      throw CLIError("--\(flag) needs BuildKit, which the built-in docker compose does not have")
     }
     let project = try call.project().enabling(call.arguments)
-    let reach: Project.Reach = call.flags.isOn("with-dependencies") ? .dependencies : .none
+    let reach: Project.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
     let names = try project.names(from: call.arguments, reaching: reach)
-    try call.showing("Building") { (progress) throws(Failure) in
-      _ = try building(call, project).build(names, progress)
+    try call.withProgress("Building") { (progress) throws(CLIError) in
+      _ = try makeBuilder(call, project).build(names, progress)
     }
     if call.flags.isOn("push") { try Push.push(try project.selecting(names, reaching: .none), call) }
   }

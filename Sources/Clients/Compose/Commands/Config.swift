@@ -32,10 +32,10 @@ enum Config {
       Option("volumes", nil, .bool, "Print the volume names, one per line."),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     for flag in ["lock-image-digests", "resolve-image-digests", "variables"] where flags.isOn(flag) {
-      throw Failure("the built-in docker compose has no --\(flag)")
+      throw CLIError("the built-in docker compose has no --\(flag)")
     }
     var options = call.options
     options.interpolates = !flags.isOn("no-interpolate")
@@ -44,23 +44,23 @@ enum Config {
     options.checksConsistency = !flags.isOn("no-consistency")
     options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
-      return try print(try ProjectLoader(options, call.session, call.notices).model().inOrder, call)
+      return try print(try ProjectLoader(options, call.session, call.notices).model().withSortedKeys, call)
     }
-    let project = try call.project(lists(flags) ? [] : call.arguments, options: options)
+    let project = try call.project(hasListingFlag(flags) ? [] : call.arguments, options: options)
     if let lines = try lines(of: project, call) {
       for line in lines { call.session.print(line) }
       return
     }
-    if options.checksConsistency { try project.checkNames() }
-    try print(try ProjectText(project: project, isJSON: flags.text("format") == "json").document(), call)
+    if options.checksConsistency { try project.checkContainerNames() }
+    try print(try ProjectDocumentWriter(project: project, isJSON: flags.text("format") == "json").document(), call)
   }
 
-  private static func lists(_ flags: Flags) -> Bool {
+  private static func hasListingFlag(_ flags: Flags) -> Bool {
     flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.isOn($0) }
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func lines(of project: Project, _ call: ComposeCall) throws(Failure) -> [String]? {
+  private static func lines(of project: Project, _ call: ComposeInvocation) throws(CLIError) -> [String]? {
     let flags = call.flags
     if flags.isOn("services") { return try project.names(from: []) }
     if flags.isOn("volumes") { return project.volumes.keys }
@@ -69,7 +69,7 @@ enum Config {
     if flags.isSet("hash") {
       let wish = flags.text("hash")
       let names = wish == "*" ? project.services.keys : wish.split(separator: ",").map(String.init).sorted()
-      return try names.map { (name) throws(Failure) in "\(name) \(try project.service(name).hash)" }
+      return try names.map { (name) throws(CLIError) in "\(name) \(try project.service(name).hash)" }
     }
     if flags.isOn("profiles") {
       let all = project.services.map { $0.value } + project.disabled.map { $0.value }
@@ -77,19 +77,19 @@ enum Config {
     }
     if flags.isOn("images") { return project.services.map { project.image(of: $0.value) } }
     if flags.isOn("environment") {
-      let environment = try ProjectPlace(call.options, call.session, call.notices).environment
+      let environment = try ProjectLocation(call.options, call.session, call.notices).environment
       return environment.fromFiles.map { "\($0.key)=\(environment[$0.key] ?? $0.value)" }
         + ["COMPOSE_PROJECT_NAME=\(project.name)"]
     }
     return nil
   }
 
-  private static func print(_ document: JSON, _ call: ComposeCall) throws(Failure) {
+  private static func print(_ document: JSON, _ call: ComposeInvocation) throws(CLIError) {
     let text: String
     switch call.flags.text("format") {
     case "", "yaml": text = YAMLWriter.text(document)
     case "json": text = document.indentedText()
-    case let other: throw Failure("unsupported format \(other.goQuoted)")
+    case let other: throw CLIError("unsupported format \(other.goQuoted)")
     }
     if call.flags.isOn("quiet") { return }
     // Escapes `$`, which would start a variable when the output is loaded again.
@@ -98,20 +98,20 @@ enum Config {
     if path.isEmpty { return call.session.write(safe) }
     do throws(FileTrouble) { try call.session.host.writeFile(call.session.host.absolute(path), Array(safe.utf8)) } catch
     {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 }
 
 /// Converts a loaded project back into a Compose document.
-struct ProjectText {
+struct ProjectDocumentWriter {
   let project: Project
   /// JSON output sorts the top-level sections by name, and has `null` where YAML omits a field.
   let isJSON: Bool
 
-  func document() throws(Failure) -> JSON {
+  func document() throws(CLIError) -> JSON {
     let writer = ModelWriter(isJSON: isJSON)
-    func table(_ entries: Table<String, JSON>, _ structure: String) throws(Failure) -> JSON {
+    func table(_ entries: Table<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
       for (key, value) in entries { fields.append(.init(key, try writer.structure(structure, value))) }
       return .object(fields)
@@ -132,10 +132,10 @@ struct ProjectText {
 
 extension JSON {
   /// The document with the fields of every object sorted by key.
-  var inOrder: JSON {
+  var withSortedKeys: JSON {
     switch self {
-    case .object: .object(sortedFields.map { Field($0.key, $0.value.inOrder) })
-    case .array(let elements): .array(elements.map(\.inOrder))
+    case .object: .object(sortedFields.map { Field($0.key, $0.value.withSortedKeys) })
+    case .array(let elements): .array(elements.map(\.withSortedKeys))
     default: self
     }
   }

@@ -16,38 +16,38 @@ enum Copy {
       Option("index", nil, .int, "Index of the container if service has multiple replicas"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let (source, target) = (call.arguments[0], call.arguments[1])
     if source.isEmpty || target.isEmpty {
-      throw Failure("\(source.isEmpty ? "source" : "destination") can not be empty")
+      throw CLIError("\(source.isEmpty ? "source" : "destination") can not be empty")
     }
     func service(_ text: String) -> (before: String, after: String)? {
       guard let parts = text.cut(":"), !text.hasPrefix("/"), !parts.before.hasPrefix(".") else { return nil }
       return parts
     }
     let (from, to) = (service(source), service(target))
-    if from != nil, to != nil { throw Failure("copying between services is not supported") }
-    guard let place = from ?? to else { throw Failure("unknown copy direction") }
+    if from != nil, to != nil { throw CLIError("copying between services is not supported") }
+    guard let place = from ?? to else { throw CLIError("unknown copy direction") }
     let number = Int(call.flags.int("index"))
     let replicas = try call.engine.replicas(
-      ReplicaQuery(
+      ComposeContainerQuery(
         project: try call.projectName().lowercased(), oneOffs: call.flags.isOn("all") ? .with : .without,
         services: [place.before], number: number)
     )
-    if replicas.isEmpty { throw Failure("no container found for service \(place.before.goQuoted)") }
-    try call.showing("Copying") { (progress) throws(Failure) in
+    if replicas.isEmpty { throw CLIError("no container found for service \(place.before.goQuoted)") }
+    try call.withProgress("Copying") { (progress) throws(CLIError) in
       // Files are copied out of the first container only, but into all of them.
       let chosen = from == nil ? replicas : Array(replicas.prefix(1))
-      func progressText(_ replica: Replica) -> String {
+      func progressText(_ replica: ComposeContainer) -> String {
         let whole = "\(replica.name):\(place.after)"
         return from == nil ? "copy \(source) to \(whole)" : "copy \(whole) to \(target)"
       }
-      for replica in chosen { progress.event(replica.name, "Copying", text: progressText(replica)) }
+      for replica in chosen { progress.report(replica.name, "Copying", text: progressText(replica)) }
       for replica in chosen {
         let whole = "\(replica.id):\(place.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
         try call.session.run(ContainerCopy.command, path: "docker cp", ["--quiet"] + ends)
-        progress.event(replica.name, "Copied", .done, text: progressText(replica))
+        progress.report(replica.name, "Copied", .done, text: progressText(replica))
       }
     }
   }

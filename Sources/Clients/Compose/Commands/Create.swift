@@ -25,15 +25,15 @@ enum CreateFlags {
   ]
 
   /// Applies `--build`, `--pull` and `--scale` to the project's services.
-  static func apply(_ call: ComposeCall, to project: inout Project) throws(Failure) {
+  static func apply(_ call: ComposeInvocation, to project: inout Project) throws(CLIError) {
     let flags = call.flags
-    if flags.isOn("build"), flags.isOn("no-build") { throw Failure("--build and --no-build are incompatible") }
+    if flags.isOn("build"), flags.isOn("no-build") { throw CLIError("--build and --no-build are incompatible") }
     if flags.isOn("force-recreate"), flags.isOn("no-recreate") {
-      throw Failure("--force-recreate and --no-recreate are incompatible")
+      throw CLIError("--force-recreate and --no-recreate are incompatible")
     }
     let policy = flags.text("pull")
     if flags.isSet("pull"), !["always", "never", "build", "missing", "if_not_present"].contains(policy) {
-      throw Failure("invalid --pull option \(policy.goQuoted)")
+      throw CLIError("invalid --pull option \(policy.goQuoted)")
     }
     for name in project.services.keys {
       if flags.isSet("pull") { project.services[name]?.set("pull_policy", .string(policy)) }
@@ -43,10 +43,10 @@ enum CreateFlags {
     }
     for text in flags.list("scale") {
       guard let (name, count) = text.cut("="), !count.contains("=") else {
-        throw Failure("invalid --scale option \(text.goQuoted). Should be SERVICE=NUM")
+        throw CLIError("invalid --scale option \(text.goQuoted). Should be SERVICE=NUM")
       }
       guard let count = Int(count) else {
-        throw Failure("strconv.Atoi: parsing \(count.goQuoted): invalid syntax")
+        throw CLIError("strconv.Atoi: parsing \(count.goQuoted): invalid syntax")
       }
       _ = try project.service(name)
       project.services[name]?.scale = count
@@ -54,7 +54,7 @@ enum CreateFlags {
   }
 
   /// Returns the options for creating containers that the flags specify.
-  static func read(_ call: ComposeCall) -> CreateOptions {
+  static func createOptions(_ call: ComposeInvocation) -> CreateOptions {
     let flags = call.flags
     let isUp = call.command == "up"
     var options = CreateOptions(services: call.arguments)
@@ -67,8 +67,8 @@ enum CreateFlags {
       if isUp, flags.isOn("always-recreate-deps") { options.recreationOfOthers = .always }
     }
     if isUp { options.timeout = call.timeout }
-    options.removesOrphans = flags.isOn("remove-orphans") || call.isOn("COMPOSE_REMOVE_ORPHANS")
-    options.ignoresOrphans = call.isOn("COMPOSE_IGNORE_ORPHANS")
+    options.removesOrphans = flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
+    options.ignoresOrphans = call.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
     options.assumesYes = flags.isOn("yes")
     options.builds = !flags.isOn("no-build")
     options.isQuiet = flags.isOn("quiet-pull")
@@ -80,15 +80,15 @@ enum CreateFlags {
 enum Create {
   static let command = ComposeCommand(
     use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: CreateFlags.options,
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       var project = try call.project(call.arguments)
       try CreateFlags.apply(call, to: &project)
       try create(project, call, "Creating")
     })
 
-  static func create(_ project: Project, _ call: ComposeCall, _ title: String) throws(Failure) {
-    try call.showing(title) { (progress) throws(Failure) in
-      try Convergence(call, project, CreateFlags.read(call), progress).create()
+  static func create(_ project: Project, _ call: ComposeInvocation, _ title: String) throws(CLIError) {
+    try call.withProgress(title) { (progress) throws(CLIError) in
+      try Convergence(call, project, CreateFlags.createOptions(call), progress).create()
     }
   }
 }

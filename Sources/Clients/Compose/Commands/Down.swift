@@ -20,11 +20,11 @@ enum Down {
           + " containers"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let images = call.flags.text("rmi")
-    if !["", "all", "local"].contains(images) { throw Failure("invalid value for --rmi: \(images.goQuoted)") }
+    if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
     let (project, name) = try call.projectOrName(call.arguments)
-    try call.showing { (progress) throws(Failure) in
+    try call.withProgress { (progress) throws(CLIError) in
       try Teardown(call: call, progress: progress, file: project, name: name.lowercased()).run()
     }
   }
@@ -32,7 +32,7 @@ enum Down {
 
 /// Runs the steps of `docker compose down`: removes containers, networks, images and volumes.
 private struct Teardown {
-  let call: ComposeCall
+  let call: ComposeInvocation
   let progress: Progress
   /// The project loaded from the Compose files, or nil if only its name is known.
   let file: Project?
@@ -40,15 +40,15 @@ private struct Teardown {
 
   private var engine: DaemonClient { call.engine }
 
-  func run() throws(Failure) {
-    let removesOrphans = call.flags.isOn("remove-orphans") || call.isOn("COMPOSE_REMOVE_ORPHANS")
-    let replicas = try engine.replicas(ReplicaQuery(project: name, oneOffs: removesOrphans ? .with : .without))
+  func run() throws(CLIError) {
+    let removesOrphans = call.flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
+    let replicas = try engine.replicas(ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
     let project: Project
     if let file { project = file } else { project = try Project(name: name, from: replicas, with: engine) }
     let known = call.arguments.filter { project.services.contains($0) }
     if known.isEmpty, !call.arguments.isEmpty { return }
     let wanted = try project.names(from: known, reaching: .dependents)
-    let containers = StoppingContainers(engine: engine, progress: progress, timeout: call.timeout)
+    let containers = ContainerStopper(engine: engine, progress: progress, timeout: call.timeout)
     let hasVolumes = call.flags.isOn("volumes")
     for wave in project.waves.reversed() {
       let own = replicas.filter { wave.contains($0.service) && wanted.contains($0.service) && !$0.isOneOff }
@@ -70,41 +70,41 @@ private struct Teardown {
     for volume in volumes { try remove(volume: volume.value["name"].string ?? volume.key) }
   }
 
-  private func remove(network key: String, named full: String) throws(Failure) {
-    let filters = Filters(("label", "\(Label.project)=\(name)"), ("label", "\(Label.network)=\(key)"))
+  private func remove(network key: String, named full: String) throws(CLIError) {
+    let filters = Filters(("label", "\(ComposeLabel.project)=\(name)"), ("label", "\(ComposeLabel.network)=\(key)"))
     let found = try engine.get("/networks", filters.query).array ?? []
     let title = "Network \(full)"
     if found.isEmpty {
       if call.form == .standalone {
-        progress.event(title, "Removing")
+        progress.report(title, "Removing")
         call.notices.warn("Network \(full) not found.")
       }
       return
     }
-    progress.event(title, "Removing")
+    progress.report(title, "Removing")
     var isFound = false
     for network in found where network["Name"].string == full {
       let id = network["Id"].string ?? ""
       isFound = true
-      do throws(Failure) {
+      do throws(CLIError) {
         let users = try engine.get("/networks/\(id)")["Containers"].fields ?? []
         if !users.isEmpty {
-          progress.event(title, "Resource is still in use", .warning)
+          progress.report(title, "Resource is still in use", .warning)
           continue
         }
         try engine.delete("/networks/\(id)")
-        progress.event(title, "Removed", .done)
+        progress.report(title, "Removed", .done)
       } catch {
         if error.isNotFound { continue }
-        progress.event(title, "Error", .failed)
-        throw Failure("failed to remove network \(full): \(error.message)")
+        progress.report(title, "Error", .failed)
+        throw CLIError("failed to remove network \(full): \(error.message)")
       }
     }
-    if !isFound { progress.event(title, "No resource found to remove", .warning) }
+    if !isFound { progress.report(title, "No resource found to remove", .warning) }
   }
 
-  private func remove(volume full: String) throws(Failure) {
-    do throws(Failure) { _ = try engine.get("/volumes/\(pathEscaped(full))") } catch {
+  private func remove(volume full: String) throws(CLIError) {
+    do throws(CLIError) { _ = try engine.get("/volumes/\(pathEscaped(full))") } catch {
       if error.isNotFound { return }
       throw error
     }
@@ -112,7 +112,7 @@ private struct Teardown {
   }
 
   /// Handles `--rmi`: `local` removes the images that this project built, `all` every image that it uses.
-  private func removeImages(of project: Project) throws(Failure) {
+  private func removeImages(of project: Project) throws(CLIError) {
     let wish = call.flags.text("rmi")
     if wish.isEmpty { return }
     var names: Set<String> = []
@@ -124,22 +124,22 @@ private struct Teardown {
           return whole.tag.map { "\(whole.familiarName):\($0)" } ?? image
         })
     } else {
-      let filters = Filters(("dangling", "false"), ("label", "\(Label.project)=\(name)"))
+      let filters = Filters(("dangling", "false"), ("label", "\(ComposeLabel.project)=\(name)"))
       let found = try engine.get("/images/json", filters.query).array ?? []
       names = Set(found.flatMap { $0["RepoTags"].texts })
     }
     for image in names.sorted() { try remove("Image \(image)", "/images/\(pathEscaped(image))", [:]) }
   }
 
-  private func remove(_ title: String, _ path: String, _ query: Query) throws(Failure) {
-    progress.event(title, "Removing")
-    do throws(Failure) {
+  private func remove(_ title: String, _ path: String, _ query: Query) throws(CLIError) {
+    progress.report(title, "Removing")
+    do throws(CLIError) {
       try engine.delete(path, query)
-      progress.event(title, "Removed", .done)
+      progress.report(title, "Removed", .done)
     } catch {
       switch error.httpStatus {
-      case 409: progress.event(title, "Resource is still in use", .warning)
-      case 404: progress.event(title, "Warning: No resource found to remove", .done)
+      case 409: progress.report(title, "Resource is still in use", .warning)
+      case 404: progress.report(title, "Warning: No resource found to remove", .done)
       default: throw error
       }
     }

@@ -14,9 +14,9 @@ enum Events {
       Option("until", nil, "Stream events until this timestamp"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.projectName().lowercased()
-    var query = Filters(("label", "\(Label.project)=\(project)")).query
+    var query = Filters(("label", "\(ComposeLabel.project)=\(project)")).query
     for key in ["since", "until"] {
       if let text = call.flags.given(key) { query[key] = try engineDate(text, now: call.session.now, of: key) }
     }
@@ -24,17 +24,17 @@ enum Events {
     defer { stream.close() }
     var lines = LineBuffer()
     while !call.session.host.isInterrupted, let bytes = stream.read() {
-      for line in lines.take(bytes) {
+      for line in lines.extractLines(bytes) {
         if let event = try? JSON.parse(Array(line.utf8)) { show(event, call) }
       }
     }
-    if call.session.host.isInterrupted { throw Failure("", status: 130) }
+    if call.session.host.isInterrupted { throw CLIError("", status: 130) }
   }
 
-  private static func show(_ event: JSON, _ call: ComposeCall) {
+  private static func show(_ event: JSON, _ call: ComposeInvocation) {
     let attributes = event["Actor"]["Attributes"]
-    let service = attributes[Label.service].string ?? ""
-    if event["Type"].string != "container" || attributes[Label.oneOff].string == "True" { return }
+    let service = attributes[ComposeLabel.service].string ?? ""
+    if event["Type"].string != "container" || attributes[ComposeLabel.oneOff].string == "True" { return }
     if !call.arguments.isEmpty, !call.arguments.contains(service) { return }
     let own = attributes.sortedFields.filter { !$0.key.hasPrefix("com.docker.compose.") }
     let date = Timestamp(unixNanoseconds: event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000)
@@ -61,21 +61,21 @@ enum Wait {
     use: "wait SERVICE [SERVICE...] [OPTIONS]", short: "Block until containers of all (or specified) services stop.",
     minimum: 1,
     options: [Option("down-project", nil, .bool, "Drops project when the first container stops")],
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.projectName()
       let replicas = try call.engine.replicas(
-        ReplicaQuery(project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
-      if replicas.isEmpty { throw Failure("no containers for project \(project.goQuoted)") }
+        ComposeContainerQuery(project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
+      if replicas.isEmpty { throw CLIError("no containers for project \(project.goQuoted)") }
       var status: Int32 = 0
       for replica in replicas {
         let answer = try call.engine.open("POST", "/containers/\(replica.id)/wait")
-        status = try Attachment.status(answer)
+        status = try ContainerAttachment.readExitStatus(answer)
         call.session.print("container \(replica.id.goQuoted) exited with status code \(status)")
       }
       if call.flags.isOn("down-project") {
         let words = (call.options.name.map { ["-p", $0] } ?? []) + call.options.files.flatMap { ["-f", $0] }
         _ = ComposeCommandLine.run(words + ["down", "--remove-orphans"], as: call.form, in: call.session.host)
       }
-      if status != 0 { throw Failure("", status: status) }
+      if status != 0 { throw CLIError("", status: status) }
     })
 }

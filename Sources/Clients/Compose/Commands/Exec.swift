@@ -15,7 +15,7 @@ enum Exec {
       Option(
         "no-tty", "T", .bool,
         "Disable pseudo-TTY allocation. By default 'docker compose exec' allocates a TTY."
-      ).stating("(default true)"),
+      ).withDefaultNote("(default true)"),
       Option("privileged", nil, .bool, "Give extended privileges to the process"),
       Option("user", "u", "Run the command as this user"),
       Option("workdir", "w", "Path to workdir directory for this command"),
@@ -23,7 +23,7 @@ enum Exec {
       Option("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
     ], endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let project = try call.projectName()
     let replica = try call.engine.replica(

@@ -24,10 +24,10 @@ enum Logs {
         "Show logs before a timestamp (e.g. 2013-01-02T13:23:37Z) or relative (e.g. 42m for 42 minutes)"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let number = Int(flags.int("index"))
-    if number > 0, call.arguments.count != 1 { throw Failure("--index requires one service to be selected") }
+    if number > 0, call.arguments.count != 1 { throw CLIError("--index requires one service to be selected") }
     let (project, name) = try call.projectOrName(call.arguments)
     var services = call.arguments
     if let project, services.isEmpty {
@@ -40,7 +40,7 @@ enum Logs {
       if let text = flags.given(key) { query[key] = try engineDate(text, now: call.session.now, of: key) }
     }
     let replicas = try call.engine.replicas(
-      ReplicaQuery(project: name.lowercased(), services: services, number: number))
+      ComposeContainerQuery(project: name.lowercased(), services: services, number: number))
     let follower = LogFollower(call, project: name, services: services)
     defer { follower.close() }
     if call.form == .standalone { follower.announce(replicas.sorted { $0.name < $1.name }) }
@@ -48,8 +48,8 @@ enum Logs {
       try follower.read(replica.id, named: replica.shortName, query)
     }
     if !flags.isOn("follow") { return try follower.drain() }
-    try follower.watch()
+    try follower.subscribeToEvents()
     try follower.run()
-    if call.session.host.isInterrupted { throw Failure("", status: 130) }
+    if call.session.host.isInterrupted { throw CLIError("", status: 130) }
   }
 }

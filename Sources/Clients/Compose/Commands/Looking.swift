@@ -8,9 +8,9 @@ import SimBase
 enum Top {
   static let command = ComposeCommand(
     use: "top [SERVICES...]", short: "Display the running processes",
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       let name = try call.projectName().lowercased()
-      let replicas = try call.engine.replicas(ReplicaQuery(project: name, oneOffs: .with, hasStopped: false))
+      let replicas = try call.engine.replicas(ComposeContainerQuery(project: name, oneOffs: .with, hasStopped: false))
         .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
       var titles = ["SERVICE", "#"]
       var rows: [[String: String]] = []
@@ -19,7 +19,7 @@ enum Top {
         let own = answer["Titles"].texts
         for title in own where !titles.contains(title) { titles.append(title) }
         for process in answer["Processes"].array ?? [] {
-          var row = ["SERVICE": replica.service, "#": replica.label(Label.number)]
+          var row = ["SERVICE": replica.service, "#": replica.label(ComposeLabel.number)]
           for (title, cell) in zip(own, process.texts) { row[title] = cell }
           rows.append(row)
         }
@@ -41,7 +41,7 @@ enum Port {
       Option("index", nil, .int, "Index of the container if service has multiple replicas"),
       Option("protocol", nil, default: "tcp", "tcp or udp"),
     ],
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       let port: UInt64
       do throws(FlagTrouble) { port = try goUnsigned(call.arguments[1], bits: 16) } catch { throw error.failure }
       let project = try call.projectName().lowercased()
@@ -53,7 +53,7 @@ enum Port {
         return call.session.print("\(found["IP"].string ?? ""):\(found["PublicPort"].int ?? 0)")
       }
       let others = ports.map { "\($0["PublicPort"].int ?? 0)/\($0["Type"].string ?? "")" }
-      throw Failure(
+      throw CLIError(
         "no port \(port)/\(transport) for container \(replica.name): \(others.joined(separator: ", "))")
     })
 }
@@ -69,8 +69,8 @@ enum Images {
       Option("quiet", "q", .bool, "Only display IDs"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
-    let query = ReplicaQuery(project: try call.projectName().lowercased(), oneOffs: .with, hasHash: false)
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
+    let query = ComposeContainerQuery(project: try call.projectName().lowercased(), oneOffs: .with, hasHash: false)
     let replicas = try call.engine.replicas(query)
       .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
     var rows: [[String]] = []
@@ -107,7 +107,7 @@ enum Version {
       Option("format", "f", "Format the output. Values: [pretty | json]. (Default: pretty)"),
       Option("short", nil, .bool, "Shows only Compose's version number"),
     ],
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       let version = ComposeCommandLine.version
       if call.flags.isOn("short") { return call.session.print(version) }
       if call.flags.text("format") == "json" { return call.session.print("{\"version\":\"v\(version)\"}") }

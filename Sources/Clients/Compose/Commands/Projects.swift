@@ -15,15 +15,15 @@ enum Projects {
       Option("quiet", "q", .bool, "Only display project names"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let wanted = call.flags.filters()
-    if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw Failure("invalid filter '\(other.key)'") }
-    var query = Filters(("label", Label.project), ("label", Label.hash)).query
+    if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw CLIError("invalid filter '\(other.key)'") }
+    var query = Filters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
     if call.flags.isOn("all") { query["all"] = "1" }
-    var projects = Table<String, [Replica]>()
+    var projects = Table<String, [ComposeContainer]>()
     for container in try call.engine.get("/containers/json", query).array ?? [] {
-      let replica = Replica(container)
-      projects[replica.label(Label.project), default: []].append(replica)
+      let replica = ComposeContainer(container)
+      projects[replica.label(ComposeLabel.project), default: []].append(replica)
     }
     let names = wanted.values("name")
     let rows = projects.filter { row in names.isEmpty || names.contains { row.key.includes($0) } }.map {
@@ -32,7 +32,7 @@ enum Projects {
       var files: [String] = []
       for replica in replicas {
         states[replica.state, default: 0] += 1
-        for file in replica.label(Label.files).split(separator: ",").map(String.init) where !files.contains(file) {
+        for file in replica.label(ComposeLabel.files).split(separator: ",").map(String.init) where !files.contains(file) {
           files.append(file)
         }
       }
@@ -46,11 +46,11 @@ enum Projects {
   }
 }
 
-extension ComposeCall {
+extension ComposeInvocation {
   /// Prints rows as a table or as a JSON array, according to `--format`.
   ///
   /// Source: docker/compose `cmd/formatter/formatter.go`, `pretty.go`.
-  func print(_ rows: [[String]], under headers: [String], keys: [String]) throws(Failure) {
+  func print(_ rows: [[String]], under headers: [String], keys: [String]) throws(CLIError) {
     switch flags.text("format") {
     case "table", "pretty", "":
       let lines = ([headers] + rows).map { $0.joined(separator: "\t") + "\n" }
@@ -58,7 +58,7 @@ extension ComposeCall {
     case "json":
       let objects = rows.map { row in JSON.object(zip(keys, row).map { .init($0, .string($1)) }) }
       session.print(JSON.array(objects).goText)
-    case let other: throw Failure("format value \(other.goQuoted) could not be parsed: parsing failed")
+    case let other: throw CLIError("format value \(other.goQuoted) could not be parsed: parsing failed")
     }
   }
 }

@@ -15,7 +15,7 @@ enum Ps {
       Option("format", nil, default: "table", SharedOptions.tableFormat.usage),
       Option("no-trunc", nil, .bool, "Don't truncate output"),
       Option("orphans", nil, .bool, default: "true", "Include orphaned services (not declared by project)")
-        .stating("(default true)"),
+        .withDefaultNote("(default true)"),
       Option("quiet", "q", .bool, "Only display IDs"), Option("services", nil, .bool, "Display services"),
       Option(
         "status", nil, .texts,
@@ -30,15 +30,15 @@ enum Ps {
     ],
     table: "{{.Name}}\t{{.Image}}\t{{.Command}}\t{{.Service}}\t{{.RunningFor}}\t{{.Status}}\t{{.Ports}}")
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     var statuses = flags.list("status")
     let filter = flags.text("filter")
     if !filter.isEmpty {
       guard let (key, value) = filter.cut("=") else {
-        throw Failure("arguments to --filter should be in form KEY=VAL")
+        throw CLIError("arguments to --filter should be in form KEY=VAL")
       }
-      if key != "status" { throw Failure("unknown filter \(key)") }
+      if key != "status" { throw CLIError("unknown filter \(key)") }
       statuses.append(value)
     }
     let (project, name) = try call.projectOrName(call.arguments)
@@ -49,7 +49,7 @@ enum Ps {
     }
     let hasAll = flags.isOn("all") || !statuses.isEmpty
     var replicas = try call.engine.replicas(
-      ReplicaQuery(
+      ComposeContainerQuery(
         project: name.lowercased(), oneOffs: hasAll ? .with : .without, hasStopped: hasAll, services: services))
     if !statuses.isEmpty { replicas = replicas.filter { statuses.contains($0.state) } }
     replicas.sort { $0.name < $1.name }
@@ -68,7 +68,7 @@ enum Ps {
     call.session.write(try listing.text(rows, format: format, quiet: false))
   }
 
-  private static func row(_ replica: Replica, _ call: ComposeCall) throws(Failure) -> TableRow {
+  private static func row(_ replica: ComposeContainer, _ call: ComposeInvocation) throws(CLIError) -> TableRow {
     let isShort = !call.flags.isOn("no-trunc")
     let state = try call.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)
@@ -87,7 +87,7 @@ enum Ps {
     }
     let own: [(String, GoValue)] = [
       ("Name", .string(replica.name)), ("Image", .string(replica.json["Image"].string ?? "")),
-      ("Service", .string(replica.service)), ("Project", .string(replica.label(Label.project))),
+      ("Service", .string(replica.service)), ("Project", .string(replica.label(ComposeLabel.project))),
       ("ExitCode", .int(hasEnded ? state["ExitCode"].int ?? 0 : 0)), ("Health", .string(health)),
       ("Publishers", GoValue(untyped: .array(publishers))),
     ]
@@ -97,7 +97,7 @@ enum Ps {
 
 extension Option {
   /// Returns the option with `words` appended to its help text in place of the generated default value.
-  func stating(_ words: String) -> Option {
+  func withDefaultNote(_ words: String) -> Option {
     var option = self
     option.usage += " " + words
     option.shownDefault = ""

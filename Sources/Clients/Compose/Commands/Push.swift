@@ -14,45 +14,45 @@ enum Push {
       Option("include-deps", nil, .bool, "Also push images of services declared as dependencies"),
       Option("quiet", "q", .bool, "Push without printing progress information"),
     ], legacy: LegacyPush.run,
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       var project = try call.project(call.arguments)
       if !call.flags.isOn("include-deps") { project = try project.selecting(call.arguments, reaching: .none) }
       try push(project, call)
     })
 
-  static func push(_ project: Project, _ call: ComposeCall) throws(Failure) {
+  static func push(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
     let isQuiet = call.flags.isOn("quiet")
     let ignoresFailures = call.command == "push" && call.flags.isOn("ignore-push-failures")
-    try call.showing("Pushing") { (progress) throws(Failure) in
+    try call.withProgress("Pushing") { (progress) throws(CLIError) in
       for (name, service) in project.services {
         guard service.hasBuild, let image = service.image else {
-          if !isQuiet { progress.event(name, "", .done, text: "Skipped") }
+          if !isQuiet { progress.report(name, "", .done, text: "Skipped") }
           continue
         }
         for tag in [image] + service["build"]["tags"].texts {
-          do throws(Failure) { try push(tag, call, isQuiet ? nil : progress) } catch {
+          do throws(CLIError) { try push(tag, call, isQuiet ? nil : progress) } catch {
             if !ignoresFailures { throw error }
-            progress.remark("Pushing \(name): \(error.message)")
+            progress.printMessage("Pushing \(name): \(error.message)")
           }
         }
       }
     }
   }
 
-  private static func push(_ image: String, _ call: ComposeCall, _ progress: Progress?) throws(Failure) {
+  private static func push(_ image: String, _ call: ComposeInvocation, _ progress: Progress?) throws(CLIError) {
     let reference = try ImageReference(argument: image).withDefaultTag
     let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
     var query = Query()
     if let tag = reference.tag { query["tag"] = tag }
     let stream = try call.engine.open(
       "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, body: .object([]), headers: [login])
-    try MessageStream(stream).forEach { message throws(Failure) in
+    try JSONMessageStream(stream).forEach { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
       let (status, detail) = (message["status"].string ?? "", message["progressDetail"])
       let isDone = ["pushed", "layer already exists"].contains(status.lowercased())
       let bar = ProgressPrinter(session: call.session, stream: .error)
         .bar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
-      progress.event("Pushing \(image): \(id)", bar, isDone ? .done : .working, text: status)
+      progress.report("Pushing \(image): \(id)", bar, isDone ? .done : .working, text: status)
     }
   }
 }
@@ -72,18 +72,18 @@ enum Pull {
       Option("quiet", "q", .bool, "Pull without printing progress information"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     var project = try call.project(call.arguments)
     if !flags.isOn("include-deps") { project = try project.selecting(call.arguments, reaching: .none) }
-    try call.showing("Pulling") { (progress) throws(Failure) in
-      var supply = ImageSupply(call: call, project: project)
+    try call.withProgress("Pulling") { (progress) throws(CLIError) in
+      var supply = ProjectImageProvider(call: call, project: project)
       supply.isQuiet = flags.isOn("quiet")
-      try supply.look()
+      try supply.inspectLocalImages()
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
       for (name, service) in project.services {
-        func skip(_ why: String) { progress.event(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)")) }
+        func skip(_ why: String) { progress.report(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)")) }
         let policy = flags.given("policy") ?? service["pull_policy"].string ?? ""
         guard let image = service.image else {
           skip("No image to be pulled")
@@ -99,13 +99,13 @@ enum Pull {
           skip("Image is already being pulled by \(other)")
         } else {
           pulled[image] = name
-          do throws(Failure) { try supply.pull(service, progress) } catch {
+          do throws(CLIError) { try supply.pull(service, progress) } catch {
             if service.hasBuild { toBuild.append(name) } else if !flags.isOn("ignore-pull-failures") { throw error }
           }
         }
       }
       if !toBuild.isEmpty {
-        progress.remark(
+        progress.printMessage(
           "WARNING: Some service image(s) must be built from source by running:\n    docker compose build "
             + toBuild.joined(separator: " "))
       }

@@ -14,15 +14,15 @@ enum Remove {
       Option("volumes", "v", .bool, "Remove any anonymous volumes attached to containers"),
     ], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
-    let project = try call.foundProject(call.arguments)
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
+    let project = try call.loadOrDiscoverProject(call.arguments)
     if call.flags.isOn("stop") {
-      try call.showing("Stopping") { (progress) throws(Failure) in
+      try call.withProgress("Stopping") { (progress) throws(CLIError) in
         try Stop.stop(project, call.arguments, call, progress)
       }
     }
-    var stopped: [Replica] = []
-    for replica in try call.engine.replicas(ReplicaQuery(project: project.name, services: call.arguments))
+    var stopped: [ComposeContainer] = []
+    for replica in try call.engine.replicas(ComposeContainerQuery(project: project.name, services: call.arguments))
     where project.services.contains(replica.service) {
       // The container list may be stale, so each container is inspected.
       guard let state = try? call.engine.get("/containers/\(replica.id)/json")["State"] else { continue }
@@ -34,8 +34,8 @@ enum Remove {
     var query = Query()
     if call.flags.isOn("force") { query["force"] = "1" }
     if call.flags.isOn("volumes") { query["v"] = "1" }
-    try call.showing("Removing") { (progress) throws(Failure) in
-      try StoppingContainers(engine: call.engine, progress: progress).remove(stopped, query: query)
+    try call.withProgress("Removing") { (progress) throws(CLIError) in
+      try ContainerStopper(engine: call.engine, progress: progress).remove(stopped, query: query)
     }
   }
 }

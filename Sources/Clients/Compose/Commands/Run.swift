@@ -18,10 +18,10 @@ enum Run {
       Option("env", "e", .texts, "Set environment variables"),
       Option("env-from-file", nil, .texts, "Set environment variables from file"),
       Option("interactive", "i", .bool, default: "true", "Keep STDIN open even if not attached")
-        .stating("(default true)"),
+        .withDefaultNote("(default true)"),
       Option("label", "l", .texts, "Add or override a label"), Option("name", nil, "Assign a name to the container"),
       Option("no-TTY", "T", .bool, "Disable pseudo-TTY allocation (default: auto-detected)")
-        .stating("(default true)"),
+        .withDefaultNote("(default true)"),
       Option("no-deps", nil, .bool, "Don't start linked services"),
       Option("publish", "p", .texts, "Publish a container's port(s) to the host"),
       Option("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
@@ -39,52 +39,52 @@ enum Run {
       Option("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
     ], endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let name = call.arguments[0]
     var project = try call.project([name])
     if flags.isOn("no-deps") { project = try project.selecting([name], reaching: .none) }
     _ = try project.service(name)
     let others = project.disabling([name])
-    if !others.services.isEmpty { try startOthers(others.withoutUnused, call) }
-    let id = try make(try changed(try project.service(name), call), in: project, call)
+    if !others.services.isEmpty { try startDependencies(others.withoutUnused, call) }
+    let id = try createContainer(try applyingOverrides(try project.service(name), call), in: project, call)
     let engine = call.engine
     if flags.isOn("detach") {
       try engine.post("/containers/\(id)/start")
       return call.session.print(id)
     }
-    let attachment = Attachment(
+    let attachment = ContainerAttachment(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: hasTerminal(call))
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
-    let status = try attachment.run(waitingFor: condition, in: call.session) { () throws(Failure) in
+    let status = try attachment.run(waitingFor: condition, in: call.session) { () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 {
       // The real plugin prints an empty error message here.
       call.session.warn("")
-      throw Failure("", status: status)
+      throw CLIError("", status: status)
     }
   }
 
-  private static func hasTerminal(_ call: ComposeCall) -> Bool {
+  private static func hasTerminal(_ call: ComposeInvocation) -> Bool {
     if call.flags.isSet("no-TTY") { return !call.flags.isOn("no-TTY") }
     return call.session.host.isTerminal(.output) && call.session.host.isTerminal(.input)
   }
 
   /// Creates and starts the services that the one-off container depends on.
-  private static func startOthers(_ project: Project, _ call: ComposeCall) throws(Failure) {
-    try call.showing { (progress) throws(Failure) in
+  private static func startDependencies(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
+    try call.withProgress { (progress) throws(CLIError) in
       var options = CreateOptions()
       options.removesOrphans = call.flags.isOn("remove-orphans")
-      options.ignoresOrphans = call.isOn("COMPOSE_IGNORE_ORPHANS")
+      options.ignoresOrphans = call.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
       options.isQuiet = call.flags.isOn("quiet-pull")
       try Convergence(call, project, options, progress).create()
-      try ServiceStarting(call: call, project: project, progress: progress).start()
+      try ServiceStarter(call: call, project: project, progress: progress).start()
     }
   }
 
   /// Returns the service with the overrides from the `run` flags applied.
-  private static func changed(_ original: Service, _ call: ComposeCall) throws(Failure) -> Service {
+  private static func applyingOverrides(_ original: Service, _ call: ComposeInvocation) throws(CLIError) -> Service {
     let flags = call.flags
     var service = original
     func list(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
@@ -92,14 +92,14 @@ enum Run {
     service.set("stdin_open", .bool(flags.isOn("interactive")))
     if !flags.isOn("service-ports") {
       var ports: [JSON] = []
-      for text in flags.list("publish") { ports += try ModelForms.port(text) }
+      for text in flags.list("publish") { ports += try ShortSyntaxExpander.parsePorts(text) }
       service.set("ports", ports.isEmpty ? nil : .array(ports))
     }
     var volumes = service["volumes"].array ?? []
     for text in flags.list("volume") {
-      let mount = try ModelForms.mount(.string(text))
+      let mount = try ShortSyntaxExpander.parseMount(.string(text))
       volumes.append(
-        try ModelPaths(folder: call.session.host.workingDirectory, home: call.session.host.environment("HOME") ?? "")
+        try ComposePathResolver(folder: call.session.host.workingDirectory, home: call.session.host.environment("HOME") ?? "")
           .resolved(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
     }
     if !volumes.isEmpty { service.set("volumes", .array(volumes)) }
@@ -139,24 +139,24 @@ enum Run {
   }
 
   /// Creates the one-off container and returns its ID.
-  private static func make(_ service: Service, in project: Project, _ call: ComposeCall) throws(Failure) -> String {
+  private static func createContainer(_ service: Service, in project: Project, _ call: ComposeInvocation) throws(CLIError) -> String {
     let flags = call.flags
     var alone = try project.selecting([service.name], reaching: .none).withoutUnused
     alone.services[service.name] = service
     if flags.isOn("build") { alone.services[service.name]?.set("pull_policy", "build") }
     if flags.isSet("pull") { alone.services[service.name]?.set("pull_policy", .string(flags.text("pull"))) }
-    let images = try call.showing { (progress) throws(Failure) in
-      var supply = ImageSupply(call: call, project: alone)
+    let images = try call.withProgress { (progress) throws(CLIError) in
+      var supply = ProjectImageProvider(call: call, project: alone)
       supply.isQuiet = flags.isOn("quiet-pull")
-      let images = try supply.ensure(progress)
+      let images = try supply.ensureImages(progress)
       let resources = ProjectResources(call: call, project: alone, progress: progress)
-      _ = (try resources.networks(), try resources.volumes())
+      _ = (try resources.ensureNetworks(), try resources.ensureVolumes())
       return images
     }
     if !flags.isOn("no-deps") {
       let quiet = Progress(session: call.session, mode: .quiet, title: "")
-      let replicas = try call.engine.replicas(ReplicaQuery(project: project.name, oneOffs: .with))
-      try DependencyWaiting(call: call, project: project, progress: quiet)
+      let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name, oneOffs: .with))
+      try DependencyWaiter(call: call, project: project, progress: quiet)
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
@@ -168,12 +168,12 @@ enum Run {
       ? [project.name, service.name, "run", String(slug.prefix(12))].joined(separator: separator) : given
     var request = ContainerRequest(project: project, service: service, number: nil, name: name)
     request.imageID = images[project.image(of: service)] ?? ""
-    request.labels = [(Label.oneOff, "True"), (Label.slug, slug)]
+    request.labels = [(ComposeLabel.oneOff, "True"), (ComposeLabel.slug, slug)]
     request.hasAliases = flags.isOn("use-aliases")
     request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
     request.removesItself = flags.isOn("rm")
     let replica = try call.engine.create(request, named: name) { call.notices.warn($0) }
-    try ContainerFiles(call: call, project: project, service: service).write(into: replica.id)
+    try InlineSecretWriter(call: call, project: project, service: service).write(into: replica.id)
     return replica.id
   }
 }

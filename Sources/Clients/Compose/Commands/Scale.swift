@@ -8,14 +8,14 @@ enum Scale {
   static let command = ComposeCommand(
     use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimum: 1,
     options: [Option("no-deps", nil, .bool, "Don't start linked services")],
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       var counts = Table<String, Int>()
       for text in call.arguments {
         guard let (name, count) = text.cut("="), !name.isEmpty, !count.isEmpty else {
-          throw Failure("invalid scale specifier: \(text)")
+          throw CLIError("invalid scale specifier: \(text)")
         }
         guard let number = Int(count) else {
-          throw Failure("invalid scale specifier: can't parse replica value as int: \(text)")
+          throw CLIError("invalid scale specifier: can't parse replica value as int: \(text)")
         }
         counts[name] = number
       }
@@ -25,9 +25,9 @@ enum Scale {
         _ = try project.service(name)
         project.services[name]?.scale = count
       }
-      try call.showing { (progress) throws(Failure) in
+      try call.withProgress { (progress) throws(CLIError) in
         try Convergence(call, project, CreateOptions(services: counts.keys), progress).create()
-        try ServiceStarting(call: call, project: project, progress: progress).start()
+        try ServiceStarter(call: call, project: project, progress: progress).start()
       }
     })
 }

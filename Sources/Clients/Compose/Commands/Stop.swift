@@ -8,20 +8,20 @@ enum Stop {
 
   static let command = ComposeCommand(
     use: "stop [OPTIONS] [SERVICE...]", short: "Stop services", options: [timeout],
-    run: { (call: ComposeCall) throws(Failure) in
-      let project = try call.foundProject(call.arguments)
-      try call.showing("Stopping") { (progress) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
+      let project = try call.loadOrDiscoverProject(call.arguments)
+      try call.withProgress("Stopping") { (progress) throws(CLIError) in
         try stop(project, call.arguments, call, progress)
       }
     })
 
   /// Stops the services in reverse dependency order.
   static func stop(
-    _ project: Project, _ services: [String], _ call: ComposeCall, _ progress: Progress
-  ) throws(Failure) {
-    let replicas = try call.engine.replicas(ReplicaQuery(project: project.name))
+    _ project: Project, _ services: [String], _ call: ComposeInvocation, _ progress: Progress
+  ) throws(CLIError) {
+    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
     let timeout = ["up", "stop"].contains(call.command) ? call.timeout : nil
-    let containers = StoppingContainers(engine: call.engine, progress: progress, timeout: timeout)
+    let containers = ContainerStopper(engine: call.engine, progress: progress, timeout: timeout)
     for wave in project.waves.reversed() {
       let names = services.isEmpty ? wave : wave.filter(services.contains)
       try containers.stop(replicas.filter { names.contains($0.service) })
@@ -33,21 +33,21 @@ enum Stop {
 enum Start {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
-    run: { (call: ComposeCall) throws(Failure) in
+    run: { (call: ComposeInvocation) throws(CLIError) in
       let (file, name) = try call.projectOrName(call.arguments)
       var project = file
       if project == nil {
-        let replicas = try call.engine.replicas(ReplicaQuery(project: name))
-        if replicas.isEmpty { throw Failure("no container found for project \(name.goQuoted): not found") }
+        let replicas = try call.engine.replicas(ComposeContainerQuery(project: name))
+        if replicas.isEmpty { throw CLIError("no container found for project \(name.goQuoted): not found") }
         let found = try Project(name: name, from: replicas, with: call.engine)
         if let unknown = call.arguments.first(where: { !found.services.contains($0) }) {
-          throw Failure("no such service: \(unknown.goQuoted): not found")
+          throw CLIError("no such service: \(unknown.goQuoted): not found")
         }
         project = try found.selecting(call.arguments)
       }
       guard let project else { return }
-      try call.showing { (progress) throws(Failure) in
-        try ServiceStarting(call: call, project: project, progress: progress).start()
+      try call.withProgress { (progress) throws(CLIError) in
+        try ServiceStarter(call: call, project: project, progress: progress).start()
       }
     })
 }
@@ -58,8 +58,8 @@ enum Restart {
     use: "restart [OPTIONS] [SERVICE...]", short: "Restart service containers",
     options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), Stop.timeout], run: run)
 
-  private static func run(_ call: ComposeCall) throws(Failure) {
-    var project = try call.foundProject([]).enabling(call.arguments)
+  private static func run(_ call: ComposeInvocation) throws(CLIError) {
+    var project = try call.loadOrDiscoverProject([]).enabling(call.arguments)
     // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
       let bound = (project.services[name]?.dependencies ?? Table()).filter { $0.value.restarts }
@@ -67,18 +67,18 @@ enum Restart {
     }
     if call.flags.isOn("no-deps") { project = try project.selecting(call.arguments, reaching: .none) }
     if !call.arguments.isEmpty { project = try project.selecting(call.arguments, reaching: .dependents) }
-    let replicas = try call.engine.replicas(ReplicaQuery(project: project.name))
-    try call.showing("Restarting") { (progress) throws(Failure) in
-      let containers = StoppingContainers(engine: call.engine, progress: progress)
+    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
+    try call.withProgress("Restarting") { (progress) throws(CLIError) in
+      let containers = ContainerStopper(engine: call.engine, progress: progress)
       for wave in project.waves {
         for name in wave {
-          try DependencyWaiting(call: call, project: project, progress: progress)
+          try DependencyWaiter(call: call, project: project, progress: progress)
             .wait(for: project.services[name]?.dependencies ?? Table(), by: name, among: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }
         progress.begin(own.map(\.name), "Restarting")
         let query: Query = call.timeout.map { ["t": $0] } ?? [:]
-        try containers.each(own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
+        try containers.sendToEach(own, "POST", "/restart", query, done: "Started", failed: "Error while Restarting")
       }
     }
   }
@@ -92,16 +92,16 @@ enum Kill {
       Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
       Option("signal", "s", default: "SIGKILL", "SIGNAL to send to the container"),
     ],
-    run: { (call: ComposeCall) throws(Failure) in
-      let project = try call.foundProject(call.arguments)
-      let query = ReplicaQuery(
+    run: { (call: ComposeInvocation) throws(CLIError) in
+      let project = try call.loadOrDiscoverProject(call.arguments)
+      let query = ComposeContainerQuery(
         project: project.name, oneOffs: .with, hasStopped: false, services: call.arguments)
       var replicas = try call.engine.replicas(query)
       if !call.flags.isOn("remove-orphans") { replicas = replicas.filter { project.services.contains($0.service) } }
       if replicas.isEmpty { return call.session.host.write(Array("no container to kill".utf8), to: .error) }
-      try call.showing("Killing") { (progress) throws(Failure) in
+      try call.withProgress("Killing") { (progress) throws(CLIError) in
         progress.begin(replicas.map(\.name), "Killing")
-        try StoppingContainers(engine: call.engine, progress: progress).each(
+        try ContainerStopper(engine: call.engine, progress: progress).sendToEach(
           replicas, "POST", "/kill", ["signal": call.flags.text("signal")], done: "Killed",
           failed: "Error while Killing")
       }
@@ -116,27 +116,27 @@ enum Pause {
   private static func command(
     _ name: String, _ short: String, _ title: String, _ done: String
   ) -> ComposeCommand {
-    ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeCall) throws(Failure) in
+    ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeInvocation) throws(CLIError) in
       let (project, projectName) = try call.projectOrName(call.arguments)
       var replicas = try call.engine.replicas(
-        ReplicaQuery(project: projectName, hasStopped: false, services: call.arguments))
+        ComposeContainerQuery(project: projectName, hasStopped: false, services: call.arguments))
       if let project { replicas = replicas.filter { project.services.contains($0.service) } }
-      try call.showing(title) { (progress) throws(Failure) in
+      try call.withProgress(title) { (progress) throws(CLIError) in
         for replica in replicas {
           try call.engine.post("/containers/\(replica.id)/\(name)")
-          progress.container(replica.name, done, .done)
+          progress.reportContainer(replica.name, done, .done)
         }
       }
     }
   }
 }
 
-extension ComposeCall {
+extension ComposeInvocation {
   /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
-  func foundProject(_ services: [String]) throws(Failure) -> Project {
+  func loadOrDiscoverProject(_ services: [String]) throws(CLIError) -> Project {
     let (project, name) = try projectOrName(services)
     if let project { return project }
-    let replicas = try engine.replicas(ReplicaQuery(project: name.lowercased()))
+    let replicas = try engine.replicas(ComposeContainerQuery(project: name.lowercased()))
     return try Project(name: name.lowercased(), from: replicas, with: engine)
   }
 }

@@ -49,10 +49,10 @@ enum Up {
         "watch", "w", .bool, "Watch source code and rebuild/refresh containers when files are updated."),
     ], legacy: LegacyUp.run, run: run)
 
-  static func run(_ call: ComposeCall) throws(Failure) {
-    try check(call.flags)
+  static func run(_ call: ComposeInvocation) throws(CLIError) {
+    try validateFlags(call.flags)
     var project = try call.project(call.arguments)
-    if project.services.isEmpty { throw Failure("no service selected") }
+    if project.services.isEmpty { throw CLIError("no service selected") }
     try CreateFlags.apply(call, to: &project)
     if call.flags.isOn("no-deps") { project = try project.selecting(call.arguments, reaching: .none) }
     let code = call.flags.text("exit-code-from")
@@ -62,35 +62,35 @@ enum Up {
     try startAttached(project, call)
   }
 
-  private static func check(_ flags: Flags) throws(Failure) {
+  private static func validateFlags(_ flags: Flags) throws(CLIError) {
     let abortsOnExit = flags.isOn("abort-on-container-exit") || flags.isSet("exit-code-from")
     let abortsOnFailure = flags.isOn("abort-on-container-failure")
-    if flags.isOn("watch") { throw Failure("the built-in docker compose has no --watch") }
+    if flags.isOn("watch") { throw CLIError("the built-in docker compose has no --watch") }
     if flags.isOn("abort-on-container-exit"), abortsOnFailure {
-      throw Failure("--abort-on-container-failure cannot be combined with --abort-on-container-exit")
+      throw CLIError("--abort-on-container-failure cannot be combined with --abort-on-container-exit")
     }
     let isBound = flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.list("attach").isEmpty
     if flags.isOn("wait"), isBound {
-      throw Failure("--wait cannot be combined with --abort-on-container-exit, --attach or --attach-dependencies")
+      throw CLIError("--wait cannot be combined with --abort-on-container-exit, --attach or --attach-dependencies")
     }
     if flags.isOn("detach"), isBound {
-      throw Failure(
+      throw CLIError(
         "--detach cannot be combined with --abort-on-container-exit, --abort-on-container-failure, --attach,"
           + " --attach-dependencies or --watch")
     }
     if !flags.list("attach").isEmpty, flags.isOn("attach-dependencies") {
-      throw Failure("cannot combine --attach and --attach-dependencies")
+      throw CLIError("cannot combine --attach and --attach-dependencies")
     }
     for (a, b) in [
       ("no-recreate", "renew-anon-volumes"), ("always-recreate-deps", "no-recreate"),
-    ] where flags.isOn(a) && flags.isOn(b) { throw Failure("--\(a) and --\(b) are incompatible") }
+    ] where flags.isOn(a) && flags.isOn(b) { throw CLIError("--\(a) and --\(b) are incompatible") }
   }
 
-  private static func startDetached(_ project: Project, _ call: ComposeCall) throws(Failure) {
-    try call.showing { (progress) throws(Failure) in
-      let convergence = Convergence(call, project, CreateFlags.read(call), progress)
+  private static func startDetached(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
+    try call.withProgress { (progress) throws(CLIError) in
+      let convergence = Convergence(call, project, CreateFlags.createOptions(call), progress)
       try convergence.create()
-      var starting = ServiceStarting(call: call, project: convergence.project, progress: progress)
+      var starting = ServiceStarter(call: call, project: convergence.project, progress: progress)
       starting.waitsForAll = call.flags.isOn("wait")
       if call.flags.int("wait-timeout") > 0 { starting.patience = .seconds(call.flags.int("wait-timeout")) }
       try starting.start()
@@ -99,7 +99,7 @@ enum Up {
 
   // MARK: Attached
 
-  private static func startAttached(_ project: Project, _ call: ComposeCall) throws(Failure) {
+  private static func startAttached(_ project: Project, _ call: ComposeInvocation) throws(CLIError) {
     try Create.create(project, call, "Running")
     let followed = try followedServices(project, call)
     let follower = LogFollower(call, project: project.name, services: call.arguments.isEmpty ? [] : followed)
@@ -114,14 +114,14 @@ enum Up {
       if service == chosen, chosenExit == nil { chosenExit = code }
       if firstExit == nil, !(onlyFailures && code == 0) { firstExit = code }
     }
-    try follower.watch()
+    try follower.subscribeToEvents()
     let quiet = Progress(session: call.session, mode: .quiet, title: "")
-    var starting = ServiceStarting(call: call, project: project, progress: quiet)
-    starting.meanwhile = { () throws(Failure) in while try follower.step() {} }
-    do throws(Failure) { try starting.start() } catch { if error.status != 130 { throw error } }
+    var starting = ServiceStarter(call: call, project: project, progress: quiet)
+    starting.onPoll = { () throws(CLIError) in while try follower.poll() {} }
+    do throws(CLIError) { try starting.start() } catch { if error.status != 130 { throw error } }
     var isStopping = false
     while !follower.isOver {
-      if try follower.step() { continue }
+      if try follower.poll() { continue }
       let isInterrupted = call.session.host.isInterrupted
       if !isStopping, isInterrupted || aborts && firstExit != nil {
         isStopping = true
@@ -137,18 +137,18 @@ enum Up {
       }
     }
     let code = chosen.isEmpty ? firstExit : chosenExit
-    if aborts, let code, code != 0 { throw Failure("", status: code) }
+    if aborts, let code, code != 0 { throw CLIError("", status: code) }
   }
 
   /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
-  private static func followedServices(_ project: Project, _ call: ComposeCall) throws(Failure) -> [String] {
+  private static func followedServices(_ project: Project, _ call: ComposeInvocation) throws(CLIError) -> [String] {
     let flags = call.flags
     var names = flags.list("attach")
     if let unknown = names.first(where: { !project.services.contains($0) }) {
-      throw Failure("cannot attach to services not included in up: \(unknown)")
+      throw CLIError("cannot attach to services not included in up: \(unknown)")
     }
     if names.isEmpty {
-      let reach: Project.Reach = flags.isOn("attach-dependencies") ? .dependencies : .none
+      let reach: Project.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
       names = try project.names(from: call.arguments, reaching: reach)
         .filter { project.services[$0]?["attach"].bool != false }
     }
@@ -156,9 +156,9 @@ enum Up {
   }
 
   private static func attach(
-    _ services: [String], _ project: Project, _ follower: LogFollower, _ call: ComposeCall
-  ) throws(Failure) {
-    let replicas = try call.engine.replicas(ReplicaQuery(project: project.name))
+    _ services: [String], _ project: Project, _ follower: LogFollower, _ call: ComposeInvocation
+  ) throws(CLIError) {
+    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name))
       .filter { services.contains($0.service) }.sorted { $0.name < $1.name }
     if replicas.isEmpty { return }
     follower.announce(replicas)

@@ -26,7 +26,7 @@ struct ContainerRequest {
   var takesInput = false
   var removesItself = false
 
-  func body() throws(Failure) -> JSON {
+  func body() throws(CLIError) -> JSON {
     var body = JSON.object([])
     func copy(_ keys: [(String, String)], to json: inout JSON) {
       for (own, theirs) in keys { if let value = service.json[field: own] { json[field: theirs] = value } }
@@ -53,7 +53,7 @@ struct ContainerRequest {
     body[field: "Image"] = .string(project.image(of: service))
     body[field: "Labels"] = .object(allLabels.map { .init($0.key, .string($0.value)) })
     if let health = service.json[field: "healthcheck"] { body[field: "Healthcheck"] = healthcheck(health) }
-    if let grace = span(service["stop_grace_period"]) { body[field: "StopTimeout"] = .int(grace / 1_000_000_000) }
+    if let grace = parseNanoseconds(service["stop_grace_period"]) { body[field: "StopTimeout"] = .int(grace / 1_000_000_000) }
     body[field: "HostConfig"] = try hostConfig()
     let endpoints = endpoints
     if !endpoints.isEmpty {
@@ -64,25 +64,25 @@ struct ContainerRequest {
 
   private var allLabels: Table<String, String> {
     var all = service["labels"].textTable
-    all[Label.project] = project.name
-    all[Label.service] = service.name
-    all[Label.version] = ComposeCommandLine.version
-    all[Label.folder] = project.folder
-    all[Label.files] = project.files.joined(separator: ",")
-    all[Label.oneOff] = "False"
-    all[Label.hash] = service.hash
-    if !imageID.isEmpty { all[Label.image] = imageID }
-    if let number { all[Label.number] = String(number) }
+    all[ComposeLabel.project] = project.name
+    all[ComposeLabel.service] = service.name
+    all[ComposeLabel.version] = ComposeCommandLine.version
+    all[ComposeLabel.folder] = project.folder
+    all[ComposeLabel.files] = project.files.joined(separator: ",")
+    all[ComposeLabel.oneOff] = "False"
+    all[ComposeLabel.hash] = service.hash
+    if !imageID.isEmpty { all[ComposeLabel.image] = imageID }
+    if let number { all[ComposeLabel.number] = String(number) }
     if !project.environmentFiles.isEmpty {
-      all[Label.environmentFiles] = project.environmentFiles.joined(separator: ",")
+      all[ComposeLabel.environmentFiles] = project.environmentFiles.joined(separator: ",")
     }
-    all[Label.dependencies] = service.dependencies.map { "\($0.key):\($0.value.condition):\($0.value.restarts)" }
+    all[ComposeLabel.dependencies] = service.dependencies.map { "\($0.key):\($0.value.condition):\($0.value.restarts)" }
       .joined(separator: ",")
     for (key, value) in labels { all[key] = value }
     return all
   }
 
-  private func span(_ json: JSON) -> Int64? { json.string.flatMap { Duration(go: $0) }?.nanoseconds }
+  private func parseNanoseconds(_ json: JSON) -> Int64? { json.string.flatMap { Duration(go: $0) }?.nanoseconds }
 
   private func healthcheck(_ json: JSON) -> JSON {
     var result: JSON = ["Test": json["disable"].bool == true ? ["NONE"] : json["test"]]
@@ -90,7 +90,7 @@ struct ContainerRequest {
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
       ("start_interval", "StartInterval"),
     ] {
-      if let nanoseconds = span(json[own]) { result[field: theirs] = .int(nanoseconds) }
+      if let nanoseconds = parseNanoseconds(json[own]) { result[field: theirs] = .int(nanoseconds) }
     }
     if let retries = json[field: "retries"] { result[field: "Retries"] = retries }
     return result
@@ -110,9 +110,9 @@ struct ContainerRequest {
 
   // MARK: Host configuration
 
-  private func hostConfig() throws(Failure) -> JSON {
+  private func hostConfig() throws(CLIError) -> JSON {
     var host = HostResources(service: service).json
-    let (binds, mounts) = try MountList(project: project, service: service, inherited: inherited).split()
+    let (binds, mounts) = try MountList(project: project, service: service, inherited: inherited).bindsAndMounts()
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }
     if !mounts.isEmpty { host[field: "Mounts"] = .array(mounts) }
     host[field: "NetworkMode"] = .string(networkMode)

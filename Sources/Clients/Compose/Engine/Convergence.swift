@@ -27,48 +27,48 @@ struct CreateOptions {
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`create`), `pkg/compose/convergence.go`.
 final class Convergence {
-  let call: ComposeCall
+  let call: ComposeInvocation
   private(set) var project: Project
   let progress: Progress
   let options: CreateOptions
   /// The current containers of each service.
-  private var replicas = Table<String, [Replica]>()
+  private var replicas = Table<String, [ComposeContainer]>()
   private var images = Table<String, String>()
   private var networks = Table<String, String>()
   private var volumes = Table<String, String>()
 
-  init(_ call: ComposeCall, _ project: Project, _ options: CreateOptions, _ progress: Progress) {
+  init(_ call: ComposeInvocation, _ project: Project, _ options: CreateOptions, _ progress: Progress) {
     (self.call, self.project, self.options, self.progress) = (call, project, options, progress)
   }
 
   private var engine: DaemonClient { call.engine }
-  private var containers: StoppingContainers {
-    StoppingContainers(engine: engine, progress: progress, timeout: options.timeout)
+  private var containers: ContainerStopper {
+    ContainerStopper(engine: engine, progress: progress, timeout: options.timeout)
   }
 
   /// Creates missing images, networks, volumes and containers, but starts nothing.
-  func create() throws(Failure) {
-    try project.checkNames()
+  func create() throws(CLIError) {
+    try project.checkContainerNames()
     // docker-compose 1.29 created networks before it pulled images.
     if call.form == .standalone { try ensureResources() }
-    var supply = ImageSupply(call: call, project: project)
+    var supply = ProjectImageProvider(call: call, project: project)
     (supply.builds, supply.isQuiet) = (options.builds, options.isQuiet)
-    images = try supply.ensure(progress)
+    images = try supply.ensureImages(progress)
     if call.form == .plugin { try ensureResources() }
-    let found = try engine.replicas(ReplicaQuery(project: project.name, oneOffs: .with))
-    try seeToOrphans(found)
+    let found = try engine.replicas(ComposeContainerQuery(project: project.name, oneOffs: .with))
+    try handleOrphans(found)
     for replica in found where !replica.isOneOff { replicas[replica.service, default: []].append(replica) }
-    for wave in project.waves { for name in wave { try ensure(name) } }
+    for wave in project.waves { for name in wave { try ensureService(name) } }
   }
 
-  private func ensureResources() throws(Failure) {
+  private func ensureResources() throws(CLIError) {
     var resources = ProjectResources(call: call, project: project, progress: progress)
     resources.assumesYes = options.assumesYes
-    networks = try resources.networks()
-    volumes = try resources.volumes()
+    networks = try resources.ensureNetworks()
+    volumes = try resources.ensureVolumes()
   }
 
-  private func seeToOrphans(_ found: [Replica]) throws(Failure) {
+  private func handleOrphans(_ found: [ComposeContainer]) throws(CLIError) {
     let orphans = found.filter { project.isOrphan($0) }
     if orphans.isEmpty || options.ignoresOrphans { return }
     if options.removesOrphans {
@@ -83,12 +83,12 @@ final class Convergence {
 
   // MARK: One service
 
-  private func ensure(_ name: String) throws(Failure) {
+  private func ensureService(_ name: String) throws(CLIError) {
     guard var service = project.services[name] else { return }
     guard (0...InputLimits.tasks).contains(service.scale) else {
-      throw Failure("service \(name): scale \(service.scale) is not within a lab's limit of 0 to \(InputLimits.tasks)")
+      throw CLIError("service \(name): scale \(service.scale) is not within a lab's limit of 0 to \(InputLimits.tasks)")
     }
-    try resolve(&service)
+    try resolveServiceReferences(&service)
     let isNamed = options.services.isEmpty || options.services.contains(name)
     let policy = isNamed ? options.recreation : options.recreationOfOthers
     let all = (replicas[name] ?? []).map { (replica: $0, isOld: isOutdated($0, service, policy)) }
@@ -97,13 +97,13 @@ final class Convergence {
       a.isOld == b.isOld ? a.replica.number < b.replica.number : !a.isOld
     }
     let surplus = sorted.dropFirst(service.scale).map(\.replica)
-    var kept: [Replica] = []
+    var kept: [ComposeContainer] = []
     for (replica, isOld) in sorted.prefix(service.scale) {
       if isOld {
         try stopDependents(of: name)
         kept.append(try recreate(replica, service))
       } else {
-        if replica.state == "running" { progress.container(replica.name, "Running", .done) }
+        if replica.state == "running" { progress.reportContainer(replica.name, "Running", .done) }
         kept.append(replica)
       }
     }
@@ -111,24 +111,24 @@ final class Convergence {
     try containers.remove(surplus, query: ["force": "1"])
     let first = (all.map(\.replica.number).max() ?? 0) + 1
     let missing = service.scale - all.count
-    if missing > 0 { kept += try make(service, numbers: Array(first..<first + missing)) }
+    if missing > 0 { kept += try createContainers(service, numbers: Array(first..<first + missing)) }
     replicas[name] = kept
   }
 
-  private func make(_ service: Service, numbers: [Int]) throws(Failure) -> [Replica] {
+  private func createContainers(_ service: Service, numbers: [Int]) throws(CLIError) -> [ComposeContainer] {
     let names = numbers.map { project.containerName(of: service, $0) }
     progress.begin(names, "Creating")
-    var result: [Replica] = []
+    var result: [ComposeContainer] = []
     for (number, name) in zip(numbers, names) {
       var request = request(service, number)
       request.links = links(of: service, number)
-      do throws(Failure) {
+      do throws(CLIError) {
         result.append(try create(request, named: name))
       } catch {
-        progress.container(name, error.message, .failed)
+        progress.reportContainer(name, error.message, .failed)
         throw error
       }
-      progress.container(name, "Created", .done)
+      progress.reportContainer(name, "Created", .done)
     }
     return result
   }
@@ -140,36 +140,36 @@ final class Convergence {
     return request
   }
 
-  private func create(_ request: ContainerRequest, named name: String) throws(Failure) -> Replica {
-    try engine.create(request, named: name) { progress.event(request.service.name, "", .warning, text: $0) }
+  private func create(_ request: ContainerRequest, named name: String) throws(CLIError) -> ComposeContainer {
+    try engine.create(request, named: name) { progress.report(request.service.name, "", .warning, text: $0) }
   }
 
   /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
-  private func recreate(_ old: Replica, _ service: Service) throws(Failure) -> Replica {
-    progress.container(old.name, "Recreate")
-    do throws(Failure) {
+  private func recreate(_ old: ComposeContainer, _ service: Service) throws(CLIError) -> ComposeContainer {
+    progress.reportContainer(old.name, "Recreate")
+    do throws(CLIError) {
       let name = project.containerName(of: service, old.number)
       let passing = "\(old.id.prefix(12))_\(name)"
       var request = request(service, old.number)
       request.links = links(of: service, old.number)
-      request.labels = [(Label.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")]
-      if options.inherits { request.inherited = try inheritance(of: old, service) }
+      request.labels = [(ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")]
+      if options.inherits { request.inherited = try anonymousVolumes(of: old, service) }
       let new = try create(request, named: passing)
       try engine.post("/containers/\(old.id)/stop", options.timeout.map { ["t": $0] } ?? [:])
       try engine.delete("/containers/\(old.id)")
       try engine.post("/containers/\(new.id)/rename", ["name": name])
-      progress.container(old.name, "Recreated", .done)
+      progress.reportContainer(old.name, "Recreated", .done)
       var json = new.json
       json[field: "Names"] = [.string("/" + name)]
-      return Replica(json)
+      return ComposeContainer(json)
     } catch {
-      progress.container(old.name, error.message, .failed)
+      progress.reportContainer(old.name, error.message, .failed)
       throw error
     }
   }
 
   /// Returns a container's anonymous volumes: those of its image, and those that the service gives no source for.
-  private func inheritance(of old: Replica, _ service: Service) throws(Failure) -> [JSON] {
+  private func anonymousVolumes(of old: ComposeContainer, _ service: Service) throws(CLIError) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }
     let image = try engine.get("/images/\(pathEscaped(project.image(of: service)))/json")
@@ -186,7 +186,7 @@ final class Convergence {
     }
   }
 
-  private func stopDependents(of name: String) throws(Failure) {
+  private func stopDependents(of name: String) throws(CLIError) {
     for (other, service) in project.services where service.dependencies[name]?.restarts == true {
       try containers.stop((replicas[other] ?? []).filter { $0.state == "running" })
       replicas[other] = replicas[other]?.map { replica in
@@ -199,14 +199,14 @@ final class Convergence {
 
   // MARK: Comparing
 
-  private func isOutdated(_ replica: Replica, _ service: Service, _ policy: CreateOptions.Recreation) -> Bool {
+  private func isOutdated(_ replica: ComposeContainer, _ service: Service, _ policy: CreateOptions.Recreation) -> Bool {
     switch policy {
     case .always: return true
     case .never: return false
     case .changed: break
     }
-    if replica.label(Label.hash) != service.hash { return true }
-    if replica.label(Label.image) != images[project.image(of: service)] ?? "" { return true }
+    if replica.label(ComposeLabel.hash) != service.hash { return true }
+    if replica.label(ComposeLabel.image) != images[project.image(of: service)] ?? "" { return true }
     let attached = (replica.json["NetworkSettings"]["Networks"].fields ?? []).map { $0.value["NetworkID"].string ?? "" }
     if replica.state == "running" {
       let missing = service.networks.contains { networks[$0] != "swarm" && !attached.contains(networks[$0] ?? "") }
@@ -219,10 +219,10 @@ final class Convergence {
   }
 
   /// Replaces service names with container IDs in `network_mode`, `ipc`, `pid` and `volumes_from`.
-  private func resolve(_ service: inout Service) throws(Failure) {
-    func first(_ name: String, _ what: String) throws(Failure) -> String {
+  private func resolveServiceReferences(_ service: inout Service) throws(CLIError) {
+    func first(_ name: String, _ what: String) throws(CLIError) -> String {
       guard let found = (replicas[name] ?? []).min(by: { $0.name < $1.name }) else {
-        throw Failure("cannot share \(what) with service \(name): container missing")
+        throw CLIError("cannot share \(what) with service \(name): container missing")
       }
       return found.id
     }
@@ -233,7 +233,7 @@ final class Convergence {
     if !service["volumes_from"].isNull {
       service.set(
         "volumes_from",
-        try service["volumes_from"].mapElements { (entry) throws(Failure) in
+        try service["volumes_from"].mapElements { (entry) throws(CLIError) in
           let parts = (entry.string ?? "").pieces(separatedBy: ":")
           return .string(parts[0] == "container" && parts.count > 1 ? parts[1] : try first(parts[0], "volume"))
         })
@@ -259,7 +259,7 @@ extension Project {
   }
 
   /// Returns whether a container belongs to no service of the file. An exited one-off container is an orphan too.
-  func isOrphan(_ replica: Replica) -> Bool {
+  func isOrphan(_ replica: ComposeContainer) -> Bool {
     if replica.isOneOff { return ["exited", "dead"].contains(replica.state) }
     return !services.contains(replica.service) && !disabled.contains(replica.service)
   }
@@ -269,7 +269,7 @@ extension DaemonClient {
   /// Creates and inspects a container. Before API 1.44, additional networks are connected one at a time.
   func create(
     _ request: ContainerRequest, named name: String, warning: (String) -> Void
-  ) throws(Failure) -> Replica {
+  ) throws(CLIError) -> ComposeContainer {
     let answer = try post("/containers/create", ["name": name], body: try request.body())
     for text in answer["Warnings"].array ?? [] { warning(text.string ?? "") }
     let id = answer["Id"].string ?? ""
@@ -281,7 +281,7 @@ extension DaemonClient {
       }
     }
     let made = try get("/containers/\(id)/json")
-    var replica = Replica(["Id": made["Id"], "Names": [made["Name"]], "Labels": made["Config"]["Labels"]])
+    var replica = ComposeContainer(["Id": made["Id"], "Names": [made["Name"]], "Labels": made["Config"]["Labels"]])
     replica.state = "created"
     return replica
   }

@@ -5,44 +5,44 @@ import SimBase
 /// Waits until services are healthy, completed or running, polling all of them every half second.
 ///
 /// Source: docker/compose `pkg/compose/convergence.go` (`waitDependencies`).
-struct DependencyWaiting {
-  let call: ComposeCall
+struct DependencyWaiter {
+  let call: ComposeInvocation
   let project: Project
   let progress: Progress
-  var meanwhile: () throws(Failure) -> Void = {}
+  var onPoll: () throws(CLIError) -> Void = {}
   var patience: Duration?
   /// Whether the wait is for the whole project (`--wait`). This selects the timeout message.
   var isForAll = false
 
-  private struct Wait {
+  private struct PendingDependency {
     var name: String
     var dependency: Dependency
-    var replicas: [Replica]
+    var replicas: [ComposeContainer]
   }
 
-  private enum Verdict { case waiting, done(String), failed(String, skips: String) }
+  private enum ConditionStatus { case waiting, done(String), failed(String, skips: String) }
 
   init(
-    call: ComposeCall, project: Project, progress: Progress, meanwhile: @escaping () throws(Failure) -> Void = {}
+    call: ComposeInvocation, project: Project, progress: Progress, meanwhile: @escaping () throws(CLIError) -> Void = {}
   ) {
-    (self.call, self.project, self.progress, self.meanwhile) = (call, project, progress, meanwhile)
+    (self.call, self.project, self.progress, self.onPoll) = (call, project, progress, meanwhile)
   }
 
   /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
   func wait(
-    for dependencies: Table<String, Dependency>, by dependant: String, among replicas: [Replica]
-  ) throws(Failure) {
-    var waits: [Wait] = []
+    for dependencies: Table<String, Dependency>, by dependant: String, among replicas: [ComposeContainer]
+  ) throws(CLIError) {
+    var waits: [PendingDependency] = []
     for (name, dependency) in dependencies where dependency.condition != "service_started" {
       guard let service = project.services[name], service.scale > 0 else { continue }
       let own = replicas.filter { $0.service == name && !$0.isOneOff }
-      for replica in own { progress.container(replica.name, "Waiting") }
+      for replica in own { progress.reportContainer(replica.name, "Waiting") }
       if own.isEmpty {
         let text = "\(dependant) is missing dependency \(name)"
-        if dependency.isRequired { throw Failure(text) }
+        if dependency.isRequired { throw CLIError(text) }
         call.notices.warn(text)
       } else {
-        waits.append(Wait(name: name, dependency: dependency, replicas: own))
+        waits.append(PendingDependency(name: name, dependency: dependency, replicas: own))
       }
     }
     let end = patience.map { call.session.now + $0 }
@@ -51,29 +51,29 @@ struct DependencyWaiting {
         call.engine.sleep(.milliseconds(100))
         progress.refresh()
       }
-      try meanwhile()
-      if call.session.host.isInterrupted { throw Failure("", status: 130) }
-      var left: [Wait] = []
-      for wait in waits { if try !isOver(wait) { left.append(wait) } }
+      try onPoll()
+      if call.session.host.isInterrupted { throw CLIError("", status: 130) }
+      var left: [PendingDependency] = []
+      for wait in waits { if try !isSettled(wait) { left.append(wait) } }
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
-        throw Failure(
+        throw CLIError(
           isForAll ? "application not healthy after \(patience ?? .zero)" : "timeout waiting for dependencies")
       }
     }
   }
 
-  private func isOver(_ wait: Wait) throws(Failure) -> Bool {
+  private func isSettled(_ wait: PendingDependency) throws(CLIError) -> Bool {
     func show(_ status: String, _ state: Progress.State) {
-      for replica in wait.replicas { progress.container(replica.name, status, state) }
+      for replica in wait.replicas { progress.reportContainer(replica.name, status, state) }
     }
-    switch try verdict(wait) {
+    switch try checkCondition(wait) {
     case .waiting: return false
     case .done(let status): show(status, .done)
     case .failed(let words, let skips):
       if wait.dependency.isRequired {
         show(wait.dependency.condition == "service_completed_successfully" ? words : "Error", .failed)
-        throw Failure(words)
+        throw CLIError(words)
       }
       show("Skipped: optional dependency \(skips)", .warning)
       call.notices.warn("optional dependency \(skips)")
@@ -81,7 +81,7 @@ struct DependencyWaiting {
     return true
   }
 
-  private func verdict(_ wait: Wait) throws(Failure) -> Verdict {
+  private func checkCondition(_ wait: PendingDependency) throws(CLIError) -> ConditionStatus {
     let name = wait.name.goQuoted
     for replica in wait.replicas {
       let container = try call.engine.get("/containers/\(replica.id)/json")
@@ -93,7 +93,7 @@ struct DependencyWaiting {
         return code == 0 ? .done("Exited") : .failed("service \(words)", skips: words)
       }
       let isLenient = wait.dependency.condition == "running_or_healthy"
-      func failure(_ reason: String) -> Verdict {
+      func failure(_ reason: String) -> ConditionStatus {
         let words = "container \(replica.name) \(reason)"
         return .failed(
           isLenient ? words : "dependency failed to start: \(words)", skips: "\(name) failed to start: \(words)")

@@ -5,8 +5,8 @@ import SimBase
 /// Builds the images of services with the engine's classic builder.
 ///
 /// Source: docker/compose `pkg/compose/build_classic.go`.
-struct ImageBuilding {
-  let call: ComposeCall
+struct ServiceImageBuilder {
+  let call: ComposeInvocation
   let project: Project
   var arguments: [String] = []
   var memory: String?
@@ -14,10 +14,10 @@ struct ImageBuilding {
   var pulls = false
   var isQuiet = false
 
-  init(call: ComposeCall, project: Project) { (self.call, self.project) = (call, project) }
+  init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
 
   /// Builds the services' images in dependency order and returns the new image IDs by image name.
-  func build(_ services: [String], _ progress: Progress) throws(Failure) -> Table<String, String> {
+  func build(_ services: [String], _ progress: Progress) throws(CLIError) -> Table<String, String> {
     if !services.contains(where: { project.services[$0]?.hasBuild == true }) { return Table() }
     if call.session.host.environment("DOCKER_BUILDKIT") == "0", call.form == .plugin {
       call.notices.warn("Docker Compose is configured to build using Bake, but buildkit isn't enabled")
@@ -26,10 +26,10 @@ struct ImageBuilding {
     var built: [String] = []
     for name in project.waves.flatMap({ $0 }) where services.contains(name) {
       guard let service = project.services[name], service.hasBuild else { continue }
-      progress.event("Service \(name)", "Building")
+      progress.report("Service \(name)", "Building")
       let isLegacy = call.form == .standalone
       try build(service, labelled: !isLegacy)
-      progress.event("Service \(name)", "Built", .done)
+      progress.report("Service \(name)", "Built", .done)
       if isLegacy, !(["up", "create", "run"].contains(call.command) && call.flags.isOn("build")) {
         call.notices.warn(
           "Image for service \(name) was built because it did not already exist. To rebuild this image you must use"
@@ -39,21 +39,21 @@ struct ImageBuilding {
       let image = project.image(of: service)
       result[image] = try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
     }
-    for name in built { progress.event(name, "Built", .done) }
+    for name in built { progress.report(name, "Built", .done) }
     return result
   }
 
   /// Builds one image by running `docker build`, which prints its usual output.
-  func build(_ service: Service, labelled: Bool = true) throws(Failure) {
+  func build(_ service: Service, labelled: Bool = true) throws(CLIError) {
     let build = service["build"]
     for (key, what) in [
       ("privileged", "privileged mode"), ("additional_contexts", "additional contexts"), ("ssh", "SSH keys"),
       ("secrets", "secrets"),
     ] where build[field: key] != nil {
-      throw Failure("the classic builder doesn't support \(what), set DOCKER_BUILDKIT=1 to use BuildKit")
+      throw CLIError("the classic builder doesn't support \(what), set DOCKER_BUILDKIT=1 to use BuildKit")
     }
     if (build["platforms"].array ?? []).count > 1 {
-      throw Failure("the classic builder doesn't support multi-arch build, set DOCKER_BUILDKIT=1 to use BuildKit")
+      throw CLIError("the classic builder doesn't support multi-arch build, set DOCKER_BUILDKIT=1 to use BuildKit")
     }
     let context = build["context"].string ?? project.folder
     let file = build["dockerfile"].string ?? "Dockerfile"

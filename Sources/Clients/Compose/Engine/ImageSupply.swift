@@ -5,8 +5,8 @@ import SimBase
 /// Ensures that the engine has a project's images, pulling or building those that are missing.
 ///
 /// Source: docker/compose `pkg/compose/build.go` (`ensureImagesExists`), `pkg/compose/pull.go`.
-struct ImageSupply {
-  let call: ComposeCall
+struct ProjectImageProvider {
+  let call: ComposeInvocation
   let project: Project
   var isQuiet = false
   /// Whether missing images are built; false with `--no-build`.
@@ -14,11 +14,11 @@ struct ImageSupply {
   /// The IDs of the images that the engine has, by name.
   private(set) var known = Table<String, String>()
 
-  init(call: ComposeCall, project: Project) { (self.call, self.project) = (call, project) }
+  init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
-  mutating func ensure(_ progress: Progress) throws(Failure) -> Table<String, String> {
-    try look()
+  mutating func ensureImages(_ progress: Progress) throws(CLIError) -> Table<String, String> {
+    try inspectLocalImages()
     let missing = project.services.map { $0.value }.filter(mustPull)
     if !missing.isEmpty { try pull(missing) }
     if builds {
@@ -26,7 +26,7 @@ struct ImageSupply {
         service.hasBuild && (known[project.image(of: service)] == nil || service["pull_policy"].string == "build")
       }
       if !wanted.isEmpty {
-        let built = try ImageBuilding(call: call, project: project).build(wanted.map(\.name), progress)
+        let built = try ServiceImageBuilder(call: call, project: project).build(wanted.map(\.name), progress)
         for (name, id) in built { known[name] = id }
       }
     }
@@ -34,14 +34,14 @@ struct ImageSupply {
   }
 
   /// Inspects the project's images and records those that the engine already has.
-  mutating func look() throws(Failure) {
+  mutating func inspectLocalImages() throws(CLIError) {
     for (_, service) in project.services {
       let image = project.image(of: service)
       if known[image] != nil { continue }
-      do throws(Failure) {
+      do throws(CLIError) {
         known[image] = try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
       } catch {
-        if !error.isNotFound { throw Failure("unable to get image '\(image)': \(error.message)") }
+        if !error.isNotFound { throw CLIError("unable to get image '\(image)': \(error.message)") }
       }
     }
   }
@@ -57,12 +57,12 @@ struct ImageSupply {
     }
   }
 
-  private mutating func pull(_ services: [Service]) throws(Failure) {
+  private mutating func pull(_ services: [Service]) throws(CLIError) {
     let images = known
-    known = try call.showing { (progress) throws(Failure) in
+    known = try call.withProgress { (progress) throws(CLIError) in
       var images = images
       for service in services {
-        do throws(Failure) {
+        do throws(CLIError) {
           if let id = try pull(service, progress) { images[service.image ?? ""] = id }
         } catch {
           // A failed pull is not an error if the image can be built.
@@ -76,44 +76,44 @@ struct ImageSupply {
 
   /// Pulls a service's image and returns its ID.
   @discardableResult
-  func pull(_ service: Service, _ progress: Progress) throws(Failure) -> String? {
-    if call.form == .standalone { return try pullAloud(service) }
+  func pull(_ service: Service, _ progress: Progress) throws(CLIError) -> String? {
+    if call.form == .standalone { return try pullWithLegacyOutput(service) }
     let name = service.image ?? ""
-    progress.event(service.name, "", text: "Pulling")
-    do throws(Failure) {
+    progress.report(service.name, "", text: "Pulling")
+    do throws(CLIError) {
       let reference = try ImageReference(argument: name).withDefaultTag
       var query: Query = ["fromImage": reference.name]
       if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
       if let platform = service["platform"].string { query["platform"] = platform }
       let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
       let stream = try call.engine.open("POST", "/images/create", query, headers: [login])
-      try MessageStream(stream).forEach { message throws(Failure) in
-        if !isQuiet { progress.layer(message, of: service.name, call.session) }
+      try JSONMessageStream(stream).forEach { message throws(CLIError) in
+        if !isQuiet { progress.showLayerProgress(message, of: service.name, call.session) }
       }
     } catch {
       let reason =
         error.message.hasPrefix("Error response from daemon: ") ? String(error.message.dropFirst(28)) : error.message
       let isBuilt = service.hasBuild
-      progress.event(service.name, reason, isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
+      progress.report(service.name, reason, isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
       throw error
     }
-    progress.event(service.name, "", .done, text: "Pulled")
+    progress.report(service.name, "", .done, text: "Pulled")
     return try call.engine.get("/images/\(pathEscaped(name))/json")["Id"].string
   }
 }
 
 /// The progress messages of a pull or push, one JSON object per line.
-struct MessageStream {
+struct JSONMessageStream {
   private let stream: any EngineStream
   init(_ stream: any EngineStream) { self.stream = stream }
 
   /// Calls `body` with each message. Throws if the engine sends an error message.
-  func forEach(_ body: (JSON) throws(Failure) -> Void) throws(Failure) {
+  func forEach(_ body: (JSON) throws(CLIError) -> Void) throws(CLIError) {
     defer { stream.close() }
     var pending: [UInt8] = []
-    func handleLine(_ line: [UInt8]) throws(Failure) {
+    func handleLine(_ line: [UInt8]) throws(CLIError) {
       guard let message = try? JSON.parse(line) else { return }
-      if let error = message["error"].string { throw Failure(error) }
+      if let error = message["error"].string { throw CLIError(error) }
       try body(message)
     }
     while let more = stream.read() {
@@ -130,13 +130,13 @@ struct MessageStream {
 
 extension Progress {
   /// Shows a layer's progress message beneath the row `parent`.
-  func layer(_ message: JSON, of parent: String, _ session: Session) {
+  func showLayerProgress(_ message: JSON, of parent: String, _ session: Session) {
     guard let id = message["id"].string, !id.isEmpty, message["progressDetail"].fields != nil else { return }
     let detail = message["progressDetail"]
     let (current, total) = (detail["current"].int ?? 0, detail["total"].int ?? 0)
     let status = message["status"].string ?? ""
     let isDone = ["Download complete", "Already exists", "Pull complete"].contains(status)
     let bar = ProgressPrinter(session: session, stream: .error).bar(.init(current: current, total: total))
-    event(id, bar, isDone ? .done : .working, text: status, parent: parent)
+    report(id, bar, isDone ? .done : .working, text: status, parent: parent)
   }
 }

@@ -1,7 +1,7 @@
 /// The labels that Compose sets to identify its containers, networks and volumes.
 ///
 /// Source: docker/compose `pkg/api/labels.go`.
-enum Label {
+enum ComposeLabel {
   private static let prefix = "com.docker.compose."
   static let project = prefix + "project"
   static let service = prefix + "service"

@@ -10,12 +10,12 @@ final class LogFollower {
   private struct Source {
     var name: String
     var stream: any EngineStream
-    var frames: LogFrames
+    var frames: LogFrameDecoder
     var output = LineBuffer()
     var errors = LineBuffer()
   }
 
-  private let call: ComposeCall
+  private let call: ComposeInvocation
   private let project: String
   /// The services that are followed; empty means all.
   private let services: [String]
@@ -32,7 +32,7 @@ final class LogFollower {
   /// Called with the service name and exit code when a container exits and will not restart.
   var onExit: (String, Int32) -> Void = { _, _ in }
 
-  init(_ call: ComposeCall, project: String, services: [String]) {
+  init(_ call: ComposeInvocation, project: String, services: [String]) {
     (self.call, self.project, self.services) = (call, project, services)
     printer = LogPrinter(call)
   }
@@ -45,15 +45,15 @@ final class LogFollower {
   var isOver: Bool { alive.isEmpty && sources.isEmpty }
 
   /// Subscribes to the project's container events. Call this before starting the containers.
-  func watch() throws(Failure) {
-    let known = try engine.replicas(ReplicaQuery(project: project))
+  func subscribeToEvents() throws(CLIError) {
+    let known = try engine.replicas(ComposeContainerQuery(project: project))
     alive = Set(known.filter { services.isEmpty || services.contains($0.service) }.map(\.id))
-    let filters = Filters(("type", "container"), ("label", "\(Label.project)=\(project)"))
+    let filters = Filters(("type", "container"), ("label", "\(ComposeLabel.project)=\(project)"))
     events = try engine.open("GET", "/events", filters.query)
   }
 
   /// Prints "Attaching to …". As `docker-compose`, also registers all names at once to fix the prefix width.
-  func announce(_ replicas: [Replica]) {
+  func announce(_ replicas: [ComposeContainer]) {
     let isLegacy = call.form == .standalone
     let names = replicas.map { isLegacy ? $0.name : $0.shortName }
     call.session.print("Attaching to \(names.joined(separator: ", "))")
@@ -61,27 +61,27 @@ final class LogFollower {
   }
 
   /// Attaches to a container before it starts, so that none of its output is lost.
-  func attach(_ replica: Replica) throws(Failure) {
+  func attach(_ replica: ComposeContainer) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
-    let attachment = Attachment(
+    let attachment = ContainerAttachment(
       id: replica.id, hasInput: true, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
     add(replica.shortName, try attachment.open(in: call.session), isTerminal)
     attached.insert(replica.id)
   }
 
   /// Reads a container's logs.
-  func read(_ id: String, named name: String, _ query: Query) throws(Failure) {
+  func read(_ id: String, named name: String, _ query: Query) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(id)/json")["Config"]["Tty"].bool == true
     add(name, try engine.open("GET", "/containers/\(id)/logs", query), isTerminal)
   }
 
   private func add(_ name: String, _ stream: any EngineStream, _ isTerminal: Bool) {
-    sources.append(Source(name: name, stream: stream, frames: LogFrames(isFramed: !isTerminal)))
+    sources.append(Source(name: name, stream: stream, frames: LogFrameDecoder(isFramed: !isTerminal)))
   }
 
   /// Prints the available output and events without blocking. Returns whether anything was read.
   @discardableResult
-  func step() throws(Failure) -> Bool {
+  func poll() throws(CLIError) -> Bool {
     var hasRead = false
     var left: [Source] = []
     for var source in sources {
@@ -98,9 +98,9 @@ final class LogFollower {
     sources = left
     // Events are read last, so that a container's output is printed before its exit message.
     if let bytes = events?.readNow() {
-      for line in eventLines.take(bytes) {
+      for line in eventLines.extractLines(bytes) {
         hasRead = true
-        if let event = try? JSON.parse(Array(line.utf8)) { try hear(event) }
+        if let event = try? JSON.parse(Array(line.utf8)) { try handleEvent(event) }
       }
     } else if events != nil {
       events = nil
@@ -110,14 +110,14 @@ final class LogFollower {
   }
 
   /// Follows until all containers have exited or the user interrupts.
-  func run() throws(Failure) {
+  func run() throws(CLIError) {
     while !isOver, !call.session.host.isInterrupted {
-      if try !step() { engine.sleep(.milliseconds(50)) }
+      if try !poll() { engine.sleep(.milliseconds(50)) }
     }
   }
 
   /// Prints each stream to its end, one after another. Used for logs without `--follow`.
-  func drain() throws(Failure) {
+  func drain() throws(CLIError) {
     for var source in sources {
       while let bytes = source.stream.read() { print(bytes, of: &source) }
       finish(&source)
@@ -133,30 +133,30 @@ final class LogFollower {
   }
 
   private func print(_ bytes: [UInt8], of source: inout Source) {
-    for (piece, target) in source.frames.take(bytes) {
+    for (piece, target) in source.frames.decode(bytes) {
       let isError = target == .error && separatesErrors
-      let lines = isError ? source.errors.take(piece) : source.output.take(piece)
-      for line in lines { printer.line(line, of: source.name, to: isError ? .error : .output) }
+      let lines = isError ? source.errors.extractLines(piece) : source.output.extractLines(piece)
+      for line in lines { printer.printLine(line, of: source.name, to: isError ? .error : .output) }
     }
   }
 
   private func finish(_ source: inout Source) {
-    if let line = source.output.rest() { printer.line(line, of: source.name) }
-    if let line = source.errors.rest() { printer.line(line, of: source.name, to: .error) }
+    if let line = source.output.flush() { printer.printLine(line, of: source.name) }
+    if let line = source.errors.flush() { printer.printLine(line, of: source.name, to: .error) }
     source.stream.close()
   }
 
   // MARK: Events
 
-  private func hear(_ event: JSON) throws(Failure) {
+  private func handleEvent(_ event: JSON) throws(CLIError) {
     let attributes = event["Actor"]["Attributes"]
-    let (id, service) = (event["Actor"]["ID"].string ?? "", attributes[Label.service].string ?? "")
+    let (id, service) = (event["Actor"]["ID"].string ?? "", attributes[ComposeLabel.service].string ?? "")
     if !services.isEmpty, !services.contains(service) { return }
-    let name = Replica(["Names": [.string("/" + (attributes["name"].string ?? ""))], "Labels": attributes]).shortName
+    let name = ComposeContainer(["Names": [.string("/" + (attributes["name"].string ?? ""))], "Labels": attributes]).shortName
     switch event["Action"].string {
     case "create":
       alive.insert(id)
-      if let replaced = attributes[Label.replaces].string { printer.status("has been recreated", of: replaced) }
+      if let replaced = attributes[ComposeLabel.replaces].string { printer.printStatus("has been recreated", of: replaced) }
     case "start":
       alive.insert(id)
       if attached.contains(id), !restarting.contains(id) { return }
@@ -170,11 +170,11 @@ final class LogFollower {
       let state = (try? engine.get("/containers/\(id)/json"))?["State"] ?? .null
       if state["Restarting"].bool == true || state["Running"].bool == true {
         restarting.insert(id)
-        printer.status("exited with code \(code) (restarting)", of: name)
+        printer.printStatus("exited with code \(code) (restarting)", of: name)
         return
       }
       alive.remove(id)
-      printer.status("exited with code \(code)", of: name)
+      printer.printStatus("exited with code \(code)", of: name)
       onExit(service, code)
     default: break
     }

@@ -12,15 +12,15 @@ struct MountList {
   /// Anonymous volumes of the container that is being replaced.
   var inherited: [JSON] = []
 
-  func split() throws(Failure) -> (binds: [String], mounts: [JSON]) {
+  func bindsAndMounts() throws(CLIError) -> (binds: [String], mounts: [JSON]) {
     var binds: [String] = []
     var mounts = inherited
     let taken = inherited.compactMap { $0["Target"].string }
     for volume in service["volumes"].array ?? [] where !taken.contains(volume["target"].string ?? "") {
       if let text = bind(volume) { binds.append(text) } else { mounts.append(mount(volume)) }
     }
-    mounts += try files("secrets", project.secrets, "/run/secrets/")
-    mounts += try files("configs", project.configs, "/")
+    mounts += try fileMounts("secrets", project.secrets, "/run/secrets/")
+    mounts += try fileMounts("configs", project.configs, "/")
     return (binds, mounts)
   }
 
@@ -72,17 +72,17 @@ struct MountList {
   }
 
   /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
-  private func files(_ key: String, _ known: Table<String, JSON>, _ folder: String) throws(Failure) -> [JSON] {
+  private func fileMounts(_ key: String, _ known: Table<String, JSON>, _ folder: String) throws(CLIError) -> [JSON] {
     var result: [JSON] = []
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""
       let object = known[source] ?? .null
       let kind = key.dropLast()
       if object["external"].bool == true {
-        throw Failure("unsupported external \(kind) \(object["name"].string ?? source)")
+        throw CLIError("unsupported external \(kind) \(object["name"].string ?? source)")
       }
       for field in ["driver", "template_driver"] where object[field].string != nil {
-        throw Failure("Docker Compose does not support \(key).*.\(field)")
+        throw CLIError("Docker Compose does not support \(key).*.\(field)")
       }
       guard let file = object["file"].string else { continue }
       let target = reference["target"].string ?? source

@@ -6,7 +6,7 @@ extension Project {
   /// Reconstructs a project from the labels of its containers, networks and volumes, without a Compose file.
   ///
   /// Source: docker/compose `pkg/compose/compose.go` (`projectFromName`), `down.go` (`getProjectWithResources`).
-  init(name: String, from replicas: [Replica], with engine: DaemonClient) throws(Failure) {
+  init(name: String, from replicas: [ComposeContainer], with engine: DaemonClient) throws(CLIError) {
     self.init(name: name)
     for replica in replicas where !replica.isOneOff {
       let key = replica.service.isEmpty ? replica.name : replica.service
@@ -16,15 +16,15 @@ extension Project {
       }
       var service = Service(name: key, json: ["image": .string(replica.json["Image"].string ?? "")])
       service.scale = 1
-      service.dependencies = Self.dependencies(replica.label(Label.dependencies))
+      service.dependencies = Self.dependencies(replica.label(ComposeLabel.dependencies))
       services[key] = service
     }
-    let filters = Filters(("label", "\(Label.project)=\(name)")).query
+    let filters = Filters(("label", "\(ComposeLabel.project)=\(name)")).query
     for network in try engine.get("/networks", filters).array ?? [] {
-      networks[network["Labels"][Label.network].string ?? ""] = ["name": network["Name"]]
+      networks[network["Labels"][ComposeLabel.network].string ?? ""] = ["name": network["Name"]]
     }
     for volume in try engine.get("/volumes", filters)["Volumes"].array ?? [] {
-      volumes[volume["Labels"][Label.volume].string ?? ""] = ["name": volume["Name"]]
+      volumes[volume["Labels"][ComposeLabel.volume].string ?? ""] = ["name": volume["Name"]]
     }
   }
 

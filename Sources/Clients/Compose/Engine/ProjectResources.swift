@@ -7,7 +7,7 @@ import SimBase
 ///
 /// Source: docker/compose `pkg/compose/create.go` (`ensureNetwork`, `ensureVolume`).
 struct ProjectResources {
-  let call: ComposeCall
+  let call: ComposeInvocation
   let project: Project
   let progress: Progress
   /// Whether confirmation prompts are answered with yes.
@@ -18,9 +18,9 @@ struct ProjectResources {
   private func labels(_ json: JSON, _ kind: String, _ key: String, _ hash: String) -> JSON {
     var all = json["labels"].textTable
     all[kind] = key
-    all[Label.project] = project.name
-    all[Label.version] = ComposeCommandLine.version
-    all[Label.hash] = hash
+    all[ComposeLabel.project] = project.name
+    all[ComposeLabel.version] = ComposeCommandLine.version
+    all[ComposeLabel.hash] = hash
     return .object(all.map { .init($0.key, .string($0.value)) })
   }
 
@@ -28,60 +28,60 @@ struct ProjectResources {
 
   /// Ensures that the networks exist and returns their IDs by key. The ID is `swarm` for a swarm network that this
   /// node cannot see until it uses it.
-  func networks() throws(Failure) -> Table<String, String> {
+  func ensureNetworks() throws(CLIError) -> Table<String, String> {
     var result = Table<String, String>()
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
-      result[key] = try network["external"].bool == true ? external(name) : own(key, name, network)
+      result[key] = try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key, name, network)
     }
     return result
   }
 
-  private func external(_ name: String) throws(Failure) -> String {
+  private func findExternalNetwork(_ name: String) throws(CLIError) -> String {
     let listed = try engine.get("/networks", Filters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Id"].string == name { return name }
     let state = try engine.get("/info")["Swarm"]["LocalNodeState"].string ?? "inactive"
     if !["inactive", "locked", ""].contains(state) { return "swarm" }
-    throw Failure("network \(name) declared as external, but could not be found")
+    throw CLIError("network \(name) declared as external, but could not be found")
   }
 
-  private func own(_ key: String, _ name: String, _ network: JSON) throws(Failure) -> String {
+  private func ensureProjectNetwork(_ key: String, _ name: String, _ network: JSON) throws(CLIError) -> String {
     let hash = Self.networkHash(network)
-    var disconnected: [Replica] = []
+    var disconnected: [ComposeContainer] = []
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Name"].string == name {
       let labels = found["Labels"]
-      if labels[Label.project].string == nil {
+      if labels[ComposeLabel.project].string == nil {
         call.notices.warn(
           "a network with name \(name) exists but was not created by compose.\n"
             + "Set `external: true` to use an existing network")
-      } else if labels[Label.project].string != project.name {
+      } else if labels[ComposeLabel.project].string != project.name {
         call.notices.warn(
           "a network with name \(name) exists but was not created for project \(project.name.goQuoted).\n"
             + "Set `external: true` to use an existing network")
       }
-      let label = labels[Label.network].string ?? ""
+      let label = labels[ComposeLabel.network].string ?? ""
       if label != key {
-        throw Failure(
-          "network \(name) was found but has incorrect label \(Label.network) set to \(label.goQuoted)"
+        throw CLIError(
+          "network \(name) was found but has incorrect label \(ComposeLabel.network) set to \(label.goQuoted)"
             + " (expected: \(key.goQuoted))")
       }
-      let known = labels[Label.hash].string ?? ""
+      let known = labels[ComposeLabel.hash].string ?? ""
       if known.isEmpty || known == hash { return found["Id"].string ?? "" }
-      disconnected = try removeChanged(key, name)
+      disconnected = try removeOutdatedNetwork(key, name)
     }
     let listed = try engine.get("/networks", Filters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
-    progress.event("Network \(name)", "Creating")
+    progress.report("Network \(name)", "Creating")
     let answer: JSON
-    do throws(Failure) {
+    do throws(CLIError) {
       answer = try engine.post(
-        "/networks/create", body: request(name, network, labels(network, Label.network, key, hash)))
+        "/networks/create", body: request(name, network, labels(network, ComposeLabel.network, key, hash)))
     } catch {
-      progress.event("Network \(name)", "Error", .failed)
-      throw Failure("failed to create network \(name): \(error.message)")
+      progress.report("Network \(name)", "Error", .failed)
+      throw CLIError("failed to create network \(name): \(error.message)")
     }
-    progress.event("Network \(name)", "Created", .done)
+    progress.report("Network \(name)", "Created", .done)
     for replica in disconnected {
       try engine.post("/networks/\(pathEscaped(name))/connect", body: ["Container": .string(replica.id)])
     }
@@ -89,16 +89,16 @@ struct ProjectResources {
   }
 
   /// Stops and disconnects the containers of a network whose configuration changed, removes it, and returns them.
-  private func removeChanged(_ key: String, _ name: String) throws(Failure) -> [Replica] {
+  private func removeOutdatedNetwork(_ key: String, _ name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ReplicaQuery(project: project.name)).filter { users.contains($0.service) }
-    try StoppingContainers(engine: engine, progress: progress).stop(replicas)
+    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter { users.contains($0.service) }
+    try ContainerStopper(engine: engine, progress: progress).stop(replicas)
     for replica in replicas {
       try engine.post(
         "/networks/\(pathEscaped(name))/disconnect", body: ["Container": .string(replica.id), "Force": true])
     }
     try engine.delete("/networks/\(pathEscaped(name))")
-    progress.event("Network \(name)", "Removed", .done)
+    progress.report("Network \(name)", "Removed", .done)
     return replicas
   }
 
@@ -131,28 +131,28 @@ struct ProjectResources {
   // MARK: Volumes
 
   /// Ensures that the volumes exist and returns their names by key.
-  func volumes() throws(Failure) -> Table<String, String> {
+  func ensureVolumes() throws(CLIError) -> Table<String, String> {
     var result = Table<String, String>()
     for (key, volume) in project.volumes {
       let name = volume["name"].string ?? key
       result[key] = name
       let isExternal = volume["external"].bool == true
       let found: JSON
-      do throws(Failure) { found = try engine.get("/volumes/\(pathEscaped(name))") } catch {
+      do throws(CLIError) { found = try engine.get("/volumes/\(pathEscaped(name))") } catch {
         if !error.isNotFound { throw error }
-        if isExternal { throw Failure("external volume \(name.goQuoted) not found") }
-        try create(key, name, volume)
+        if isExternal { throw CLIError("external volume \(name.goQuoted) not found") }
+        try createVolume(key, name, volume)
         continue
       }
-      if !isExternal { try check(found, key, name, volume) }
+      if !isExternal { try reconcileExistingVolume(found, key, name, volume) }
     }
     return result
   }
 
-  private func create(_ key: String, _ name: String, _ volume: JSON) throws(Failure) {
-    progress.event("Volume \(name)", "Creating")
-    let labels = labels(volume, Label.volume, key, Self.volumeHash(volume))
-    do throws(Failure) {
+  private func createVolume(_ key: String, _ name: String, _ volume: JSON) throws(CLIError) {
+    progress.report("Volume \(name)", "Creating")
+    let labels = labels(volume, ComposeLabel.volume, key, Self.volumeHash(volume))
+    do throws(CLIError) {
       try engine.post(
         "/volumes/create",
         body: [
@@ -160,14 +160,14 @@ struct ProjectResources {
           "Labels": labels,
         ])
     } catch {
-      progress.event("Volume \(name)", "Error", .failed)
+      progress.report("Volume \(name)", "Error", .failed)
       throw error
     }
-    progress.event("Volume \(name)", "Created", .done)
+    progress.report("Volume \(name)", "Created", .done)
   }
 
-  private func check(_ found: JSON, _ key: String, _ name: String, _ volume: JSON) throws(Failure) {
-    let owner = found["Labels"][Label.project].string
+  private func reconcileExistingVolume(_ found: JSON, _ key: String, _ name: String, _ volume: JSON) throws(CLIError) {
+    let owner = found["Labels"][ComposeLabel.project].string
     if owner == nil {
       call.notices.warn(
         "volume \(name.goQuoted) already exists but was not created by Docker Compose. Use `external: true` to use an"
@@ -177,17 +177,17 @@ struct ProjectResources {
         "volume \(name.goQuoted) already exists but was created for project \(owner.goQuoted) (expected"
           + " \(project.name.goQuoted)). Use `external: true` to use an existing volume")
     }
-    guard let known = found["Labels"][Label.hash].string, known != Self.volumeHash(volume) else { return }
+    guard let known = found["Labels"][ComposeLabel.hash].string, known != Self.volumeHash(volume) else { return }
     let question =
       "Volume \(name.goQuoted) exists but doesn't match configuration in compose file. Recreate (data will be lost)?"
     if !assumesYes, !call.confirms(question) { return }
     let users = project.services.filter { $0.value.volumes.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ReplicaQuery(project: project.name)).filter { users.contains($0.service) }
-    let containers = StoppingContainers(engine: engine, progress: progress)
+    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter { users.contains($0.service) }
+    let containers = ContainerStopper(engine: engine, progress: progress)
     try containers.stop(replicas)
     try containers.remove(replicas, query: [:])
     try engine.delete("/volumes/\(pathEscaped(name))", ["force": "1"])
-    try create(key, name, volume)
+    try createVolume(key, name, volume)
   }
 
   /// Returns the hash used to detect that a volume's configuration has changed.

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 /// A container of a Compose project, as `GET /containers/json` lists it.
-struct Replica: Sendable {
+struct ComposeContainer: Sendable {
   let json: JSON
   /// The container's state as listed, updated when this command changes it.
   var state: String
@@ -15,9 +15,9 @@ struct Replica: Sendable {
 
   var id: String { json["Id"].string ?? "" }
   func label(_ name: String) -> String { json["Labels"][name].string ?? "" }
-  var service: String { label(Label.service) }
-  var number: Int { Int(label(Label.number)) ?? 0 }
-  var isOneOff: Bool { label(Label.oneOff) == "True" }
+  var service: String { label(ComposeLabel.service) }
+  var number: Int { Int(label(ComposeLabel.number)) ?? 0 }
+  var isOneOff: Bool { label(ComposeLabel.oneOff) == "True" }
 
   /// The container's name. Names with a second slash are link aliases and are skipped.
   var name: String {
@@ -28,8 +28,8 @@ struct Replica: Sendable {
 
   /// The container's name in logs: without the project prefix, unless `container_name` sets it.
   var shortName: String {
-    let (project, name) = (label(Label.project), name)
-    for separator in ["-", "_"] where name == [project, service, label(Label.number)].joined(separator: separator) {
+    let (project, name) = (label(ComposeLabel.project), name)
+    for separator in ["-", "_"] where name == [project, service, label(ComposeLabel.number)].joined(separator: separator) {
       return String(name.dropFirst(project.count + 1))
     }
     return name
@@ -37,7 +37,7 @@ struct Replica: Sendable {
 }
 
 /// A filter that selects containers of a Compose project.
-struct ReplicaQuery {
+struct ComposeContainerQuery {
   enum OneOffs { case with, without }
 
   var project: String
@@ -50,11 +50,11 @@ struct ReplicaQuery {
   var hasHash = true
 
   var query: Query {
-    var filters = Filters(("label", "\(Label.project)=\(project)"))
-    if hasHash { filters.add("label", Label.hash) }
-    if services.count == 1 { filters.add("label", "\(Label.service)=\(services[0])") }
-    if oneOffs == .without { filters.add("label", "\(Label.oneOff)=False") }
-    if number > 0 { filters.add("label", "\(Label.number)=\(number)") }
+    var filters = Filters(("label", "\(ComposeLabel.project)=\(project)"))
+    if hasHash { filters.add("label", ComposeLabel.hash) }
+    if services.count == 1 { filters.add("label", "\(ComposeLabel.service)=\(services[0])") }
+    if oneOffs == .without { filters.add("label", "\(ComposeLabel.oneOff)=False") }
+    if number > 0 { filters.add("label", "\(ComposeLabel.number)=\(number)") }
     var query = filters.query
     if hasStopped { query["all"] = "1" }
     return query
@@ -63,19 +63,19 @@ struct ReplicaQuery {
 
 extension DaemonClient {
   /// Lists the containers of a project that match `query`.
-  func replicas(_ query: ReplicaQuery) throws(Failure) -> [Replica] {
-    let all = (try get("/containers/json", query.query).array ?? []).map { Replica($0) }
+  func replicas(_ query: ComposeContainerQuery) throws(CLIError) -> [ComposeContainer] {
+    let all = (try get("/containers/json", query.query).array ?? []).map { ComposeContainer($0) }
     return query.services.count > 1 ? all.filter { query.services.contains($0.service) } : all
   }
 
   /// Returns a service's running container with the lowest number, preferring regular containers to one-off ones.
   func replica(
-    of service: String, in project: String, number: Int = 0, oneOffs: ReplicaQuery.OneOffs = .with
-  ) throws(Failure) -> Replica {
-    let query = ReplicaQuery(
+    of service: String, in project: String, number: Int = 0, oneOffs: ComposeContainerQuery.OneOffs = .with
+  ) throws(CLIError) -> ComposeContainer {
+    let query = ComposeContainerQuery(
       project: project, oneOffs: oneOffs, hasStopped: false, services: [service], number: number)
     let found = try replicas(query).min { ($0.isOneOff ? 1 : 0, $0.number) < ($1.isOneOff ? 1 : 0, $1.number) }
     if let found { return found }
-    throw Failure("service \(service.goQuoted) is not running\(number > 0 ? " container #\(number)" : "")")
+    throw CLIError("service \(service.goQuoted) is not running\(number > 0 ? " container #\(number)" : "")")
   }
 }

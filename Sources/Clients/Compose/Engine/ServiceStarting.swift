@@ -6,8 +6,8 @@ import SimBase
 /// Starts a project's containers, each service after its dependencies are ready.
 ///
 /// Source: docker/compose `pkg/compose/start.go`, `pkg/compose/convergence.go` (`startService`), `pkg/compose/secrets.go`.
-struct ServiceStarting {
-  let call: ComposeCall
+struct ServiceStarter {
+  let call: ComposeInvocation
   let project: Project
   let progress: Progress
   /// Whether to wait until all services are running or healthy (`--wait`).
@@ -15,22 +15,22 @@ struct ServiceStarting {
   /// The time limit of that wait (`--wait-timeout`).
   var patience: Duration?
   /// Called between steps, so that an attached `up` can print pending container output.
-  var meanwhile: () throws(Failure) -> Void = {}
+  var onPoll: () throws(CLIError) -> Void = {}
 
-  init(call: ComposeCall, project: Project, progress: Progress) {
+  init(call: ComposeInvocation, project: Project, progress: Progress) {
     (self.call, self.project, self.progress) = (call, project, progress)
   }
 
   private var engine: DaemonClient { call.engine }
 
-  func start() throws(Failure) {
-    let replicas = try engine.replicas(ReplicaQuery(project: project.name, hasHash: false))
+  func start() throws(CLIError) {
+    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name, hasHash: false))
     for wave in project.waves {
       // Services in one group are independent, so a failure is thrown only after the others have started.
-      var trouble: Failure?
+      var trouble: CLIError?
       for name in wave {
         guard let service = project.services[name], trouble?.status != 130 else { continue }
-        do throws(Failure) { try start(service, among: replicas) } catch { trouble = trouble ?? error }
+        do throws(CLIError) { try start(service, among: replicas) } catch { trouble = trouble ?? error }
       }
       if let trouble { throw trouble }
     }
@@ -42,49 +42,49 @@ struct ServiceStarting {
       }
       all[name] = Dependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
     }
-    var waiting = DependencyWaiting(call: call, project: project, progress: progress, meanwhile: meanwhile)
+    var waiting = DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
     (waiting.patience, waiting.isForAll) = (patience, true)
     try waiting.wait(for: all, by: project.name, among: replicas)
   }
 
-  private func start(_ service: Service, among replicas: [Replica]) throws(Failure) {
+  private func start(_ service: Service, among replicas: [ComposeContainer]) throws(CLIError) {
     if service["deploy"]["replicas"].int == 0 { return }
-    try DependencyWaiting(call: call, project: project, progress: progress, meanwhile: meanwhile)
+    try DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
       .wait(for: service.dependencies, by: service.name, among: replicas)
     let own = replicas.filter { $0.service == service.name }
     if replicas.isEmpty, service.scale > 0 {
-      throw Failure("service \(service.name.goQuoted) has no container to start")
+      throw CLIError("service \(service.name.goQuoted) has no container to start")
     }
     for replica in own.sorted(by: { $0.number < $1.number }) where replica.state != "running" {
-      try ContainerFiles(call: call, project: project, service: service).write(into: replica.id)
-      progress.container(replica.name, "Starting")
+      try InlineSecretWriter(call: call, project: project, service: service).write(into: replica.id)
+      progress.reportContainer(replica.name, "Starting")
       try engine.post("/containers/\(replica.id)/start")
-      progress.container(replica.name, "Started", .done)
-      try meanwhile()
+      progress.reportContainer(replica.name, "Started", .done)
+      try onPoll()
     }
   }
 }
 
 /// Copies secrets and configs defined by `content` or `environment` into a container before it starts.
-struct ContainerFiles {
-  let call: ComposeCall
+struct InlineSecretWriter {
+  let call: ComposeInvocation
   let project: Project
   let service: Service
 
-  func write(into id: String) throws(Failure) {
+  func write(into id: String) throws(CLIError) {
     try write("secrets", "secret", project.secrets, "/run/secrets/", id)
     try write("configs", "config", project.configs, "/", id)
   }
 
   private func write(
     _ key: String, _ kind: String, _ known: Table<String, JSON>, _ folder: String, _ id: String
-  ) throws(Failure) {
+  ) throws(CLIError) {
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""
       let object = known[source] ?? .null
       guard let content = try content(of: object, kind, source), !content.isEmpty else { continue }
       if service["read_only"].bool == true {
-        throw Failure(
+        throw CLIError(
           "cannot create \(kind) \((object["name"].string ?? source).goQuoted) in read-only service \(service.name):"
             + " `file` is the sole supported option")
       }
@@ -102,11 +102,11 @@ struct ContainerFiles {
     }
   }
 
-  private func content(of object: JSON, _ kind: String, _ source: String) throws(Failure) -> String? {
+  private func content(of object: JSON, _ kind: String, _ source: String) throws(CLIError) -> String? {
     if let text = object["content"].string { return text }
     guard let name = object["environment"].string else { return nil }
     if let value = project.contents["\(kind)s.\(source)"] { return value }
-    throw Failure(
+    throw CLIError(
       "environment variable \(name.goQuoted) required by \(kind) \((object["name"].string ?? "").goQuoted) is not set")
   }
 }

@@ -5,45 +5,45 @@ import SimBase
 /// Stops and removes containers concurrently, and shows their progress.
 ///
 /// Source: docker/compose `pkg/compose/down.go`.
-struct StoppingContainers {
+struct ContainerStopper {
   let engine: DaemonClient
   let progress: Progress
   /// Seconds until a container is killed; nil uses the container's own stop timeout.
   var timeout: String?
 
   /// Stops containers. A container that is not running counts as stopped.
-  func stop(_ replicas: [Replica]) throws(Failure) {
+  func stop(_ replicas: [ComposeContainer]) throws(CLIError) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Stopping")
     let query: Query = timeout.map { ["t": $0] } ?? [:]
-    try each(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
+    try sendToEach(replicas, "POST", "/stop", query, done: "Stopped", failed: "Error while Stopping")
   }
 
-  func remove(_ replicas: [Replica], query: Query) throws(Failure) {
+  func remove(_ replicas: [ComposeContainer], query: Query) throws(CLIError) {
     if replicas.isEmpty { return }
     progress.begin(replicas.map(\.name), "Removing")
-    try each(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
+    try sendToEach(replicas, "DELETE", "", query, done: "Removed", failed: "Error while Removing")
   }
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.
-  func each(
-    _ replicas: [Replica], _ method: String, _ deed: String, _ query: Query, done: String, failed: String
-  ) throws(Failure) {
+  func sendToEach(
+    _ replicas: [ComposeContainer], _ method: String, _ deed: String, _ query: Query, done: String, failed: String
+  ) throws(CLIError) {
     let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(deed)", query) })
-    var trouble: Failure?
+    var trouble: CLIError?
     for (replica, answer) in zip(replicas, answers) {
       if case .failure(let error) = answer, !error.isNotFound, !(method == "DELETE" && error.httpStatus == 409) {
-        progress.container(replica.name, failed, .failed)
+        progress.reportContainer(replica.name, failed, .failed)
         trouble = trouble ?? error
       } else {
-        progress.container(replica.name, done, .done)
+        progress.reportContainer(replica.name, done, .done)
       }
     }
     if let trouble { throw trouble }
   }
 }
 
-extension ComposeCall {
+extension ComposeInvocation {
   /// Prompts the user and returns true only if the answer is `y` or `yes`.
   func confirms(_ question: String) -> Bool {
     session.write(session.host.isTerminal(.output) ? "? \(question) (y/N) " : question)

@@ -15,7 +15,7 @@ enum LegacyUp {
 
     """
 
-  static func run(_ call: ComposeCall) throws(Failure) {
+  static func run(_ call: ComposeInvocation) throws(CLIError) {
     if try call.engine.get("/info")["Swarm"]["LocalNodeState"].string == "active" { call.notices.warn(swarmNote) }
     try Up.run(call)
   }
@@ -23,7 +23,7 @@ enum LegacyUp {
 
 /// `docker-compose push`: pushes images and prints the output of `docker push`.
 enum LegacyPush {
-  static func run(_ call: ComposeCall) throws(Failure) {
+  static func run(_ call: ComposeInvocation) throws(CLIError) {
     for (name, service) in try call.project(call.arguments).services where service.hasBuild {
       guard let image = service.image else { continue }
       let reference = try ImageReference(argument: image).withDefaultTag
@@ -40,19 +40,19 @@ enum LegacyPush {
 
 /// `docker-compose build`: builds images and also reports the services that it skips.
 enum LegacyBuild {
-  static func run(_ call: ComposeCall) throws(Failure) {
+  static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.project(call.arguments)
     for (name, service) in project.services {
       if !call.arguments.isEmpty, !call.arguments.contains(name) { continue }
       call.session.warn(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
-      if service.hasBuild { try Build.building(call, project).build(service, labelled: false) }
+      if service.hasBuild { try Build.makeBuilder(call, project).build(service, labelled: false) }
     }
   }
 }
 
-extension ImageSupply {
+extension ProjectImageProvider {
   /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
-  func pullAloud(_ service: Service) throws(Failure) -> String? {
+  func pullWithLegacyOutput(_ service: Service) throws(CLIError) -> String? {
     let image = service.image ?? ""
     call.session.warn("Pulling \(service.name) (\(image))...")
     let reference = try ImageReference(argument: image).withDefaultTag
@@ -66,9 +66,9 @@ extension ImageSupply {
 /// **Differs from Docker:** a table that is wider than the terminal is not wrapped.
 /// Source: docker/compose 1.29.2 `compose/cli/main.py` (`ps`), `compose/container.py`, `compose/cli/formatter.py`.
 enum LegacyPs {
-  static func run(_ call: ComposeCall) throws(Failure) {
+  static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.project(call.arguments)
-    let replicas = try call.engine.replicas(ReplicaQuery(project: project.name, services: call.arguments))
+    let replicas = try call.engine.replicas(ComposeContainerQuery(project: project.name, services: call.arguments))
       .sorted { $0.name < $1.name }
     if call.flags.isOn("quiet") {
       for replica in replicas { call.session.print(replica.id) }

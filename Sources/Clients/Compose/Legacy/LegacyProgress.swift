@@ -11,11 +11,11 @@ final class LegacyProgress: Progress {
     var isDone = false
   }
 
-  private let call: ComposeCall
+  private let call: ComposeInvocation
   private var lines: [Line] = []
   private var width = 0
 
-  init(_ call: ComposeCall) {
+  init(_ call: ComposeInvocation) {
     self.call = call
     super.init(session: call.session, mode: call.mode, title: "")
   }
@@ -25,7 +25,7 @@ final class LegacyProgress: Progress {
     "Removing": "Removing", "Restarting": "Restarting", "Killing": "Killing",
   ]
 
-  override func event(
+  override func report(
     _ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil
   ) {
     guard let (kind, name) = id.cut(" ") else { return }
@@ -35,24 +35,24 @@ final class LegacyProgress: Progress {
     case ("Network", "Removing"), ("Volume", "Removing"): call.session.warn("Removing \(kind.lowercased()) \(name)")
     case ("Service", "Building"): call.session.warn("Building \(name)")
     case ("Container", "Running"): call.session.warn("\(name) is up-to-date")
-    case ("Container", _): line(shown(name), status, state)
+    case ("Container", _): updateLine(displayName(name), status, state)
     default: break
     }
   }
 
   /// Returns the name to display: the service's for `start`, the container's for other commands.
-  private func shown(_ name: String) -> String {
+  private func displayName(_ name: String) -> String {
     guard call.command == "start" else { return name }
     let parts = name.split(separator: "_")
     return parts.count > 2 ? parts.dropFirst().dropLast().joined(separator: "_") : name
   }
 
   override func begin(_ names: [String], _ status: String) {
-    if let verb = Self.verbs[status] { width = max(width, names.map { "\(verb) \(shown($0))".count }.max() ?? 0) }
+    if let verb = Self.verbs[status] { width = max(width, names.map { "\(verb) \(displayName($0))".count }.max() ?? 0) }
     super.begin(names, status)
   }
 
-  private func line(_ name: String, _ status: String, _ state: State) {
+  private func updateLine(_ name: String, _ status: String, _ state: State) {
     let isOpen = lines.contains { !$0.isDone && $0.title.hasSuffix(" " + name) }
     if let verb = Self.verbs[status] {
       if isOpen { return }
@@ -61,13 +61,13 @@ final class LegacyProgress: Progress {
       lines.append(Line(title: title))
       call.session.host.write(Array("\(title.padded(to: width)) ... \r\n".utf8), to: .error)
     } else if state == .failed {
-      end(name, "error", "31")
+      finishLine(name, "error", "31")
     } else if ["Started", "Stopped", "Removed", "Killed"].contains(status) {
-      end(name, "done", "32")
+      finishLine(name, "done", "32")
     }
   }
 
-  private func end(_ name: String, _ word: String, _ colour: String) {
+  private func finishLine(_ name: String, _ word: String, _ colour: String) {
     guard let place = lines.lastIndex(where: { !$0.isDone && $0.title.hasSuffix(" " + name) }) else { return }
     lines[place].isDone = true
     let title = lines[place].title.padded(to: width)
@@ -81,7 +81,7 @@ final class LegacyProgress: Progress {
 
   /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
-    for line in lines where !line.isDone { end(line.title.cut(" ")?.after ?? "", "done", "32") }
+    for line in lines where !line.isDone { finishLine(line.title.cut(" ")?.after ?? "", "done", "32") }
     super.finish()
   }
 }

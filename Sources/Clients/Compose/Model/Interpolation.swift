@@ -7,43 +7,43 @@ import SimBase
 /// Source: compose-spec/compose-go `interpolation/interpolation.go`, `loader/interpolate.go`.
 struct Interpolation {
   let environment: ProjectEnvironment
-  let notices: Notices
+  let notices: WarningPrinter
 
   /// Returns the value with its variables substituted.
-  func apply(to value: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
+  func apply(to value: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
     switch value {
-    case .string(let text): return try cast(try replaced(text, path), path)
+    case .string(let text): return try cast(try substituted(text, path), path)
     case .array:
-      return try value.mapElements { (element) throws(Failure) in try apply(to: element, at: path.next("[]")) }
-    case .object: return try value.mapValues { (key, held) throws(Failure) in try apply(to: held, at: path.next(key)) }
+      return try value.mapElements { (element) throws(CLIError) in try apply(to: element, at: path.next("[]")) }
+    case .object: return try value.mapValues { (key, held) throws(CLIError) in try apply(to: held, at: path.next(key)) }
     default: return value
     }
   }
 
-  private func replaced(_ text: String, _ path: ModelPath) throws(Failure) -> String {
+  private func substituted(_ text: String, _ path: ModelPath) throws(CLIError) -> String {
     if !text.contains("$") { return text }
-    do throws(TemplateTrouble) {
+    do throws(InterpolationError) {
       let template = try VariableTemplate(text) { environment[$0] }
       for name in template.unset {
         notices.warn("The \(name.goQuoted) variable is not set. Defaulting to a blank string.")
       }
       return template.value
     } catch {
-      guard case .malformed = error else { throw Failure("error while interpolating \(path): \(error.words)") }
-      throw Failure("invalid interpolation format for \(path).\nYou may need to escape any $ with another $.\n\(text)")
+      guard case .malformed = error else { throw CLIError("error while interpolating \(path): \(error.message)") }
+      throw CLIError("invalid interpolation format for \(path).\nYou may need to escape any $ with another $.\n\(text)")
     }
   }
 
-  private static let wholes = [
+  private static let integerPaths = [
     "cpu_count", "cpu_period", "cpu_quota", "cpu_rt_period", "cpu_rt_runtime", "cpu_shares", "deploy.replicas",
     "deploy.update_config.parallelism", "deploy.rollback_config.parallelism", "deploy.restart_policy.max_attempts",
     "deploy.placement.max_replicas_per_node", "healthcheck.retries", "oom_score_adj", "pids_limit", "ports.[].target",
     "scale", "ulimits.*", "ulimits.*.hard", "ulimits.*.soft",
   ].map { "services.*." + $0 }
-  private static let numbers = [
+  private static let floatPaths = [
     "cpu_percent", "cpus", "deploy.update_config.max_failure_ratio", "deploy.rollback_config.max_failure_ratio",
   ].map { "services.*." + $0 }
-  private static let truths =
+  private static let booleanPaths =
     [
       "init", "healthcheck.disable", "oom_kill_disable", "privileged", "read_only", "stdin_open", "tty",
       "volumes.[].read_only", "volumes.[].volume.nocopy",
@@ -52,22 +52,22 @@ struct Interpolation {
       "networks.*.enable_ipv6", "volumes.*.external", "secrets.*.external", "configs.*.external",
     ]
 
-  private func cast(_ text: String, _ path: ModelPath) throws(Failure) -> JSON {
-    func refuse(_ reason: String) -> Failure {
-      Failure("error while interpolating \(path): failed to cast to expected type: \(reason)")
+  private func cast(_ text: String, _ path: ModelPath) throws(CLIError) -> JSON {
+    func refuse(_ reason: String) -> CLIError {
+      CLIError("error while interpolating \(path): failed to cast to expected type: \(reason)")
     }
     if path.parts.count < 3 { return .string(text) }
-    if Self.wholes.contains(where: path.matches) {
+    if Self.integerPaths.contains(where: path.matches) {
       guard let number = Int64(text) else { throw refuse("strconv.Atoi: parsing \(text.goQuoted): invalid syntax") }
       return .int(number)
     }
-    if Self.numbers.contains(where: path.matches) {
+    if Self.floatPaths.contains(where: path.matches) {
       guard let number = Double(text) else {
         throw refuse("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
       }
       return Int64(exactly: number).map { .int($0) } ?? .double(number)
     }
-    guard Self.truths.contains(where: path.matches) else { return .string(text) }
+    guard Self.booleanPaths.contains(where: path.matches) else { return .string(text) }
     let isTrue = ["true", "y", "yes", "on"].contains(text.lowercased())
     if !isTrue, !["false", "n", "no", "off"].contains(text.lowercased()) { throw refuse("invalid boolean: \(text)") }
     if !["true", "false"].contains(text.lowercased()) {

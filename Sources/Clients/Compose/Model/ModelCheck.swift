@@ -5,82 +5,82 @@ import SimBase
 /// Validates a Compose file against the schema and reports one error: the one with the deepest path.
 ///
 /// Source: compose-spec/compose-go `schema/schema.go` (`getMostSpecificError`); santhosh-tekuri/jsonschema `kind/kind.go`.
-struct ModelCheck {
+struct ComposeSchemaValidator {
   private var depth = -1
-  private var words = ""
+  private var errorMessage = ""
 
   /// Returns the most specific schema error in a document, or nil if the document is valid.
-  static func complaint(about document: JSON) -> String? {
-    var check = ModelCheck()
-    check.structure("Project", document, ModelPath())
-    return check.depth < 0 ? nil : check.words
+  static func validationError(about document: JSON) -> String? {
+    var check = ComposeSchemaValidator()
+    check.checkStructure("Project", document, ModelPath())
+    return check.depth < 0 ? nil : check.errorMessage
   }
 
-  private mutating func complain(_ path: ModelPath, _ text: String, isAboutProperties: Bool = false) {
+  private mutating func recordError(_ path: ModelPath, _ text: String, isAboutProperties: Bool = false) {
     let deepness = path.parts.count + (isAboutProperties ? 1 : 0)
     guard deepness > depth else { return }
     depth = deepness
-    words = "\(path) \(text)"
+    errorMessage = "\(path) \(text)"
   }
 
-  private mutating func structure(_ name: String, _ value: JSON, _ path: ModelPath) {
-    guard let fields = value.fields else { return complain(path, "must be a mapping") }
+  private mutating func checkStructure(_ name: String, _ value: JSON, _ path: ModelPath) {
+    guard let fields = value.fields else { return recordError(path, "must be a mapping") }
     let known = ModelSchema.compose[name]
     let others = fields.map(\.key).filter { key in !key.hasPrefix("x-") && !known.contains { $0.name == key } }
-    refuse(others, path)
+    rejectUnknownProperties(others, path)
     let required = ["Dependency": ["condition"], "Mount": ["type"], "Device": ["source"]][name] ?? []
     let missing = required.filter { value[field: $0] == nil }
     // For a field that has a short syntax, compose-go reports the error for the short syntax.
     let words = name == "Dependency" ? "missing property 'condition'" : "must be a string"
-    if !missing.isEmpty { complain(path, words) }
+    if !missing.isEmpty { recordError(path, words) }
     for field in fields {
       guard let declared = known.first(where: { $0.name == field.key }) else { continue }
       check(declared.kind, field.value, path.next(field.key))
     }
   }
 
-  private mutating func refuse(_ names: [String], _ path: ModelPath) {
+  private mutating func rejectUnknownProperties(_ names: [String], _ path: ModelPath) {
     if names.isEmpty { return }
     let list = names.sorted().map { "'\($0)'" }.joined(separator: ", ")
-    complain(path, "additional properties \(list) not allowed", isAboutProperties: true)
+    recordError(path, "additional properties \(list) not allowed", isAboutProperties: true)
   }
 
   private mutating func check(_ kind: String, _ value: JSON, _ path: ModelPath) {
-    if kind.hasPrefix("[]") { return list(String(kind.dropFirst(2)), value, path) }
-    if kind.hasPrefix("{}") { return mapping(String(kind.dropFirst(2)), value, path) }
+    if kind.hasPrefix("[]") { return checkList(String(kind.dropFirst(2)), value, path) }
+    if kind.hasPrefix("{}") { return checkMapping(String(kind.dropFirst(2)), value, path) }
     if kind.first?.isUppercase == true {
       // The short syntax of `build` is its context path.
       if kind == "Build", value.string != nil { return }
-      return structure(kind, value, path)
+      return checkStructure(kind, value, path)
     }
-    if let words = kind.cut(":")?.after { return word(words.split(separator: "|").map(String.init), value, path) }
-    plain(kind, value, path)
+    if let words = kind.cut(":")?.after { return checkEnumValue(words.split(separator: "|").map(String.init), value, path) }
+    checkBasicType(kind, value, path)
   }
 
-  private mutating func list(_ element: String, _ value: JSON, _ path: ModelPath) {
-    guard let elements = value.array else { return complain(path, "must be a array") }
+  private mutating func checkList(_ element: String, _ value: JSON, _ path: ModelPath) {
+    guard let elements = value.array else { return recordError(path, "must be a array") }
     for (place, entry) in elements.enumerated() {
       let here = path.next(String(place))
       let isShort = entry.string != nil || element == "Port" && entry.double != nil
       if isShort, ["Port", "Mount", "Reference", "Device"].contains(element) { continue }
-      if element == "Port", entry.fields == nil { return complain(here, "must be a number") }
+      if element == "Port", entry.fields == nil { return recordError(here, "must be a number") }
       if entry.fields == nil, ["Mount", "Reference", "Device"].contains(element) {
-        return complain(here, "must be a string")
+        return recordError(here, "must be a string")
       }
       check(element, entry, here)
     }
   }
 
-  private mutating func mapping(_ element: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkMapping(_ element: String, _ value: JSON, _ path: ModelPath) {
     let hasListForm = element == "Dependency" || element == "Attachment"
-    if hasListForm, value.array != nil { return plain("texts", value, path) }
+    if hasListForm, value.array != nil { return checkBasicType("texts", value, path) }
     guard let fields = value.fields else {
-      return complain(path, hasListForm ? "must be a array" : "must be a mapping")
+      return recordError(path, hasListForm ? "must be a array" : "must be a mapping")
     }
     let isNamed = { (key: String) in
       !key.isEmpty && key.utf8.allSatisfy { "._-".utf8.contains($0) || isWordByte($0) }
     }
-    refuse(fields.map(\.key).filter { !isNamed($0) }, path)
+    rejectUnknownProperties(fields.map(\.key).filter { !isNamed($0) }, path)
     for field in fields where isNamed(field.key) {
       let mayBeEmpty = ["Attachment", "Network", "Volume"].contains(element)
       if field.value.isNull, mayBeEmpty { continue }
@@ -88,55 +88,55 @@ struct ModelCheck {
     }
   }
 
-  private mutating func word(_ words: [String], _ value: JSON, _ path: ModelPath) {
-    guard let text = value.string else { return complain(path, "must be a string") }
+  private mutating func checkEnumValue(_ words: [String], _ value: JSON, _ path: ModelPath) {
+    guard let text = value.string else { return recordError(path, "must be a string") }
     if words.contains(text) { return }
-    complain(path, "value must be one of \(words.map { "'\($0)'" }.joined(separator: ", "))")
+    recordError(path, "value must be one of \(words.map { "'\($0)'" }.joined(separator: ", "))")
   }
 
-  private mutating func plain(_ kind: String, _ value: JSON, _ path: ModelPath) {
+  private mutating func checkBasicType(_ kind: String, _ value: JSON, _ path: ModelPath) {
     let (isText, isNumber, isWhole) = (value.string != nil, value.double != nil, value.int != nil)
     switch kind {
     case "any", "files": return
-    case "text", "span": if !isText { complain(path, "must be a string") }
+    case "text", "span": if !isText { recordError(path, "must be a string") }
     case "name":
-      guard let text = value.string else { return complain(path, "must be a string") }
+      guard let text = value.string else { return recordError(path, "must be a string") }
       if !hasNamePattern(text) {
-        complain(path, "'\(text)' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+'")
+        recordError(path, "'\(text)' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+'")
       }
-    case "truth": if !isText, value.bool == nil { complain(path, "must be a boolean or string") }
-    case "whole", "count", "textOrNumber": if !isText, !isWhole { complain(path, "must be a integer or string") }
-    case "number", "bytes", "mode": if !isText, !isNumber { complain(path, "must be a number or string") }
+    case "truth": if !isText, value.bool == nil { recordError(path, "must be a boolean or string") }
+    case "whole", "count", "textOrNumber": if !isText, !isWhole { recordError(path, "must be a integer or string") }
+    case "number", "bytes", "mode": if !isText, !isNumber { recordError(path, "must be a number or string") }
     case "texts", "textsOrNumbers":
-      guard let elements = value.array else { return complain(path, "must be a array") }
+      guard let elements = value.array else { return recordError(path, "must be a array") }
       for (place, element) in elements.enumerated() where element.string == nil {
         if kind == "textsOrNumbers", element.double != nil { continue }
-        complain(path.next(String(place)), kind == "texts" ? "must be a string" : "must be a number or string")
+        recordError(path.next(String(place)), kind == "texts" ? "must be a string" : "must be a number or string")
       }
     case "textOrTexts", "test", "command":
       if isText || value.isNull && kind == "command" { return }
-      if value.array == nil { return complain(path, kind == "command" ? "must be a null" : "must be a string") }
-      plain("texts", value, path)
-    case "map", "environment", "options", "hosts": pairs(kind, value, path)
+      if value.array == nil { return recordError(path, kind == "command" ? "must be a null" : "must be a string") }
+      checkBasicType("texts", value, path)
+    case "map", "environment", "options", "hosts": checkKeyValuePairs(kind, value, path)
     case "external":
-      if value.bool == nil, value.fields == nil, !isText { complain(path, "must be a boolean, mapping or string") }
+      if value.bool == nil, value.fields == nil, !isText { recordError(path, "must be a boolean, mapping or string") }
     case "ulimits":
-      guard let fields = value.fields else { return complain(path, "must be a mapping") }
+      guard let fields = value.fields else { return recordError(path, "must be a mapping") }
       for field in fields where field.value.int == nil && field.value.string == nil {
         let isWhole = ["soft", "hard"].allSatisfy { field.value[field: $0] != nil }
-        if !isWhole { complain(path.next(field.key), "must be a integer or string") }
+        if !isWhole { recordError(path.next(field.key), "must be a integer or string") }
       }
     default: preconditionFailure("no kind \(kind) in the model")
     }
   }
 
-  private mutating func pairs(_ kind: String, _ value: JSON, _ path: ModelPath) {
-    if kind != "options", value.array != nil { return plain("texts", value, path) }
-    guard let fields = value.fields else { return complain(path, "must be a mapping") }
+  private mutating func checkKeyValuePairs(_ kind: String, _ value: JSON, _ path: ModelPath) {
+    if kind != "options", value.array != nil { return checkBasicType("texts", value, path) }
+    guard let fields = value.fields else { return recordError(path, "must be a mapping") }
     for field in fields {
       let isHosts = kind == "hosts" && field.value.array != nil
       if field.value.fields == nil && field.value.array == nil || isHosts { continue }
-      complain(path.next(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
+      recordError(path.next(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
     }
   }
 

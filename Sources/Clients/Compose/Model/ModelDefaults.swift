@@ -7,7 +7,7 @@ import SimBase
 /// Source: compose-spec/compose-go `transform/defaults.go`, `validation/validation.go`.
 enum ModelDefaults {
   /// Returns the document with defaults for build contexts, ports and secret targets.
-  static func filled(_ document: JSON) -> JSON {
+  static func applyingDefaults(_ document: JSON) -> JSON {
     var document = document
     guard let services = document[field: "services"]?.fields else { return document }
     document[field: "services"] = .object(services.map { .init($0.key, service($0.value)) })
@@ -44,11 +44,11 @@ enum ModelDefaults {
   }
 
   /// Rejects conflicting attributes of volumes, configs and secrets, and invalid host addresses in ports.
-  static func check(_ document: JSON) throws(Failure) {
+  static func check(_ document: JSON) throws(CLIError) {
     for field in document["volumes"].fields ?? [] where field.value["external"].bool == true {
       for other in field.value.fields ?? []
       where !["name", "external"].contains(other.key) && !other.key.hasPrefix("x-") {
-        throw Failure(
+        throw CLIError(
           "volumes.\(field.key): conflicting parameters \"external\" and \(other.key.goQuoted) specified")
       }
     }
@@ -56,16 +56,16 @@ enum ModelDefaults {
       for field in document[section].fields ?? [] {
         let count = keys.count { field.value[field: $0] != nil }
         let list = keys.joined(separator: "|")
-        if count > 1 { throw Failure("\(section).\(field.key): \(list) attributes are mutually exclusive") }
+        if count > 1 { throw CLIError("\(section).\(field.key): \(list) attributes are mutually exclusive") }
         if count == 0, field.value[field: "driver"] == nil, field.value[field: "external"] == nil {
-          throw Failure("\(section).\(field.key): one of \(list) must be set")
+          throw CLIError("\(section).\(field.key): one of \(list) must be set")
         }
       }
     }
     for service in document["services"].fields ?? [] {
       for port in service.value["ports"].array ?? [] {
         if let address = port["host_ip"].string, NetworkAddress(address) == nil {
-          throw Failure("services.\(service.key).ports.[]: invalid ip address: \(address)")
+          throw CLIError("services.\(service.key).ports.[]: invalid ip address: \(address)")
         }
       }
     }
@@ -75,16 +75,16 @@ enum ModelDefaults {
 /// Converts the relative paths in a Compose document to absolute paths.
 ///
 /// Source: compose-spec/compose-go `paths/resolve.go`.
-struct ModelPaths {
+struct ComposePathResolver {
   let folder: String
   let home: String
 
-  func resolved(_ document: JSON) throws(Failure) -> JSON {
-    try document.mapValues { (section, entries) throws(Failure) in
+  func resolved(_ document: JSON) throws(CLIError) -> JSON {
+    try document.mapValues { (section, entries) throws(CLIError) in
       switch section {
-      case "services": return try entries.mapValues { (_, value) throws(Failure) in try service(value) }
-      case "configs", "secrets": return try entries.mapValues { (_, value) throws(Failure) in changing(value, "file") }
-      case "volumes": return try entries.mapValues { (_, value) throws(Failure) in volume(value) }
+      case "services": return try entries.mapValues { (_, value) throws(CLIError) in try service(value) }
+      case "configs", "secrets": return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(value, "file") }
+      case "volumes": return try entries.mapValues { (_, value) throws(CLIError) in volume(value) }
       default: return entries
       }
     }
@@ -97,42 +97,42 @@ struct ModelPaths {
       return json
     }
     var (json, opened) = (json, options)
-    opened[field: "device"] = .string(whole(options["device"].string ?? ""))
+    opened[field: "device"] = .string(absolutePath(options["device"].string ?? ""))
     json[field: "driver_opts"] = opened
     return json
   }
 
-  private func service(_ json: JSON) throws(Failure) -> JSON {
-    try json.mapValues { (key, value) throws(Failure) in
+  private func service(_ json: JSON) throws(CLIError) -> JSON {
+    try json.mapValues { (key, value) throws(CLIError) in
       switch key {
-      case "build": return changing(value, "context")
+      case "build": return resolvingPath(value, "context")
       case "develop":
-        return try value.mapValues { (_, watches) throws(Failure) in
-          try watches.mapElements { (watch) throws(Failure) in changing(watch, "path") }
+        return try value.mapValues { (_, watches) throws(CLIError) in
+          try watches.mapElements { (watch) throws(CLIError) in resolvingPath(watch, "path") }
         }
-      case "env_file": return try value.mapElements { (file) throws(Failure) in changing(file, "path") }
-      case "label_file": return .array(ComposeForms.texts(value).map { .string(whole($0)) })
+      case "env_file": return try value.mapElements { (file) throws(CLIError) in resolvingPath(file, "path") }
+      case "label_file": return .array(ComposeForms.texts(value).map { .string(absolutePath($0)) })
       case "volumes":
-        return try value.mapElements { (mount) throws(Failure) in
+        return try value.mapElements { (mount) throws(CLIError) in
           if mount["type"].string != "bind" { return mount }
           if mount[field: "source"] == nil {
-            throw Failure("invalid mount config for type \"bind\": field Source must not be empty")
+            throw CLIError("invalid mount config for type \"bind\": field Source must not be empty")
           }
-          return changing(mount, "source")
+          return resolvingPath(mount, "source")
         }
       default: return value
       }
     }
   }
 
-  private func changing(_ json: JSON, _ key: String) -> JSON {
+  private func resolvingPath(_ json: JSON, _ key: String) -> JSON {
     guard let path = json[key].string, !path.isEmpty else { return json }
     var json = json
-    json[field: key] = .string(whole(path))
+    json[field: key] = .string(absolutePath(path))
     return json
   }
 
-  private func whole(_ path: String) -> String {
+  private func absolutePath(_ path: String) -> String {
     if path.hasPrefix("/") || path.hasPrefix("\\\\") || path.includes("://") || path.hasPrefix("git@") { return path }
     let letters = Array(path.prefix(3))
     if letters.count == 3, letters[0].isLetter, letters[1] == ":", "/\\".contains(letters[2]) { return path }

@@ -8,9 +8,9 @@ import YAML
 /// **Differs from Docker:** no files from git or registries.
 /// Source: compose-spec/compose-go `loader/loader.go` (`loadYamlFile`), `loader/extends.go`, `loader/include.go`,
 /// `loader/reset.go`.
-struct ModelFile {
+struct ComposeFileMerger {
   let session: Session
-  let notices: Notices
+  let notices: WarningPrinter
   var environment: ProjectEnvironment
   /// The directory that `include` paths are relative to.
   let folder: String
@@ -26,79 +26,79 @@ struct ModelFile {
   /// The files merged so far, in long syntax.
   private(set) var document = JSON.object([])
 
-  init(session: Session, notices: Notices, environment: ProjectEnvironment, folder: String) {
+  init(session: Session, notices: WarningPrinter, environment: ProjectEnvironment, folder: String) {
     (self.session, self.notices, self.environment, self.folder) = (session, notices, environment, folder)
   }
 
   /// Parses a file and merges its YAML documents into `document`.
-  mutating func add(_ bytes: [UInt8], from path: String) throws(Failure) {
+  mutating func add(_ bytes: [UInt8], from path: String) throws(CLIError) {
     if including.count > InputLimits.nesting {
-      throw Failure("\(path): extends and include are \(InputLimits.tooDeep)")
+      throw CLIError("\(path): extends and include are \(InputLimits.tooDeep)")
     }
     for (raw, resets) in try documents(bytes, path) { try add(raw, resets, from: path) }
   }
 
-  private func documents(_ bytes: [UInt8], _ path: String) throws(Failure) -> [(JSON, ModelResets)] {
+  private func documents(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(JSON, ModelResets)] {
     do throws(YAMLTrouble) {
       var stream = try YAMLStream(bytes)
       var result: [(JSON, ModelResets)] = []
       while let root = try stream.next() {
         var resets = ModelResets()
-        let node = resets.taken(from: root, at: ModelPath())
+        let node = resets.strippingTags(from: root, at: ModelPath())
         if let trouble = resets.trouble { throw YAMLTrouble(trouble, problem: trouble, line: nil) }
         result.append((try JSON(node), resets))
       }
       return result
     } catch {
       let isRepeated = error.message.includes("already defined")
-      if error.message.hasPrefix("non-string") { throw Failure(error.message) }
-      throw Failure(isRepeated ? Self.repeated(error, in: path) : "failed to parse \(path): \(error.message)")
+      if error.message.hasPrefix("non-string") { throw CLIError(error.message) }
+      throw CLIError(isRepeated ? Self.duplicateKeyMessage(error, in: path) : "failed to parse \(path): \(error.message)")
     }
   }
 
   /// Returns the file's top-level `name`. This is read before the file is loaded, so YAML syntax errors are reported
   /// here first.
-  static func ownName(_ bytes: [UInt8], _ path: String) throws(Failure) -> String? {
+  static func declaredProjectName(_ bytes: [UInt8], _ path: String) throws(CLIError) -> String? {
     do throws(YAMLTrouble) {
       guard let root = try YAMLStream.first(in: bytes) else { return nil }
       switch root.content {
       case .mapping(let pairs): return pairs.first { $0.key.text == "name" }?.value.text
-      case .sequence: throw unfit(root, "!!seq")
-      case .scalar(let text, _): throw unfit(root, "!!str `\(text)`")
+      case .sequence: throw unmarshalError(root, "!!seq")
+      case .scalar(let text, _): throw unmarshalError(root, "!!str `\(text)`")
       }
     } catch {
       // Compose words the error for a duplicate top-level key differently from that for a nested key.
       let lines = SavedText(bytes).lines.map(\.text)
       let line = error.line.flatMap { lines.indices.contains($0 - 1) ? lines[$0 - 1] : nil } ?? ""
       let isInside = error.message.includes("already defined") && line.first?.isWhitespace == true
-      throw Failure(isInside ? repeated(error, in: path) : error.message)
+      throw CLIError(isInside ? duplicateKeyMessage(error, in: path) : error.message)
     }
   }
 
-  private static func unfit(_ root: YAMLNode, _ what: String) -> YAMLTrouble {
+  private static func unmarshalError(_ root: YAMLNode, _ what: String) -> YAMLTrouble {
     let problem = "cannot unmarshal \(what) into cli.named"
     return YAMLTrouble("yaml: unmarshal errors:\n  line \(root.line): \(problem)", problem: problem, line: root.line)
   }
 
   /// Returns Compose's error message for the first duplicate key.
-  static func repeated(_ trouble: YAMLTrouble, in path: String) -> String {
+  static func duplicateKeyMessage(_ trouble: YAMLTrouble, in path: String) -> String {
     let lines = trouble.message.split(separator: "\n").dropFirst()
     return "failed to parse \(path): \((lines.first.map(String.init) ?? trouble.message).trimmed())"
   }
 
-  private mutating func add(_ raw: JSON, _ resets: ModelResets, from path: String) throws(Failure) {
-    guard raw.fields != nil else { throw Failure("top-level object must be a mapping") }
+  private mutating func add(_ raw: JSON, _ resets: ModelResets, from path: String) throws(CLIError) {
+    guard raw.fields != nil else { throw CLIError("top-level object must be a mapping") }
     self.resets = resets.paths
     var file = interpolates ? try Interpolation(environment: environment, notices: notices).apply(to: raw) : raw
     if !isPart || file["services"].fields != nil {
-      file = try extended(file, path)
-      if !isPart { file = try included(file, path) }
+      file = try resolvingExtends(file, path)
+      if !isPart { file = try resolvingIncludes(file, path) }
     }
     for reset in resets.paths { document = ModelResets.removing(reset.parts[...], from: document) }
-    document = try ModelUnicity.enforced(try ModelMerging.merged(document, file))
+    document = try ListDeduplicator.deduplicated(try ModelMerging.merged(document, file))
     if !isPart {
-      if let complaint = ModelCheck.complaint(about: document) {
-        throw Failure("validating \(path): \(complaint)")
+      if let complaint = ComposeSchemaValidator.validationError(about: document) {
+        throw CLIError("validating \(path): \(complaint)")
       }
       if document[field: "version"] != nil, !isLegacy {
         notices.warn(
@@ -107,45 +107,45 @@ struct ModelFile {
       }
       document[field: "version"] = nil
     }
-    document = try ModelUnicity.enforced(try ModelForms.settled(document) { notices.warn($0) })
+    document = try ListDeduplicator.deduplicated(try ShortSyntaxExpander.expanded(document) { notices.warn($0) })
   }
 
   // MARK: Extends
 
-  private func extended(_ file: JSON, _ path: String) throws(Failure) -> JSON {
+  private func resolvingExtends(_ file: JSON, _ path: String) throws(CLIError) -> JSON {
     guard let services = file[field: "services"] else { return file }
-    if services.fields == nil { throw Failure("services must be a mapping") }
+    if services.fields == nil { throw CLIError("services must be a mapping") }
     var file = file
-    file[field: "services"] = try services.mapValues { (name, service) throws(Failure) in
-      try extended(service, named: name, among: services, path, [])
+    file[field: "services"] = try services.mapValues { (name, service) throws(CLIError) in
+      try resolvingExtends(service, named: name, among: services, path, [])
     }
     return file
   }
 
-  private func extended(
+  private func resolvingExtends(
     _ service: JSON, named name: String, among services: JSON, _ path: String, _ seen: [String]
-  ) throws(Failure) -> JSON {
+  ) throws(CLIError) -> JSON {
     guard let extends = service[field: "extends"] else { return service }
     let mark = "\(name) in \(path)"
-    if seen.count > InputLimits.nesting { throw Failure("extends of \(mark) is \(InputLimits.tooDeep)") }
+    if seen.count > InputLimits.nesting { throw CLIError("extends of \(mark) is \(InputLimits.tooDeep)") }
     if seen.contains(mark) {
-      throw Failure("circular reference:\n  \(seen.joined(separator: "\n  extends "))\n  extends \(mark)")
+      throw CLIError("circular reference:\n  \(seen.joined(separator: "\n  extends "))\n  extends \(mark)")
     }
     guard let reference = extends.string ?? extends["service"].string else {
-      throw Failure("extends.\(name).service is required")
+      throw CLIError("extends.\(name).service is required")
     }
     var (others, otherPath) = (services, path)
     if let file = extends["file"].string {
       let start = path == "-" ? folder : parentFolder(path)
       otherPath = cleanPath(file.hasPrefix("/") ? file : start + "/" + file)
-      others = try part(at: otherPath)["services"]
+      others = try loadExtendedFile(at: otherPath)["services"]
     }
     guard let base = others[field: reference] else {
       let place = otherPath == path ? "" : " in \(extends["file"].string ?? "")"
-      throw Failure(
+      throw CLIError(
         "cannot extend service \(name.goQuoted) in \(path): service \(reference.goQuoted) not found\(place)")
     }
-    var whole = try extended(base, named: reference, among: others, otherPath, seen + [mark])
+    var whole = try resolvingExtends(base, named: reference, among: others, otherPath, seen + [mark])
     for reset in resets where reset.parts.count > 2 && reset.parts[1] == name {
       whole = ModelResets.removing(reset.parts[2...], from: whole)
     }
@@ -155,49 +155,49 @@ struct ModelFile {
   }
 
   /// Loads a file that `extends` refers to, and makes its paths absolute.
-  private func part(at path: String) throws(Failure) -> JSON {
-    var file = ModelFile(session: session, notices: notices, environment: environment, folder: parentFolder(path))
+  private func loadExtendedFile(at path: String) throws(CLIError) -> JSON {
+    var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: parentFolder(path))
     (file.isPart, file.interpolates, file.including) = (true, interpolates, including + [path])
     try file.add(try ProjectLoader.read(path, session), from: path)
-    return try ModelPaths(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(file.document)
+    return try ComposePathResolver(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(file.document)
   }
 
   // MARK: Include
 
-  private func included(_ file: JSON, _ path: String) throws(Failure) -> JSON {
+  private func resolvingIncludes(_ file: JSON, _ path: String) throws(CLIError) -> JSON {
     guard let includes = file[field: "include"] else { return file }
-    guard let list = includes.array else { throw Failure("`include` must be a list, got \(includes.text)") }
+    guard let list = includes.array else { throw CLIError("`include` must be a list, got \(includes.text)") }
     var file = file
     file[field: "include"] = nil
     for entry in list {
-      let paths = (entry.string.map { [$0] } ?? ComposeForms.texts(entry["path"])).map { whole($0, folder) }
+      let paths = (entry.string.map { [$0] } ?? ComposeForms.texts(entry["path"])).map { absolutePath($0, folder) }
       guard let main = paths.first else { continue }
       let chain = including + [path]
       if chain.contains(main) {
-        throw Failure("include cycle detected:\n\((chain + [main]).joined(separator: "\n include "))")
+        throw CLIError("include cycle detected:\n\((chain + [main]).joined(separator: "\n include "))")
       }
-      let home = entry["project_directory"].string.map { whole($0, folder) } ?? parentFolder(main)
+      let home = entry["project_directory"].string.map { absolutePath($0, folder) } ?? parentFolder(main)
       var variables = environment
-      let named = ComposeForms.texts(entry["env_file"]).map { whole($0, folder) }
+      let named = ComposeForms.texts(entry["env_file"]).map { absolutePath($0, folder) }
       let own = home + "/.env"
       try variables.read(named.isEmpty && session.host.fileExists(own) ? [own] : named)
-      var other = ModelFile(session: session, notices: notices, environment: variables, folder: home)
+      var other = ComposeFileMerger(session: session, notices: notices, environment: variables, folder: home)
       (other.interpolates, other.isLegacy, other.including) = (interpolates, isLegacy, chain)
       for path in paths { try other.add(try ProjectLoader.read(path, session), from: path) }
-      let resolved = try ModelPaths(folder: home, home: session.host.environment("HOME") ?? "")
-        .resolved(ModelDefaults.filled(other.document))
-      try take(resolved, into: &file)
+      let resolved = try ComposePathResolver(folder: home, home: session.host.environment("HOME") ?? "")
+        .resolved(ModelDefaults.applyingDefaults(other.document))
+      try mergeIncluded(resolved, into: &file)
     }
     return file
   }
 
-  private func take(_ other: JSON, into file: inout JSON) throws(Failure) {
+  private func mergeIncluded(_ other: JSON, into file: inout JSON) throws(CLIError) {
     for section in ["services", "volumes", "networks", "secrets", "configs", "models"] {
       guard let entries = other[section].fields else { continue }
       var all = file[field: section] ?? .object([])
       for entry in entries {
         if let known = all[field: entry.key], known != entry.value {
-          throw Failure("\(section).\(entry.key) conflicts with imported resource")
+          throw CLIError("\(section).\(entry.key) conflicts with imported resource")
         }
         all[field: entry.key] = entry.value
       }
@@ -205,7 +205,7 @@ struct ModelFile {
     }
   }
 
-  private func whole(_ path: String, _ folder: String) -> String {
+  private func absolutePath(_ path: String, _ folder: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : folder + "/" + path)
   }
 }
@@ -220,11 +220,11 @@ struct ModelResets {
   private(set) var trouble: String?
 
   /// Returns the node without `!reset` and `!override` tags, and records their paths.
-  mutating func taken(from node: YAMLNode, at path: ModelPath) -> YAMLNode {
+  mutating func strippingTags(from node: YAMLNode, at path: ModelPath) -> YAMLNode {
     var node = node
     switch node.content {
     case .scalar: break
-    case .sequence(let elements): node.content = .sequence(elements.map { taken(from: $0, at: path.next("[]")) })
+    case .sequence(let elements): node.content = .sequence(elements.map { strippingTags(from: $0, at: path.next("[]")) })
     case .mapping(let pairs):
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {
@@ -237,7 +237,7 @@ struct ModelResets {
         if tag == "!reset" || tag == "!override" { paths.append(place) }
         if tag == "!reset" { continue }
         if tag == "!override" { pair.value.tag = nil }
-        pair.value = taken(from: pair.value, at: place)
+        pair.value = strippingTags(from: pair.value, at: place)
         kept.append(pair)
       }
       node.content = .mapping(kept)

@@ -5,15 +5,15 @@ import SimBase
 /// Expands the short syntax of a Compose file into long syntax.
 ///
 /// Source: compose-spec/compose-go `transform/`, `format/volume.go`.
-enum ModelForms {
+enum ShortSyntaxExpander {
   /// Returns the document in long syntax. `warn` is called for deprecated syntax.
-  static func settled(_ document: JSON, warn: (String) -> Void) throws(Failure) -> JSON {
-    try document.mapValues { (section, entries) throws(Failure) in
+  static func expanded(_ document: JSON, warn: (String) -> Void) throws(CLIError) -> JSON {
+    try document.mapValues { (section, entries) throws(CLIError) in
       switch section {
       case "services":
-        return try entries.mapValues { (name, entry) throws(Failure) in try service(entry, named: name) }
+        return try entries.mapValues { (name, entry) throws(CLIError) in try service(entry, named: name) }
       case "networks", "volumes", "secrets", "configs":
-        return try entries.mapValues { (name, entry) throws(Failure) in
+        return try entries.mapValues { (name, entry) throws(CLIError) in
           try external(entry, at: "\(section).\(name)", warn)
         }
       default: return entries
@@ -21,12 +21,12 @@ enum ModelForms {
     }
   }
 
-  private static func service(_ json: JSON, named name: String) throws(Failure) -> JSON {
-    try json.mapValues { (key, value) throws(Failure) in
+  private static func service(_ json: JSON, named name: String) throws(CLIError) -> JSON {
+    try json.mapValues { (key, value) throws(CLIError) in
       switch key {
       case "build":
         if let context = value.string { return ["context": .string(context)] }
-        return try value.mapValues { (key, held) throws(Failure) in
+        return try value.mapValues { (key, held) throws(CLIError) in
           key == "secrets" ? try held.mapElements(reference) : held
         }
       case "depends_on": return dependencies(value)
@@ -34,7 +34,7 @@ enum ModelForms {
         return value.array == nil ? value : .object(value.texts.map { .init($0, .null) })
       case "env_file": return .array(ComposeForms.list(value).map(environmentFile))
       case "ports": return .array(try ports(value))
-      case "volumes": return try value.mapElements(mount)
+      case "volumes": return try value.mapElements(parseMount)
       case "devices": return try value.mapElements(device)
       case "secrets", "configs": return try value.mapElements(reference)
       case "gpus": return value.string == nil ? value : [["count": "all"]]
@@ -64,14 +64,14 @@ enum ModelForms {
     return json
   }
 
-  private static func reference(_ json: JSON) throws(Failure) -> JSON {
+  private static func reference(_ json: JSON) throws(CLIError) -> JSON {
     json.string.map { ["source": .string($0)] } ?? json
   }
 
-  private static func device(_ json: JSON) throws(Failure) -> JSON {
+  private static func device(_ json: JSON) throws(CLIError) -> JSON {
     guard let text = json.string else { return json }
     let parts = text.pieces(separatedBy: ":")
-    if parts.count > 3 { throw Failure("confusing device mapping, please use long syntax: \(text)") }
+    if parts.count > 3 { throw CLIError("confusing device mapping, please use long syntax: \(text)") }
     let target = parts.count > 1 && !parts[1].isEmpty ? parts[1] : parts[0]
     return [
       "source": .string(parts[0]), "target": .string(target),
@@ -80,14 +80,14 @@ enum ModelForms {
   }
 
   /// Converts the deprecated `external: {name: x}` to `name: x` and `external: true`.
-  private static func external(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(Failure) -> JSON {
+  private static func external(_ json: JSON, at path: String, _ warn: (String) -> Void) throws(CLIError) -> JSON {
     guard json["external"].fields != nil else { return json }
     var result = json
     result[field: "external"] = true
     guard let name = json["external"]["name"].string else { return result }
     warn("\(path): external.name is deprecated. Please set name and external: true")
     if let other = json["name"].string, other != name {
-      throw Failure("\(path): name and external.name conflict; only use name")
+      throw CLIError("\(path): name and external.name conflict; only use name")
     }
     result[field: "name"] = .string(name)
     return result
@@ -95,22 +95,22 @@ enum ModelForms {
 
   // MARK: Ports
 
-  private static func ports(_ json: JSON) throws(Failure) -> [JSON] {
+  private static func ports(_ json: JSON) throws(CLIError) -> [JSON] {
     var result: [JSON] = []
     for entry in json.array ?? [] {
-      if entry.fields != nil { result.append(entry) } else { result += try port(ComposeForms.scalar(entry)) }
+      if entry.fields != nil { result.append(entry) } else { result += try parsePorts(ComposeForms.scalar(entry)) }
     }
     return result
   }
 
   /// Parses `[ip:][published[-range]:]target[-range][/protocol]` into ports. A published range with a single target
   /// stays one entry, and the engine picks a port from the range.
-  static func port(_ text: String) throws(Failure) -> [JSON] {
+  static func parsePorts(_ text: String) throws(CLIError) -> [JSON] {
     let mapping: PortMapping
     do throws(FlagTrouble) { mapping = try PortMapping(text) } catch {
       // Compose capitalises these messages differently from the docker CLI.
       let reason = error.reason
-      throw Failure(
+      throw CLIError(
         reason.replacing("invalid IP", with: "invalid ip").prefix(1).uppercased()
           + reason.replacing("IP", with: "ip").dropFirst())
     }
@@ -131,9 +131,9 @@ enum ModelForms {
   // MARK: Volumes
 
   /// Parses `[source:]target[:options]`. A source that looks like a path gives a bind mount.
-  static func mount(_ json: JSON) throws(Failure) -> JSON {
+  static func parseMount(_ json: JSON) throws(CLIError) -> JSON {
     guard let text = json.string else { return json }
-    if text.isEmpty { throw Failure("invalid empty volume spec") }
+    if text.isEmpty { throw CLIError("invalid empty volume spec") }
     if text.count <= 2 { return ["type": "volume", "target": .string(text)] }
     var parts = [""]
     for character in text {
@@ -141,8 +141,8 @@ enum ModelForms {
       let isDrive = parts[parts.count - 1].count == 1 && parts[parts.count - 1].first?.isLetter == true
       if character == ":", !isDrive { parts.append("") } else { parts[parts.count - 1].append(character) }
     }
-    if parts.contains("") { throw Failure("invalid spec: \(text): empty section between colons") }
-    if parts.count > 3 { throw Failure("invalid spec: \(text): too many colons") }
+    if parts.contains("") { throw CLIError("invalid spec: \(text): empty section between colons") }
+    if parts.count > 3 { throw CLIError("invalid spec: \(text): too many colons") }
     let source = parts.count > 1 ? parts[0] : ""
     let options = parts.count > 2 ? parts[2].split(separator: ",").map(String.init) : []
     let isDrive = source.count > 1 && source.dropFirst().first == ":" && source.first?.isLetter == true

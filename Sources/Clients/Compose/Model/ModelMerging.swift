@@ -7,15 +7,15 @@ import SimBase
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ModelMerging {
   /// Returns `new` merged over `old`.
-  static func merged(_ old: JSON, _ new: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
-    if let special = try special(old, new, path) { return special }
+  static func merged(_ old: JSON, _ new: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
+    if let special = try mergedBySpecialRule(old, new, path) { return special }
     if new.isNull { return old }
     switch old {
     case .object:
-      guard new.fields != nil else { throw Failure("cannot override \(path)") }
-      return try joined(old, new, path)
+      guard new.fields != nil else { throw CLIError("cannot override \(path)") }
+      return try mergedMappings(old, new, path)
     case .array(let elements):
-      guard let others = new.array else { throw Failure("cannot override \(path)") }
+      guard let others = new.array else { throw CLIError("cannot override \(path)") }
       return .array(elements + others)
     default: return new
     }
@@ -33,7 +33,7 @@ enum ModelMerging {
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
   /// Merges a field that has its own merge rule. Returns nil for all other fields.
-  private static func special(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(Failure) -> JSON? {
+  private static func mergedBySpecialRule(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(CLIError) -> JSON? {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
     if sequences.contains(where: path.matches) { return .array(sequence(old) + sequence(new)) }
@@ -42,24 +42,24 @@ enum ModelMerging {
       return .array(known + sequence(new).filter { !known.contains($0) })
     }
     if path.matches("networks.*.ipam.config") { return pools(old, new) }
-    if path.matches("services.*.build") { return try joined(build(old), build(new), path) }
+    if path.matches("services.*.build") { return try mergedMappings(build(old), build(new), path) }
     if path.matches("services.*.depends_on") || path.matches("services.*.networks") {
-      return try joined(mapping(old, path), mapping(new, path), path)
+      return try mergedMappings(mapping(old, path), mapping(new, path), path)
     }
     if path.matches("services.*.logging") {
       // Logging options are merged only if the drivers do not differ.
       let (driver, other) = (old[field: "driver"], new[field: "driver"])
-      return driver == other || driver == nil || other == nil ? try joined(old, new, path) : new
+      return driver == other || driver == nil || other == nil ? try mergedMappings(old, new, path) : new
     }
     return nil
   }
 
-  private static func joined(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(Failure) -> JSON {
+  private static func mergedMappings(_ old: JSON, _ new: JSON, _ path: ModelPath) throws(CLIError) -> JSON {
     var result = old.fields == nil ? JSON.object([]) : old
     for field in new.fields ?? [] {
       let known = result[field: field.key]
       result[field: field.key] =
-        try known.map { (value) throws(Failure) in try merged(value, field.value, at: path.next(field.key)) }
+        try known.map { (value) throws(CLIError) in try merged(value, field.value, at: path.next(field.key)) }
         ?? field.value
     }
     return result
@@ -101,7 +101,7 @@ enum ModelMerging {
 }
 
 /// Removes duplicates from merged lists: a later element replaces an earlier one with the same key.
-enum ModelUnicity {
+enum ListDeduplicator {
   private static let pairs = [
     "networks.*.labels", "services.*.annotations", "services.*.build.args", "services.*.build.additional_contexts",
     "services.*.build.tags", "services.*.build.labels", "services.*.cap_add", "services.*.cap_drop",
@@ -111,16 +111,16 @@ enum ModelUnicity {
   ]
 
   /// Returns the document with duplicate list elements removed.
-  static func enforced(_ value: JSON, at path: ModelPath = ModelPath()) throws(Failure) -> JSON {
+  static func deduplicated(_ value: JSON, at path: ModelPath = ModelPath()) throws(CLIError) -> JSON {
     if value.fields != nil {
-      return try value.mapValues { (key, held) throws(Failure) in try enforced(held, at: path.next(key)) }
+      return try value.mapValues { (key, held) throws(CLIError) in try deduplicated(held, at: path.next(key)) }
     }
-    guard let elements = value.array, path.parts.count > 2, let name = naming(path) else { return value }
+    guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(path) else { return value }
     var result: [JSON] = []
     var places: [String: Int] = [:]
     let isPlain = pairs.contains(where: path.matches) && path.parts.last != "expose"
     for (place, element) in elements.enumerated() {
-      if isPlain, element.string == nil { throw Failure("\(path).[\(place)]: unexpected type \(element.goTypeName)") }
+      if isPlain, element.string == nil { throw CLIError("\(path).[\(place)]: unexpected type \(element.goTypeName)") }
       guard let key = name(element) else {
         result.append(element)
         continue
@@ -135,7 +135,7 @@ enum ModelUnicity {
     return .array(result)
   }
 
-  private static func naming(_ path: ModelPath) -> ((JSON) -> String?)? {
+  private static func keyExtractor(_ path: ModelPath) -> ((JSON) -> String?)? {
     if pairs.contains(where: path.matches) { return { text($0).cut("=")?.before ?? text($0) } }
     if path.matches("services.*.volumes") { return { $0["target"].string ?? target($0, default: 0) } }
     if path.matches("services.*.devices") { return { $0["target"].string ?? target($0, default: 0) } }

@@ -5,22 +5,22 @@ import SimBase
 /// Adds what a Compose file implies: resource names, the default network and implicit dependencies.
 ///
 /// Source: compose-spec/compose-go `loader/normalize.go`.
-struct ModelNormalizing {
+struct ComposeNormalizer {
   let name: String
   let environment: ProjectEnvironment
 
-  func apply(to document: JSON) throws(Failure) -> JSON {
+  func apply(to document: JSON) throws(CLIError) -> JSON {
     var document = document
     var usesDefault = false
     if let services = document[field: "services"] {
-      document[field: "services"] = try services.mapValues { (_, value) throws(Failure) in
+      document[field: "services"] = try services.mapValues { (_, value) throws(CLIError) in
         var service = value.fields == nil ? JSON.object([]) : value
         if service[field: "network_mode"] == nil, service[field: "provider"] == nil {
           let networks = service["networks"].fields ?? []
           if networks.isEmpty { service[field: "networks"] = ["default": .null] }
           if networks.isEmpty || networks.contains(where: { $0.key == "default" }) { usesDefault = true }
         }
-        return settled(service)
+        return normalizedService(service)
       }
     }
     if usesDefault {
@@ -30,7 +30,7 @@ struct ModelNormalizing {
     }
     for section in ["networks", "volumes", "configs", "secrets"] {
       guard let entries = document[field: section] else { continue }
-      document[field: section] = try entries.mapValues { (key, value) throws(Failure) in
+      document[field: section] = try entries.mapValues { (key, value) throws(CLIError) in
         var value = value.fields == nil ? JSON.object([]) : value
         if value["name"].string == nil {
           value[field: "name"] = .string(value["external"].bool == true ? key : "\(name)_\(key)")
@@ -41,7 +41,7 @@ struct ModelNormalizing {
     return document
   }
 
-  private func settled(_ service: JSON) -> JSON {
+  private func normalizedService(_ service: JSON) -> JSON {
     var service = service
     if service["pull_policy"].string == "if_not_present" { service[field: "pull_policy"] = "missing" }
     if var build = service[field: "build"], build.fields != nil {
@@ -54,7 +54,7 @@ struct ModelNormalizing {
     if let variables = service[field: "environment"] {
       service[field: "environment"] = resolved(variables, keepsEmpty: true)
     }
-    let found = implied(service)
+    let found = impliedDependencies(service)
     if !found.isEmpty {
       var all = service[field: "depends_on"] ?? .object([])
       for (name, restarts) in found where all[field: name] == nil {
@@ -66,7 +66,7 @@ struct ModelNormalizing {
   }
 
   /// Returns the dependencies implied by `links`, shared namespaces and `volumes_from`, each with its `restart` flag.
-  private func implied(_ service: JSON) -> [(name: String, restarts: Bool)] {
+  private func impliedDependencies(_ service: JSON) -> [(name: String, restarts: Bool)] {
     var result = service["links"].texts.map { ($0.cut(":")?.before ?? $0, true) }
     for key in ["network_mode", "ipc", "pid", "uts", "cgroup"] {
       if let text = service[key].string, text.hasPrefix("service:") { result.append((String(text.dropFirst(8)), true)) }

@@ -10,11 +10,11 @@ struct ModelWriter {
   var isJSON: Bool
 
   /// Returns the canonical form of a schema structure, omitting empty fields. Errors name the field's path.
-  func structure(_ name: String, _ value: JSON, at place: String = "") throws(Failure) -> JSON {
+  func structure(_ name: String, _ value: JSON, at place: String = "") throws(CLIError) -> JSON {
     var result: [JSON.Field] = []
     for field in ModelSchema.compose[name] {
       let written = value[field: field.name]
-      let settled = try written.map { (json) throws(Failure) in
+      let settled = try written.map { (json) throws(CLIError) in
         try write(field.kind, json, at: "\(place).\(field.name)")
       }
       if let settled, isWritten(settled, field) {
@@ -23,7 +23,7 @@ struct ModelWriter {
         result.append(.init(field.name, field.kind == "command" ? .null : try structure(field.kind, .object([]))))
       }
     }
-    if !isJSON { result += (value.inOrder.fields ?? []).filter { $0.key.hasPrefix("x-") } }
+    if !isJSON { result += (value.withSortedKeys.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     return .object(result)
   }
 
@@ -42,31 +42,31 @@ struct ModelWriter {
     }
   }
 
-  private func write(_ kind: String, _ value: JSON, at place: String) throws(Failure) -> JSON {
+  private func write(_ kind: String, _ value: JSON, at place: String) throws(CLIError) -> JSON {
     if value.isNull { return .null }
     if kind.hasPrefix("[]") {
       var number = -1
-      return try value.mapElements { (element) throws(Failure) in
+      return try value.mapElements { (element) throws(CLIError) in
         number += 1
         return try structure(String(kind.dropFirst(2)), element, at: "\(place)[\(number)]")
       }
     }
     if kind.hasPrefix("{}") {
       let element = String(kind.dropFirst(2))
-      return try JSON.object(value.sortedFields).mapValues { (key, entry) throws(Failure) in
+      return try JSON.object(value.sortedFields).mapValues { (key, entry) throws(CLIError) in
         entry.isNull ? .null : try structure(element, entry, at: "\(place)[\(key)]")
       }
     }
     if kind.first?.isUppercase == true { return try structure(kind, value, at: place) }
-    do throws(Failure) { return try plain(kind, value) } catch {
-      throw Failure("decoding failed due to the following error(s):\n\n'\(place)' \(error.message)")
+    do throws(CLIError) { return try canonicalBasicValue(kind, value) } catch {
+      throw CLIError("decoding failed due to the following error(s):\n\n'\(place)' \(error.message)")
     }
   }
 
   /// Returns a mapping of `fields`, which are in byte order as JSON needs, reordering them for YAML.
   private func map(_ fields: [JSON.Field]) -> JSON { isJSON ? .object(fields) : YAMLWriter.map(fields) }
 
-  private func plain(_ kind: String, _ value: JSON) throws(Failure) -> JSON {
+  private func canonicalBasicValue(_ kind: String, _ value: JSON) throws(CLIError) -> JSON {
     func texts(_ all: [String]) -> JSON { .array(all.map { .string($0) }) }
     switch kind {
     case "truth": return value.string.map { .bool(["true", "yes", "y", "on", "1"].contains($0.lowercased())) } ?? value
@@ -83,7 +83,7 @@ struct ModelWriter {
       }
     case "span":
       guard let span = Duration(go: value.string ?? "") else {
-        throw Failure("time: invalid duration \((value.string ?? "").goQuoted)")
+        throw CLIError("time: invalid duration \((value.string ?? "").goQuoted)")
       }
       return .string(span.description)
     case "mode":
@@ -97,7 +97,7 @@ struct ModelWriter {
         ComposeForms.list(value).map { file in
           file["required"].bool == false ? ["path": file["path"], "required": false] : file[field: "path"] ?? file
         })
-    case "command": return texts(try words(value))
+    case "command": return texts(try commandArguments(value))
     case "test":
       if let text = value.string { return ["CMD-SHELL", .string(text)] }
       return value
@@ -109,23 +109,23 @@ struct ModelWriter {
         })
     case "hosts": return texts(try hosts(value).sorted())
     case "ulimits":
-      return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(Failure) in
-        if limit.fields == nil { return try plain("whole", limit) }
-        return ["soft": try plain("whole", limit["soft"]), "hard": try plain("whole", limit["hard"])]
+      return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(CLIError) in
+        if limit.fields == nil { return try canonicalBasicValue("whole", limit) }
+        return ["soft": try canonicalBasicValue("whole", limit["soft"]), "hard": try canonicalBasicValue("whole", limit["hard"])]
       }
     default: return value
     }
   }
 
-  private func words(_ value: JSON) throws(Failure) -> [String] {
+  private func commandArguments(_ value: JSON) throws(CLIError) -> [String] {
     guard let text = value.string else { return value.texts }
     do throws(FlagTrouble) { return try shellWords(text, hasComments: false) } catch {
-      throw Failure("invalid command line string")
+      throw CLIError("invalid command line string")
     }
   }
 
   /// Returns `extra_hosts` as `name=address` strings, one for each address.
-  private func hosts(_ value: JSON) throws(Failure) -> [String] {
+  private func hosts(_ value: JSON) throws(CLIError) -> [String] {
     func bare(_ address: String) -> String {
       address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
         ? String(address.dropFirst().dropLast()) : address
@@ -136,7 +136,7 @@ struct ModelWriter {
     var result: [String] = []
     for text in value.texts {
       guard let (name, addresses) = text.cut("=") ?? text.cut(":") else {
-        throw Failure("invalid additional host, missing IP: \(text)")
+        throw CLIError("invalid additional host, missing IP: \(text)")
       }
       result += addresses.split(separator: ",").map { "\(name)=\(bare(String($0)))" }
     }

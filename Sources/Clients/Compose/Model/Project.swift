@@ -29,10 +29,10 @@ struct Project: Sendable {
   init(name: String) { self.name = name }
 
   /// Returns the named service. Throws if it is unknown or disabled.
-  func service(_ name: String) throws(Failure) -> Service {
+  func service(_ name: String) throws(CLIError) -> Service {
     guard let found = services[name] else {
       let isDisabled = disabled.contains(name)
-      throw Failure("no such service: \(name)\(isDisabled ? ": disabled" : "")")
+      throw CLIError("no such service: \(name)\(isDisabled ? ": disabled" : "")")
     }
     return found
   }
@@ -64,15 +64,15 @@ struct Project: Sendable {
   }
 
   /// Which related services are added to a selection.
-  enum Reach { case dependencies, dependents, none }
+  enum SelectionScope { case dependencies, dependents, none }
 
   /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
-  func names(from roots: [String], reaching reach: Reach = .dependencies) throws(Failure) -> [String] {
+  func names(from roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
     var seen: Set<String> = []
     var order: [String] = []
-    func visit(_ name: String, isRequired: Bool) throws(Failure) {
+    func visit(_ name: String, isRequired: Bool) throws(CLIError) {
       guard let service = services[name] else {
-        if isRequired { throw Failure("no such service: \(name)") }
+        if isRequired { throw CLIError("no such service: \(name)") }
         return
       }
       if !seen.insert(name).inserted { return }
@@ -90,7 +90,7 @@ struct Project: Sendable {
   }
 
   /// Returns the project with only `roots` and their related services enabled.
-  func selecting(_ roots: [String], reaching reach: Reach = .dependencies) throws(Failure) -> Project {
+  func selecting(_ roots: [String], reaching reach: SelectionScope = .dependencies) throws(CLIError) -> Project {
     if roots.isEmpty { return self }
     let kept = Set(try names(from: roots, reaching: reach))
     return disabling(services.keys.filter { !kept.contains($0) })

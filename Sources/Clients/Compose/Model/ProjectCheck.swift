@@ -5,10 +5,10 @@ import SimBase
 /// Checks a project for consistency: images, references, scale, mount targets and dependency cycles.
 ///
 /// Source: compose-spec/compose-go `loader/validate.go`, `graph/cycle.go`.
-struct ProjectCheck {
+struct ProjectValidator {
   let project: Project
 
-  func run() throws(Failure) {
+  func run() throws(CLIError) {
     for (_, service) in project.services {
       try checkImage(service)
       try checkReferences(service)
@@ -16,12 +16,12 @@ struct ProjectCheck {
       try checkTargets(service)
     }
     var cleared: Set<String> = []
-    for name in project.services.keys { try searchCircle([name], &cleared) }
+    for name in project.services.keys { try detectCycle([name], &cleared) }
   }
 
-  private func invalid(_ text: String) -> Failure { Failure(text + ": invalid compose project") }
+  private func invalid(_ text: String) -> CLIError { CLIError(text + ": invalid compose project") }
 
-  private func checkImage(_ service: Service) throws(Failure) {
+  private func checkImage(_ service: Service) throws(CLIError) {
     let name = service.name
     if !service.hasBuild, service.image == nil, service.json[field: "provider"] == nil {
       throw invalid("service \(name.goQuoted) has neither an image nor a build context specified")
@@ -35,11 +35,11 @@ struct ProjectCheck {
     }
     let test = service["healthcheck"]["test"].texts
     if let first = test.first, !["CMD", "CMD-SHELL", "NONE"].contains(first) {
-      throw Failure("healthcheck.test must start either by \"CMD\", \"CMD-SHELL\" or \"NONE\"")
+      throw CLIError("healthcheck.test must start either by \"CMD\", \"CMD-SHELL\" or \"NONE\"")
     }
   }
 
-  private func checkReferences(_ service: Service) throws(Failure) {
+  private func checkReferences(_ service: Service) throws(CLIError) {
     let name = service.name.goQuoted
     if service["network_mode"].string != nil, !service.networks.isEmpty {
       throw invalid("service \(service.name) declares mutually exclusive `network_mode` and `networks`")
@@ -62,15 +62,15 @@ struct ProjectCheck {
     }
   }
 
-  private func checkScale(_ service: Service) throws(Failure) {
+  private func checkScale(_ service: Service) throws(CLIError) {
     let name = service.name
     let (scale, replicas) = (service["scale"].int, service["deploy"]["replicas"].int)
     if let scale, let replicas, scale != replicas {
       throw invalid("services.\(name): can't set distinct values on 'scale' and 'deploy.replicas'")
     }
-    if let scale, scale < 0 { throw Failure("services.\(name).scale: must be greater than or equal to 0") }
+    if let scale, scale < 0 { throw CLIError("services.\(name).scale: must be greater than or equal to 0") }
     if let replicas, replicas < 0 {
-      throw Failure("services.\(name).deploy.replicas: must be greater than or equal to 0")
+      throw CLIError("services.\(name).deploy.replicas: must be greater than or equal to 0")
     }
     if service.scale > 1, service.containerName != nil {
       let attribute = scale == nil ? "deploy.replicas" : "scale"
@@ -79,10 +79,10 @@ struct ProjectCheck {
     }
   }
 
-  private func checkTargets(_ service: Service) throws(Failure) {
+  private func checkTargets(_ service: Service) throws(CLIError) {
     var mounts: [String: String] = [:]
-    func recordMount(_ target: String, _ place: String) throws(Failure) {
-      if let other = mounts[target] { throw Failure("\(place): target \(target) already mounted as \(other)") }
+    func recordMount(_ target: String, _ place: String) throws(CLIError) {
+      if let other = mounts[target] { throw CLIError("\(place): target \(target) already mounted as \(other)") }
       mounts[target] = place
     }
     for (place, text) in service["tmpfs"].texts.enumerated() {
@@ -93,14 +93,14 @@ struct ProjectCheck {
     }
   }
 
-  private func searchCircle(_ path: [String], _ cleared: inout Set<String>) throws(Failure) {
+  private func detectCycle(_ path: [String], _ cleared: inout Set<String>) throws(CLIError) {
     guard let last = path.last, !cleared.contains(last), let service = project.services[last] else { return }
-    if path.count > InputLimits.nesting { throw Failure("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
+    if path.count > InputLimits.nesting { throw CLIError("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
     for name in service.dependencies.keys {
       if let place = path.firstIndex(of: name) {
-        throw Failure("dependency cycle detected: \(path[place...].joined(separator: " -> ")) -> \(name)")
+        throw CLIError("dependency cycle detected: \(path[place...].joined(separator: " -> ")) -> \(name)")
       }
-      try searchCircle(path + [name], &cleared)
+      try detectCycle(path + [name], &cleared)
     }
     cleared.insert(last)
   }
@@ -108,11 +108,11 @@ struct ProjectCheck {
 
 extension Project {
   /// Rejects two services with the same `container_name`. The message copies Compose's, including its typos.
-  func checkNames() throws(Failure) {
+  func checkContainerNames() throws(CLIError) {
     var names: Set<String> = []
     for (name, service) in services {
       guard let own = service.containerName, !names.insert(own).inserted else { continue }
-      throw Failure("services.\(name): container name \(own.goQuoted) is already in use by service {}\"")
+      throw CLIError("services.\(name): container name \(own.goQuoted) is already in use by service {}\"")
     }
   }
 }

@@ -16,17 +16,17 @@ struct ProjectEnvironment {
   func isOn(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
 
   /// Loads env files and adds their variables to `fromFiles`.
-  mutating func read(_ paths: [String]) throws(Failure) {
+  mutating func read(_ paths: [String]) throws(CLIError) {
     for path in paths {
       let whole = host.absolute(path)
-      if !host.fileExists(whole) { throw Failure("couldn't find env file: \(whole)") }
-      if host.isFolder(whole) { throw Failure("\(whole) is a directory") }
+      if !host.fileExists(whole) { throw CLIError("couldn't find env file: \(whole)") }
+      if host.isFolder(whole) { throw CLIError("\(whole) is a directory") }
       let known = self
       var values = fromFiles
-      do throws(Failure) {
+      do throws(CLIError) {
         try DotEnv.read(whole, into: &values, host) { known[$0] }
       } catch {
-        throw Failure("failed to read \(whole): \(error.message)")
+        throw CLIError("failed to read \(whole): \(error.message)")
       }
       fromFiles = values
     }
@@ -44,10 +44,10 @@ struct DotEnv {
   /// Parses a file into `values`. `known` looks up variables from outside the file.
   static func read(
     _ path: String, into values: inout Table<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let saved = SavedText(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.
-    if saved.encoding.isUTF16 { throw Failure("line 1: unexpected character of UTF-16: save the file as UTF-8") }
+    if saved.encoding.isUTF16 { throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8") }
     var reader = DotEnv(rest: saved.text[...], known: known)
     try reader.parse(into: &values)
   }
@@ -57,14 +57,14 @@ struct DotEnv {
     self.known = known
   }
 
-  private mutating func parse(into values: inout Table<String, String>) throws(Failure) {
+  private mutating func parse(into values: inout Table<String, String>) throws(CLIError) {
     while skipToStatement() {
-      let (key, isInherited) = try name()
-      if key.contains(" ") { throw Failure("line \(line): key cannot contain a space") }
+      let (key, isInherited) = try parseName()
+      if key.contains(" ") { throw CLIError("line \(line): key cannot contain a space") }
       if isInherited {
         if let value = known(key) { values[key] = value }
       } else {
-        values[key] = try value(with: values)
+        values[key] = try parseValue(with: values)
       }
     }
   }
@@ -85,7 +85,7 @@ struct DotEnv {
   }
 
   /// Parses the name before `=` or `:`. A name without a value inherits it from the environment.
-  private mutating func name() throws(Failure) -> (String, isInherited: Bool) {
+  private mutating func parseName() throws(CLIError) -> (String, isInherited: Bool) {
     if rest.hasPrefix("export "), let word = rest.dropFirst(7).first(where: { $0 != " " }), word != "=" {
       rest = rest.dropFirst(6).drop { $0 == " " || $0 == "\t" }
     }
@@ -93,7 +93,7 @@ struct DotEnv {
     let end = rest.firstIndex { "=:\n".contains($0) } ?? rest.endIndex
     let key = rest[..<end]
     if let odd = key.first(where: { !$0.isLetter && !$0.isNumber && !"_.-[]".contains($0) && !$0.isWhitespace }) {
-      throw Failure(
+      throw CLIError(
         "line \(line): unexpected character \(String(odd).goQuoted) in variable name \(String(statement).goQuoted)")
     }
     let isInherited = end == rest.endIndex || rest[end] == "\n"
@@ -102,7 +102,7 @@ struct DotEnv {
     return (String(key).trimmed(), isInherited)
   }
 
-  private mutating func value(with values: Table<String, String>) throws(Failure) -> String {
+  private mutating func parseValue(with values: Table<String, String>) throws(CLIError) -> String {
     guard let quote = rest.first, quote == "\"" || quote == "'" else {
       var text = String(rest.prefix { $0 != "\n" })
       rest = rest.dropFirst(text.count + 1)
@@ -123,7 +123,7 @@ struct DotEnv {
         text.append(character)
       }
     }
-    throw Failure("line \(line): unterminated quoted value \(start.prefix { $0 != "\n" })")
+    throw CLIError("line \(line): unterminated quoted value \(start.prefix { $0 != "\n" })")
   }
 
   private func unescaped(_ text: String) -> String {
@@ -141,12 +141,12 @@ struct DotEnv {
     return result
   }
 
-  private func expanded(_ text: String, _ values: Table<String, String>) throws(Failure) -> String {
+  private func expanded(_ text: String, _ values: Table<String, String>) throws(CLIError) -> String {
     let known = known
-    do throws(TemplateTrouble) {
+    do throws(InterpolationError) {
       return try VariableTemplate(text) { known($0) ?? values[$0] }.value
     } catch {
-      throw Failure(error.words)
+      throw CLIError(error.message)
     }
   }
 }

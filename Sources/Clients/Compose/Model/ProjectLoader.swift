@@ -8,17 +8,17 @@ import YAML
 /// Source: compose-spec/compose-go `loader/loader.go`, `loader/normalize.go`.
 struct ProjectLoader {
   let session: Session
-  let notices: Notices
+  let notices: WarningPrinter
   let options: ProjectOptions
-  private(set) var place: ProjectPlace
+  private(set) var place: ProjectLocation
   private var environment: ProjectEnvironment
   private let name: String
 
   /// Finds the files; throws where there are none.
-  init(_ options: ProjectOptions, _ session: Session, _ notices: Notices) throws(Failure) {
+  init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
     (self.options, self.session, self.notices) = (options, session, notices)
-    if let name = options.name, projectName(name) != name { throw Self.invalid(name) }
-    place = try ProjectPlace(options, session, notices)
+    if let name = options.name, projectName(name) != name { throw Self.invalidNameError(name) }
+    place = try ProjectLocation(options, session, notices)
     environment = place.environment
     var contents: [String: [UInt8]] = [:]
     for path in place.files { contents[path] = try Self.read(path, session) }
@@ -30,32 +30,32 @@ struct ProjectLoader {
   /// The contents of the files by path. They are cached because standard input can be read only once.
   private let contents: [String: [UInt8]]
 
-  static func read(_ path: String, _ session: Session) throws(Failure) -> [UInt8] {
+  static func read(_ path: String, _ session: Session) throws(CLIError) -> [UInt8] {
     if path == "-" { return session.readAllInput() }
     do throws(FileTrouble) { return try session.host.readFile(path) } catch {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 
-  private static func invalid(_ name: String) -> Failure {
-    Failure(
+  private static func invalidNameError(_ name: String) -> CLIError {
+    CLIError(
       "invalid project name \(name.goQuoted): must consist only of lowercase alphanumeric characters, hyphens, and"
         + " underscores as well as start with a letter or number")
   }
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func name(
-    _ options: ProjectOptions, _ place: ProjectPlace, _ contents: [String: [UInt8]], _ environment: ProjectEnvironment,
-    _ notices: Notices
-  ) throws(Failure) -> String {
+    _ options: ProjectOptions, _ place: ProjectLocation, _ contents: [String: [UInt8]], _ environment: ProjectEnvironment,
+    _ notices: WarningPrinter
+  ) throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
     if let name = environment["COMPOSE_PROJECT_NAME"], !name.isEmpty {
-      if projectName(name) != name { throw invalid(name) }
+      if projectName(name) != name { throw invalidNameError(name) }
       return name
     }
     var named = ""
     for path in place.files {
-      if let text = try ModelFile.ownName(contents[path] ?? [], path), !text.isEmpty { named = text }
+      if let text = try ComposeFileMerger.declaredProjectName(contents[path] ?? [], path), !text.isEmpty { named = text }
     }
     if !named.isEmpty, options.interpolates {
       let value = try Interpolation(environment: environment, notices: notices).apply(to: .string(named))
@@ -66,14 +66,14 @@ struct ProjectLoader {
   }
 
   /// Loads, normalizes and validates the project.
-  func load() throws(Failure) -> Project {
+  func load() throws(CLIError) -> Project {
     var document = try model()
-    if document.fields?.isEmpty ?? true { throw Failure("empty compose file") }
-    if name.isEmpty { throw Failure("project name must not be empty") }
-    if options.normalizes { document = try ModelNormalizing(name: name, environment: environment).apply(to: document) }
+    if document.fields?.isEmpty ?? true { throw CLIError("empty compose file") }
+    if name.isEmpty { throw CLIError("project name must not be empty") }
+    if options.normalizes { document = try ComposeNormalizer(name: name, environment: environment).apply(to: document) }
     var project = try project(of: document)
     project = project.withProfiles(profiles)
-    if options.checksConsistency { try ProjectCheck(project: project).run() }
+    if options.checksConsistency { try ProjectValidator(project: project).run() }
     if options.resolvesEnvironment { try resolveEnvironment(&project) }
     try resolveLabels(&project)
     return project
@@ -85,25 +85,25 @@ struct ProjectLoader {
   }
 
   /// Returns the files merged into one document in long syntax.
-  func model() throws(Failure) -> JSON {
-    var file = ModelFile(session: session, notices: notices, environment: environment, folder: place.folder)
+  func model() throws(CLIError) -> JSON {
+    var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: place.folder)
     (file.interpolates, file.isLegacy) = (options.interpolates, options.isLegacy)
     for path in place.files { try file.add(contents[path] ?? [], from: path) }
-    var document = ModelDefaults.filled(file.document)
+    var document = ModelDefaults.applyingDefaults(file.document)
     try ModelDefaults.check(document)
     if options.resolvesPaths {
-      document = try ModelPaths(folder: place.folder, home: session.host.environment("HOME") ?? "").resolved(document)
+      document = try ComposePathResolver(folder: place.folder, home: session.host.environment("HOME") ?? "").resolved(document)
     }
     return document
   }
 
-  private func project(of document: JSON) throws(Failure) -> Project {
+  private func project(of document: JSON) throws(CLIError) -> Project {
     var project = Project(name: name)
     (project.folder, project.files) = (place.folder, place.files)
     project.environmentFiles = options.environmentFiles
     if options.isLegacy || options.isCompatible || environment.isOn("COMPOSE_COMPATIBILITY") { project.separator = "_" }
     let writer = ModelWriter(isJSON: true)
-    func table(_ section: String, _ structure: String) throws(Failure) -> Table<String, JSON> {
+    func table(_ section: String, _ structure: String) throws(CLIError) -> Table<String, JSON> {
       var result = Table<String, JSON>()
       for field in document[section].fields ?? [] {
         result[field.key] = try writer.structure(
@@ -125,20 +125,20 @@ struct ProjectLoader {
         if let variable = object["environment"].string { project.contents["\(section).\(key)"] = environment[variable] }
       }
     }
-    project.extensions = (document.inOrder.fields ?? []).filter { $0.key.hasPrefix("x-") }
+    project.extensions = (document.withSortedKeys.fields ?? []).filter { $0.key.hasPrefix("x-") }
     return project
   }
 
   /// Loads each service's `label_file`. The service's own `labels` take precedence.
-  private func resolveLabels(_ project: inout Project) throws(Failure) {
+  private func resolveLabels(_ project: inout Project) throws(CLIError) {
     for (key, service) in project.services where !service["label_file"].isNull {
       var labels = Table<String, String>()
       for path in service["label_file"].texts {
         if !session.host.fileExists(path) {
-          throw Failure("label file \(path) not found: stat \(path): no such file or directory")
+          throw CLIError("label file \(path) not found: stat \(path): no such file or directory")
         }
-        do throws(Failure) { try DotEnv.read(path, into: &labels, session.host) { _ in nil } } catch {
-          throw Failure("failed to read \(path): \(error.message)")
+        do throws(CLIError) { try DotEnv.read(path, into: &labels, session.host) { _ in nil } } catch {
+          throw CLIError("failed to read \(path): \(error.message)")
         }
       }
       for (name, value) in service["labels"].textTable { labels[name] = value }
@@ -148,7 +148,7 @@ struct ProjectLoader {
   }
 
   /// Loads each service's `env_file`. The service's own `environment` takes precedence.
-  private func resolveEnvironment(_ project: inout Project) throws(Failure) {
+  private func resolveEnvironment(_ project: inout Project) throws(CLIError) {
     for key in project.services.keys {
       guard var service = project.services[key] else { continue }
       let own = service["environment"]
@@ -157,17 +157,17 @@ struct ProjectLoader {
         let path = file["path"].string ?? file.string ?? ""
         if !session.host.fileExists(path) {
           if file["required"].bool == false { continue }
-          throw Failure("env file \(path) not found: stat \(path): no such file or directory")
+          throw CLIError("env file \(path) not found: stat \(path): no such file or directory")
         }
         let known = environment
-        do throws(Failure) {
+        do throws(CLIError) {
           if file["format"].string == "raw" {
             for (name, value) in keyValues(try Environment.read(path, in: session.host)) { variables[name] = value }
           } else {
             try DotEnv.read(path, into: &variables, session.host) { known[$0] ?? own[$0].string }
           }
         } catch {
-          throw Failure("failed to read \(path): \(error.message)")
+          throw CLIError("failed to read \(path): \(error.message)")
         }
       }
       var all = JSON.object(variables.map { .init($0.key, .string($0.value)) })

@@ -28,7 +28,7 @@ struct ProjectOptions {
 /// Finds a project's Compose files, directory and environment variables.
 ///
 /// Source: compose-spec/compose-go `cli/options.go`; docker/compose `cmd/compose/compose.go` (`toProjectOptions`).
-struct ProjectPlace {
+struct ProjectLocation {
   static let names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
   static let overrides = [
     "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml",
@@ -40,7 +40,7 @@ struct ProjectPlace {
   private(set) var folder = ""
   private let host: any CLIHost
 
-  init(_ options: ProjectOptions, _ session: Session, _ notices: Notices) throws(Failure) {
+  init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
     host = session.host
     environment = ProjectEnvironment(host: host)
     files = options.files
@@ -51,7 +51,7 @@ struct ProjectPlace {
       files = list.pieces(separatedBy: separator)
     }
     if files.isEmpty { search(from: folder, notices) }
-    if files.isEmpty { throw Failure("no configuration file provided: not found") }
+    if files.isEmpty { throw CLIError("no configuration file provided: not found") }
     files = files.map { [host] in $0 == "-" ? $0 : cleanPath(host.absolute($0)) }
     folder = folder(options)
     try readVariables(options)
@@ -65,7 +65,7 @@ struct ProjectPlace {
     return "/" + parts.joined(separator: "/")
   }
 
-  private mutating func readVariables(_ options: ProjectOptions) throws(Failure) {
+  private mutating func readVariables(_ options: ProjectOptions) throws(CLIError) {
     if !options.environmentFiles.isEmpty { return try environment.read(options.environmentFiles) }
     if environment.isOn("COMPOSE_DISABLE_ENV_FILE") { return }
     let path = folder + "/.env"
@@ -73,7 +73,7 @@ struct ProjectPlace {
   }
 
   /// Searches `start` and its parents for a Compose file, and for an override file beside it.
-  private mutating func search(from start: String, _ notices: Notices) {
+  private mutating func search(from start: String, _ notices: WarningPrinter) {
     var parts = start.split(separator: "/")
     func found(_ names: [String], _ title: String) -> [String] {
       let folder = parts.isEmpty ? "/" : "/" + parts.joined(separator: "/") + "/"

@@ -2,7 +2,7 @@ import DockerCLI
 import SimBase
 
 /// An error from substituting variables in a string.
-enum TemplateTrouble: Error, Equatable {
+enum InterpolationError: Error, Equatable {
   /// `${` without a name or without a closing brace.
   case malformed(String)
   /// `${A:?why}` where `A` is unset or empty.
@@ -10,7 +10,7 @@ enum TemplateTrouble: Error, Equatable {
   /// One of `InputLimits` was exceeded.
   case limit(String)
 
-  var words: String {
+  var message: String {
     switch self {
     case .limit(let words): "the value \(words)"
     case .malformed(let text): "Invalid template: \(text.goQuoted)"
@@ -31,7 +31,7 @@ struct VariableTemplate {
   /// The referenced variables that are unset and have no default.
   private(set) var unset: [String] = []
 
-  init(_ text: String, lookUp: @escaping (String) -> String?) throws(TemplateTrouble) {
+  init(_ text: String, lookUp: @escaping (String) -> String?) throws(InterpolationError) {
     whole = text
     self.lookUp = lookUp
     var rest = text[...]
@@ -44,11 +44,11 @@ struct VariableTemplate {
         rest.removeFirst()
         value.append("$")
       } else if next == "{" {
-        value += try braced(&rest)
-      } else if Self.begins(next) {
-        let name = String(rest.prefix(while: Self.goesOn))
+        value += try expandBraces(&rest)
+      } else if Self.isNameStart(next) {
+        let name = String(rest.prefix(while: Self.isNameCharacter))
         rest = rest.dropFirst(name.count)
-        value += plain(name)
+        value += lookUpOrEmpty(name)
       } else {
         value.append(character)
       }
@@ -56,20 +56,20 @@ struct VariableTemplate {
     }
   }
 
-  private static func begins(_ character: Character) -> Bool {
+  private static func isNameStart(_ character: Character) -> Bool {
     character == "_" || character.isASCII && character.isLetter
   }
-  private static func goesOn(_ character: Character) -> Bool {
-    begins(character) || character.isASCII && character.isNumber
+  private static func isNameCharacter(_ character: Character) -> Bool {
+    isNameStart(character) || character.isASCII && character.isNumber
   }
 
-  private mutating func plain(_ name: String) -> String {
+  private mutating func lookUpOrEmpty(_ name: String) -> String {
     if let value = lookUp(name) { return value }
     unset.append(name)
     return ""
   }
 
-  private mutating func braced(_ rest: inout Substring) throws(TemplateTrouble) -> String {
+  private mutating func expandBraces(_ rest: inout Substring) throws(InterpolationError) -> String {
     var depth = 0
     let end = rest.firstIndex { character in
       if character == "{" { depth += 1 }
@@ -80,10 +80,10 @@ struct VariableTemplate {
     guard let end else { throw .malformed(whole) }
     let inside = rest[rest.index(after: rest.startIndex)..<end]
     rest = rest[rest.index(after: end)...]
-    let name = String(inside.prefix(while: Self.goesOn))
-    guard let first = name.first, Self.begins(first) else { throw .malformed(whole) }
+    let name = String(inside.prefix(while: Self.isNameCharacter))
+    guard let first = name.first, Self.isNameStart(first) else { throw .malformed(whole) }
     var tail = inside.dropFirst(name.count)
-    if tail.isEmpty { return plain(name) }
+    if tail.isEmpty { return lookUpOrEmpty(name) }
     let heedsEmpty = tail.first == ":"
     if heedsEmpty { tail.removeFirst() }
     guard let sign = tail.popFirst(), "-+?".contains(sign) else { throw .malformed(whole) }

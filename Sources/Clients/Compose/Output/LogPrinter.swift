@@ -11,7 +11,7 @@ struct LogPrinter {
   private let hasPrefix: Bool
   private var names: [String] = []
 
-  init(_ call: ComposeCall) {
+  init(_ call: ComposeInvocation) {
     session = call.session
     hasColours = call.hasColours && !call.flags.isOn("no-color")
     hasPrefix = !call.flags.isOn("no-log-prefix")
@@ -28,7 +28,7 @@ struct LogPrinter {
   mutating func register(_ name: String) { if !names.contains(name) { names.append(name) } }
 
   /// Prints one line of a container's output.
-  mutating func line(_ text: String, of name: String, to stream: CLIStream = .output) {
+  mutating func printLine(_ text: String, of name: String, to stream: CLIStream = .output) {
     register(name)
     let width = (names.map(\.count).max() ?? 0) + 1
     let prefix = hasPrefix ? coloured(name.padded(to: width) + " | ", name) : ""
@@ -36,7 +36,7 @@ struct LogPrinter {
   }
 
   /// Prints a container's status change, such as "exited with code 0".
-  mutating func status(_ text: String, of name: String) {
+  mutating func printStatus(_ text: String, of name: String) {
     register(name)
     session.write(coloured("\r\u{1B}[K\(name) \(text)\n", name))
   }
@@ -47,7 +47,7 @@ struct LineBuffer {
   private var pending: [UInt8] = []
 
   /// Appends `bytes` and returns the lines that are now complete.
-  mutating func take(_ bytes: [UInt8]) -> [String] {
+  mutating func extractLines(_ bytes: [UInt8]) -> [String] {
     pending += bytes
     var lines: [String] = []
     var start = pending.startIndex
@@ -60,7 +60,7 @@ struct LineBuffer {
   }
 
   /// Removes and returns the unterminated last line, or nil if there is none.
-  mutating func rest() -> String? {
+  mutating func flush() -> String? {
     defer { pending = [] }
     return pending.isEmpty ? nil : String(decoding: pending, as: UTF8.self)
   }

@@ -1,7 +1,7 @@
 import DockerCLI
 
 /// Prints warnings to standard error in the format of Compose's logger.
-final class Notices {
+final class WarningPrinter {
   private let session: Session
 
   /// Whether to use docker-compose 1.29's format: a `WARNING: ` prefix on a terminal, and no prefix in a pipe.

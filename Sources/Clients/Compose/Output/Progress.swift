@@ -12,17 +12,17 @@ class Progress {
     case plain, terminal, quiet
 
     /// Selects the mode from the `--ansi` and `--progress` values.
-    init(ansi: String, progress: String, isTerminal: Bool) throws(Failure) {
+    init(ansi: String, progress: String, isTerminal: Bool) throws(CLIError) {
       switch progress {
       case "", "auto": self = ansi == "never" || ansi != "always" && !isTerminal ? .plain : .terminal
       case "tty":
-        if ansi == "never" { throw Failure("can't use --progress tty while ANSI support is disabled") }
+        if ansi == "never" { throw CLIError("can't use --progress tty while ANSI support is disabled") }
         self = .terminal
       case "plain", "json":
-        if ansi == "always" { throw Failure("can't use --progress plain while ANSI support is forced") }
+        if ansi == "always" { throw CLIError("can't use --progress plain while ANSI support is forced") }
         self = .plain
       case "quiet": self = .quiet
-      default: throw Failure("unsupported --progress value \(progress.goQuoted)")
+      default: throw CLIError("unsupported --progress value \(progress.goQuoted)")
       }
     }
   }
@@ -52,7 +52,7 @@ class Progress {
   init(session: Session, mode: Mode, title: String) { (self.session, self.mode, self.title) = (session, mode, title) }
 
   /// Shows a new status for a resource, such as `Started` for `Container shop-web-1`.
-  func event(_ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil) {
+  func report(_ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil) {
     switch mode {
     case .quiet: return
     case .plain: session.warn(" \(id) \(text) \(status)")
@@ -72,10 +72,10 @@ class Progress {
   }
 
   /// Shows the same initial status for several containers.
-  func begin(_ names: [String], _ status: String) { for name in names { event("Container \(name)", status) } }
+  func begin(_ names: [String], _ status: String) { for name in names { report("Container \(name)", status) } }
 
   /// Prints a message. On a terminal it is deferred until `finish()`.
-  func remark(_ line: String) {
+  func printMessage(_ line: String) {
     if mode == .terminal { tail.append(line) } else if mode == .plain { session.warn(line) }
   }
 
@@ -116,7 +116,7 @@ class Progress {
     let room = width - displayWidth(text) - column - 15
     let status = room > 0 && entry.status.count > room ? entry.status.prefix(room) + "..." : entry.status
     let span = (entry.end ?? session.now) - entry.start
-    let (mark, colour) = look(entry.state, after: span)
+    let (mark, colour) = style(entry.state, after: span)
     let left = " \(coloured(mark, entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
     let shown = colour.isEmpty ? status : coloured(status, colour)
     let time = "\(fixed(Double(span.milliseconds) / 1000, 1))s "
@@ -124,7 +124,7 @@ class Progress {
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, "34")
   }
 
-  private func look(_ state: State, after span: Duration) -> (mark: String, colour: String) {
+  private func style(_ state: State, after span: Duration) -> (mark: String, colour: String) {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
     case .working: return (wheel[Int(max(0, span.milliseconds) / 100) % wheel.count], "")
@@ -139,7 +139,7 @@ class Progress {
 
 extension Progress {
   /// Shows a new status for the named container.
-  func container(_ name: String, _ status: String, _ state: State = .working) {
-    event("Container \(name)", status, state)
+  func reportContainer(_ name: String, _ status: String, _ state: State = .working) {
+    report("Container \(name)", status, state)
   }
 }

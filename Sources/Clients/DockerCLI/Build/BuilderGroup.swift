@@ -8,7 +8,7 @@ extension CommandTree {
   /// or nil for other commands.
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
-  static func builderNotice(_ words: [String], _ host: any CLIHost) throws(Failure) -> String? {
+  static func builderNotice(_ words: [String], _ host: any CLIHost) throws(CLIError) -> String? {
     let isBuild = words.first == "build" || words.first == "builder" || words.prefix(2) == ["image", "build"]
     if !isBuild { return nil }
     let deprecated = "DEPRECATED: The legacy builder is deprecated and will be removed in a future release.\n"
@@ -20,10 +20,10 @@ extension CommandTree {
     do throws(FlagTrouble) {
       isWanted = try goBool(choice)
     } catch {
-      throw Failure("DOCKER_BUILDKIT environment variable expects boolean value: \(error.reason)")
+      throw CLIError("DOCKER_BUILDKIT environment variable expects boolean value: \(error.reason)")
     }
     if isWanted {
-      throw Failure(
+      throw CLIError(
         "ERROR: BuildKit is enabled but the buildx component is missing or broken.\n"
           + "       \(install)       https://docs.docker.com/go/buildx/")
     }
@@ -44,7 +44,7 @@ enum BuilderPrune {
       Option("keep-storage", nil, .bytes, "Amount of disk space to keep for cache"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let takesAll = call.flags.isOn("all")
     let what = takesAll ? "all build cache" : "all dangling build cache"
     let question = "WARNING! This will remove \(what). Are you sure you want to continue?"
@@ -55,6 +55,6 @@ enum BuilderPrune {
     let answer = try call.session.engine().post("/build/prune", query)
     let lines = (answer["CachesDeleted"].array ?? []).compactMap(\.string)
     if !lines.isEmpty { call.session.print("Deleted build cache objects:\n" + lines.joined(separator: "\n") + "\n") }
-    call.session.print(Pruned.total(answer["SpaceReclaimed"].int ?? 0))
+    call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
   }
 }

@@ -11,7 +11,7 @@ package enum ImageBuild {
     aliases: ["docker image build", "docker build", "docker builder build"], arity: .exactly(1),
     options: BuildOptions.all, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let isQuiet = call.flags.isOn("quiet")
     let path = call.arguments[0]
@@ -31,7 +31,7 @@ package enum ImageBuild {
     let sends = !path.includes("://")
     if sends && !isQuiet { session.write(sending) }
     var printer = ProgressPrinter(session: session, holdsBack: isQuiet)
-    do throws(Failure) {
+    do throws(CLIError) {
       let answer = try session.engine().open(
         "POST", "/build", query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
       try printer.follow(answer)
@@ -46,7 +46,7 @@ package enum ImageBuild {
     let file = call.flags.text("iidfile")
     guard !file.isEmpty, let id = printer.builtID else { return }
     do throws(FileTrouble) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
-      throw Failure("open \(file): \(error.reason)")
+      throw CLIError("open \(file): \(error.reason)")
     }
   }
 }

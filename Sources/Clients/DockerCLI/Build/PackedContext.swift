@@ -11,8 +11,8 @@ struct PackedContext {
   let dockerfile: String
 
   /// Reads standard input, which holds either a context archive or just a Dockerfile.
-  init(inputOf session: Session, dockerfile named: String) throws(Failure) {
-    if named == "-" { throw Failure("invalid argument: can't use stdin for both build context and dockerfile") }
+  init(inputOf session: Session, dockerfile named: String) throws(CLIError) {
+    if named == "-" { throw CLIError("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()
     dockerfile = named.isEmpty ? "Dockerfile" : named
     if CompressionFormat(of: input) != nil || input.count >= 512 && TarArchive(input) != nil {
@@ -20,7 +20,7 @@ struct PackedContext {
       return
     }
     guard named.isEmpty else {
-      throw Failure(
+      throw CLIError(
         "unable to prepare context from STDIN: ambiguous Dockerfile source: both stdin and flag correspond to Dockerfiles"
       )
     }
@@ -30,10 +30,10 @@ struct PackedContext {
   }
 
   /// Packs a directory, applying `.dockerignore`. The Dockerfile may be inside it, outside it, or standard input (`-`).
-  init(folder: String, dockerfile named: String, in session: Session) throws(Failure) {
+  init(folder: String, dockerfile named: String, in session: Session) throws(CLIError) {
     let host = session.host
     let root = cleanPath(host.absolute(folder))
-    guard host.isFolder(root) else { throw Failure("unable to prepare context: path \(folder.goQuoted) not found") }
+    guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
     let file = try Self.path(ofDockerfile: named, root, host)
     let rules = (try? host.readFile(root + "/.dockerignore")).map { SavedText($0).text }
     var names = host.list(root)
@@ -55,11 +55,11 @@ struct PackedContext {
     bytes = archive.bytes
   }
 
-  private static func path(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(Failure) -> String {
+  private static func path(ofDockerfile named: String, _ root: String, _ host: any CLIHost) throws(CLIError) -> String {
     if named == "-" { return named }
     let paths = named.isEmpty ? [root + "/Dockerfile", root + "/dockerfile"] : [cleanPath(host.absolute(named))]
     if let path = paths.first(where: host.fileExists) { return path }
-    throw Failure(
+    throw CLIError(
       "unable to prepare context: unable to evaluate symlinks in Dockerfile path: lstat \(paths[0]): no such file or directory"
     )
   }
@@ -69,7 +69,7 @@ extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
   fileprivate mutating func add(
     _ path: String, under root: String, without ignored: IgnoreFile?, keeping kept: [String], from host: any CLIHost
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let full = root + "/" + path
     let isOut = (ignored?.excludes(path) ?? false) && !kept.contains(path)
     if let target = host.linkTarget(full), !kept.contains(where: { ($0 + "/").hasPrefix(path + "/") }) {

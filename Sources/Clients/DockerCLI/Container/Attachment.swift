@@ -4,7 +4,7 @@ import EngineTypes
 ///
 /// **Differs from Docker:** without a terminal, all input is sent before output is read; no detach keys, no resizing.
 /// Source: docker/cli `cli/command/container/attach.go`, `hijack.go`, `run.go`.
-package struct Attachment {
+package struct ContainerAttachment {
   package let id: String
   package var hasInput = false
   package var hasOutput = false
@@ -22,12 +22,12 @@ package struct Attachment {
 
   /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.
   package func run(
-    waitingFor condition: String, in session: Session, start: () throws(Failure) -> Void
-  ) throws(Failure) -> Int32 {
-    if session.host.isInterrupted { throw Failure("", status: 130) }
+    waitingFor condition: String, in session: Session, start: () throws(CLIError) -> Void
+  ) throws(CLIError) -> Int32 {
+    if session.host.isInterrupted { throw CLIError("", status: 130) }
     let streams = try open(in: session)
     let wait = try session.engine().open("POST", "/containers/\(id)/wait", ["condition": condition])
-    do throws(Failure) {
+    do throws(CLIError) {
       try start()
     } catch {
       streams.close()
@@ -40,15 +40,15 @@ package struct Attachment {
   /// Copies the container's streams until it exits, and returns its exit status.
   package func follow(
     _ streams: any EngineStream, until wait: any EngineStream, in session: Session
-  ) throws(Failure) -> Int32 {
+  ) throws(CLIError) -> Int32 {
     try copy(streams, in: session)
-    guard session.host.isInterrupted else { return try Self.status(wait) }
+    guard session.host.isInterrupted else { return try Self.readExitStatus(wait) }
     guard forwardsInterrupt else {
       wait.close()
       return 130
     }
     // Ctrl+C has ended the first attachment. A second one shows what the container prints as it stops.
-    let rest = try? Attachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).open(in: session)
+    let rest = try? ContainerAttachment(id: id, hasOutput: hasOutput, hasErrors: hasErrors).open(in: session)
     defer { rest?.close() }
     if (try? session.engine().post("/containers/\(id)/kill", ["signal": "INT"])) != nil, let rest {
       try LogStream(stream: rest, isFramed: !isTerminal).forEach { bytes, target in
@@ -56,11 +56,11 @@ package struct Attachment {
         return true
       }
     }
-    return try Self.status(wait)
+    return try Self.readExitStatus(wait)
   }
 
   /// Opens the hijacked connection that carries the container's streams.
-  package func open(in session: Session) throws(Failure) -> any EngineStream {
+  package func open(in session: Session) throws(CLIError) -> any EngineStream {
     var query: Query = ["stream": "1"]
     if hasInput { query["stdin"] = "1" }
     if hasOutput { query["stdout"] = "1" }
@@ -70,21 +70,21 @@ package struct Attachment {
   }
 
   /// Sends the input, then copies the output to its end.
-  package func copy(_ stream: any EngineStream, in session: Session) throws(Failure) {
+  package func copy(_ stream: any EngineStream, in session: Session) throws(CLIError) {
     defer { stream.close() }
-    if hasInput, isTerminal { return session.host.converse(with: stream) }
+    if hasInput, isTerminal { return session.host.relayTerminal(with: stream) }
     if hasInput { session.host.sendInput(to: stream) }
     if session.host.isInterrupted { return }
     try LogStream(stream: stream, isFramed: !isTerminal).copy(to: session)
   }
 
   /// Reads the exit status from the response to a container wait request.
-  package static func status(_ wait: any EngineStream) throws(Failure) -> Int32 {
+  package static func readExitStatus(_ wait: any EngineStream) throws(CLIError) -> Int32 {
     var bytes: [UInt8] = []
     while let more = wait.read() { bytes += more }
     wait.close()
     guard let answer = try? JSON.parse(bytes) else { return 125 }
-    if let message = answer["Error"]["Message"].string, !message.isEmpty { throw Failure(message, status: 125) }
+    if let message = answer["Error"]["Message"].string, !message.isEmpty { throw CLIError(message, status: 125) }
     return Int32(truncatingIfNeeded: answer["StatusCode"].int ?? 0)
   }
 }

@@ -14,26 +14,26 @@ package enum ContainerAttach {
       ContainerExec.detachKeys,
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let wait = try engine.open("POST", "/containers/\(pathEscaped(name))/wait")
     let container = try engine.get("/containers/\(pathEscaped(name))/json")
     if container["State"]["Running"].bool != true {
-      throw Failure("You cannot attach to a stopped container, start it first")
+      throw CLIError("You cannot attach to a stopped container, start it first")
     }
     if container["State"]["Paused"].bool == true {
-      throw Failure("You cannot attach to a paused container, unpause it first")
+      throw CLIError("You cannot attach to a paused container, unpause it first")
     }
     if container["State"]["Restarting"].bool == true {
-      throw Failure("You cannot attach to a restarting container, wait until it is running")
+      throw CLIError("You cannot attach to a restarting container, wait until it is running")
     }
     let config = container["Config"]
-    var attachment = Attachment(
+    var attachment = ContainerAttachment(
       id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
     let status = try attachment.follow(attachment.open(in: call.session), until: wait, in: call.session)
-    if status != 0 { throw Failure("", status: status) }
+    if status != 0 { throw CLIError("", status: status) }
   }
 }

@@ -14,14 +14,14 @@ package enum ContainerCommit {
       Option("pause", "p", .bool, default: "true", "Pause container during commit"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var query: Query = [
       "author": call.flags.text("author"), "comment": call.flags.text("message"), "container": call.arguments[0],
       "repo": "", "tag": "",
     ]
     if call.arguments.count > 1, !call.arguments[1].isEmpty {
       var reference = try ImageReference(argument: call.arguments[1])
-      if reference.digest != nil { throw Failure("refusing to create a tag with a digest reference") }
+      if reference.digest != nil { throw CLIError("refusing to create a tag with a digest reference") }
       reference = reference.withDefaultTag
       query["repo"] = reference.familiarName
       query["tag"] = reference.tag

@@ -12,19 +12,19 @@ enum ContainerControl {
   private static let time = Option("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
     .deprecated("use --timeout instead")
 
-  static let stop = make(
+  static let stop = makeCommand(
     "stop", options: "[OPTIONS] ", "Stop one or more running containers", [signal, timeout, time])
-  static let restart = make(
+  static let restart = makeCommand(
     "restart", options: "[OPTIONS] ", "Restart one or more containers", [signal, timeout, time])
-  static let kill = make("kill", options: "[OPTIONS] ", "Kill one or more running containers", [signal])
-  static let pause = make("pause", "Pause all processes within one or more containers")
-  static let unpause = make("unpause", "Unpause all processes within one or more containers")
+  static let kill = makeCommand("kill", options: "[OPTIONS] ", "Kill one or more running containers", [signal])
+  static let pause = makeCommand("pause", "Pause all processes within one or more containers")
+  static let unpause = makeCommand("unpause", "Unpause all processes within one or more containers")
 
   static let wait = Command(
     use: "wait CONTAINER [CONTAINER...]", short: "Block until one or more containers stop, then print their exit codes",
     aliases: ["docker container wait", "docker wait"], arity: .atLeast(1),
-    run: { (call: Invocation) throws(Failure) in
-      try call.eachArgument { (name: String) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
+      try call.forEachArgument { (name: String) throws(CLIError) in
         let answer = try call.session.engine().post("/containers/\(pathEscaped(name))/wait")
         call.session.print(String(answer["StatusCode"].int ?? 0))
       }
@@ -33,33 +33,33 @@ enum ContainerControl {
   static let rename = Command(
     use: "rename CONTAINER NEW_NAME", short: "Rename a container",
     aliases: ["docker container rename", "docker rename"], arity: .exactly(2),
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let (old, new) = (call.arguments[0].trimmed(), call.arguments[1].trimmed())
-      if old.isEmpty || new.isEmpty { throw Failure("Error: Neither old nor new names may be empty") }
-      do throws(Failure) {
+      if old.isEmpty || new.isEmpty { throw CLIError("Error: Neither old nor new names may be empty") }
+      do throws(CLIError) {
         try call.session.engine().post("/containers/\(pathEscaped(old))/rename", ["name": new])
       } catch {
         call.session.warn(error.message)
-        throw Failure("Error: failed to rename container named \(old)")
+        throw CLIError("Error: failed to rename container named \(old)")
       }
     })
 
-  private static func make(
+  private static func makeCommand(
     _ verb: String, options hint: String = "", _ short: String, _ options: [Option] = []
   ) -> Command {
     Command(
       use: "\(verb) \(hint)CONTAINER [CONTAINER...]", short: short,
       aliases: ["docker container \(verb)", "docker \(verb)"], arity: .atLeast(1), options: options,
-      run: { (call: Invocation) throws(Failure) in
+      run: { (call: Invocation) throws(CLIError) in
         var query = Query()
         if let signal = options.isEmpty ? nil : call.flags.given("signal") { query["signal"] = signal }
         if options.count > 1 {
           if call.flags.isSet("timeout"), call.flags.isSet("time") {
-            throw Failure("conflicting options: cannot specify both --timeout and --time")
+            throw CLIError("conflicting options: cannot specify both --timeout and --time")
           }
           query["t"] = call.flags.given("timeout") ?? call.flags.given("time")
         }
-        try call.eachArgument { (name: String) throws(Failure) in
+        try call.forEachArgument { (name: String) throws(CLIError) in
           try call.session.engine().post("/containers/\(pathEscaped(name))/\(verb)", query)
           call.session.print(name)
         }

@@ -30,21 +30,21 @@ package enum ContainerCopy {
         "Suppress progress output during copy. Progress output is automatically suppressed if no terminal is attached"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
-    let (source, target) = (Place(call.arguments[0]), Place(call.arguments[1]))
+  private static func run(_ call: Invocation) throws(CLIError) {
+    let (source, target) = (CopyLocation(call.arguments[0]), CopyLocation(call.arguments[1]))
     if call.arguments.contains("") {
-      throw Failure("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
+      throw CLIError("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
     }
     switch (source.container, target.container) {
     case (let container?, nil): try copyOut(container, source.path, to: target.path, call)
     case (nil, let container?): try copyIn(source.path, to: container, target.path, call)
-    case (nil, nil): throw Failure("must specify at least one container source")
-    default: throw Failure("copying between containers is not supported")
+    case (nil, nil): throw CLIError("must specify at least one container source")
+    default: throw CLIError("copying between containers is not supported")
     }
   }
 
   /// The source or destination of a copy: a path, optionally in a container.
-  private struct Place {
+  private struct CopyLocation {
     var container: String?
     var path: String
 
@@ -62,19 +62,19 @@ package enum ContainerCopy {
     var isThere = false
     var isFolder = false
     /// Whether the path ends in `/` or `/.`, and so must be a directory.
-    var saysFolder: Bool { path.hasSuffix("/") || path.hasSuffix("/.") }
+    var requiresFolder: Bool { path.hasSuffix("/") || path.hasSuffix("/.") }
   }
 
   // MARK: Out of a container
 
   private static func copyOut(
     _ container: String, _ path: String, to target: String, _ call: Invocation
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let host = call.session.host
     if target != "-" {
       let folder = parentFolder(cleanPath(host.absolute(target)))
       if !host.fileExists(folder) {
-        throw Failure("invalid output path: directory \(folder.goQuoted) does not exist")
+        throw CLIError("invalid output path: directory \(folder.goQuoted) does not exist")
       }
     }
     let stream = try call.session.engine().open(
@@ -86,33 +86,33 @@ package enum ContainerCopy {
     }
     if target == "-" { return }
     guard let archive = TarArchive(bytes), let first = archive.items.first else {
-      throw Failure("unexpected EOF")
+      throw CLIError("unexpected EOF")
     }
     let place = Target(
       path: host.absolute(target), isThere: host.fileExists(host.absolute(target)),
       isFolder: host.isFolder(host.absolute(target)))
-    let root = try landing(of: path, isFolder: first.isDirectory, at: place)
+    let root = try destinationPath(of: path, isFolder: first.isDirectory, at: place)
     let prefix = first.path
     for item in archive.items {
-      try put(item, at: root + item.path.dropFirst(prefix.count), host)
+      try extract(item, at: root + item.path.dropFirst(prefix.count), host)
     }
     report(bytes.count, "to \(place.path)", call)
   }
 
   /// Returns the path that the source file or directory will have after the copy.
-  private static func landing(of path: String, isFolder: Bool, at target: Target) throws(Failure) -> String {
+  private static func destinationPath(of path: String, isFolder: Bool, at target: Target) throws(CLIError) -> String {
     let name = cleanPath("/" + path).split(separator: "/").last.map(String.init) ?? ""
     let bare = cleanPath(target.path)
     if target.isThere, target.isFolder {
       return path.hasSuffix("/.") || name.isEmpty ? bare : bare + "/" + name
     }
-    if target.isThere, isFolder { throw Failure("cannot copy directory") }
-    if !target.isThere, !isFolder, target.saysFolder { throw Failure("no such directory") }
+    if target.isThere, isFolder { throw CLIError("cannot copy directory") }
+    if !target.isThere, !isFolder, target.requiresFolder { throw CLIError("no such directory") }
     return bare
   }
 
   /// Extracts one archive item to the local file system.
-  package static func put(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(Failure) {
+  package static func extract(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError) {
     do throws(FileTrouble) {
       switch item.kind {
       case .directory:
@@ -125,7 +125,7 @@ package enum ContainerCopy {
       case .link, .hardLink: break
       }
     } catch {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 
@@ -133,7 +133,7 @@ package enum ContainerCopy {
 
   private static func copyIn(
     _ path: String, to container: String, _ target: String, _ call: Invocation
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let (host, engine) = (call.session.host, call.session.engine())
     let resource = "/containers/\(pathEscaped(container))/archive"
     var place = Target(path: target)
@@ -143,13 +143,13 @@ package enum ContainerCopy {
     var bytes: [UInt8]
     var folder = target
     if path == "-" {
-      if !place.isFolder { throw Failure("destination \"\(container):\(target)\" must be a directory") }
+      if !place.isFolder { throw CLIError("destination \"\(container):\(target)\" must be a directory") }
       bytes = call.session.readAllInput()
     } else {
       let source = host.absolute(path)
       let isFolder = host.isFolder(source)
-      if !host.fileExists(source) { throw Failure("lstat \(lookedFor(source)): no such file or directory") }
-      let landing = try landing(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: place)
+      if !host.fileExists(source) { throw CLIError("lstat \(lstatErrorPath(source)): no such file or directory") }
+      let landing = try destinationPath(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: place)
       folder = parentFolder(landing)
       var archive = TarArchive()
       let name = landing.split(separator: "/").last.map(String.init) ?? "."
@@ -164,7 +164,7 @@ package enum ContainerCopy {
   /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
   ///
   /// Source: moby/go-archive `copy.go` (`CopyInfoSourcePath`).
-  private static func lookedFor(_ path: String) -> String {
+  private static func lstatErrorPath(_ path: String) -> String {
     let path = cleanPath(path)
     return parentFolder(path) + "/" + (path.split(separator: "/").last ?? "")
   }
@@ -177,7 +177,7 @@ package enum ContainerCopy {
 
 extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func pathMode(_ resource: String, _ path: String) throws(Failure) -> Int64 {
+  fileprivate func pathMode(_ resource: String, _ path: String) throws(CLIError) -> Int64 {
     let answer = try send("HEAD", resource, ["path": path])
     let stat = Base64.bytes(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0
@@ -186,7 +186,7 @@ extension DaemonClient {
 
 extension TarArchive {
   /// Adds a local file, or a directory recursively, to the archive.
-  package mutating func add(_ path: String, as name: String, from host: any CLIHost) throws(Failure) {
+  package mutating func add(_ path: String, as name: String, from host: any CLIHost) throws(CLIError) {
     if host.isFolder(path) {
       add(Item(path: name, kind: .directory, mode: host.mode(path) ?? 0o755))
       for child in host.list(path) {
@@ -197,7 +197,7 @@ extension TarArchive {
     do throws(FileTrouble) {
       add(Item(path: name, kind: .file(try host.readFile(path)), mode: host.mode(path) ?? 0o644))
     } catch {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 }

@@ -22,7 +22,7 @@ package enum ContainerExec {
       Option("workdir", "w", "Working directory inside the container"),
     ], endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let (flags, session) = (call.flags, call.session)
     let engine = session.engine()
     let path = "/containers/\(pathEscaped(call.arguments[0]))"
@@ -31,7 +31,7 @@ package enum ContainerExec {
     let environment = try Environment.variables(
       files: flags.list("env-file"), flags: flags.list("env"), in: session.host)
     _ = try engine.get("\(path)/json")
-    if hasInput, isTerminal, !session.host.isTerminal(.input) { throw Failure("the input device is not a TTY") }
+    if hasInput, isTerminal, !session.host.isTerminal(.input) { throw CLIError("the input device is not a TTY") }
     let size = isTerminal && !isDetached ? session.host.terminalSize : nil
     func request(_ fields: [JSON.Field?]) -> JSON { .object(fields.compactMap { $0 }) }
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
@@ -47,7 +47,7 @@ package enum ContainerExec {
         .init("Cmd", .array(call.arguments.dropFirst().map { .string($0) })),
       ]))
     let id = created["Id"].string ?? ""
-    if id.isEmpty { throw Failure("exec ID empty") }
+    if id.isEmpty { throw CLIError("exec ID empty") }
     let start = request([.init("Detach", .bool(isDetached)), .init("Tty", .bool(isTerminal)), consoleSize])
     if isDetached {
       try engine.send("POST", "/exec/\(id)/start", body: start)
@@ -55,9 +55,9 @@ package enum ContainerExec {
     }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     let stream = try engine.open("POST", "/exec/\(id)/start", body: start, headers: headers)
-    try Attachment(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
+    try ContainerAttachment(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
       .copy(stream, in: session)
     let status = try engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0
-    if status != 0 { throw Failure("", status: Int32(truncatingIfNeeded: status)) }
+    if status != 0 { throw CLIError("", status: Int32(truncatingIfNeeded: status)) }
   }
 }

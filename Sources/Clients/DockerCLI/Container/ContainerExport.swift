@@ -8,7 +8,7 @@ package enum ContainerExport {
     use: "export [OPTIONS] CONTAINER", short: "Export a container's filesystem as a tar archive",
     aliases: ["docker container export", "docker export"], arity: .exactly(1),
     options: [Option("output", "o", "Write to a file, instead of STDOUT")],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let output = try ArchiveOutput(call, refusal: "failed to export container", verb: "export")
       let stream = try call.session.engine().open("GET", "/containers/\(pathEscaped(call.arguments[0]))/export")
       try output.copy(stream)
@@ -22,24 +22,24 @@ struct ArchiveOutput {
   private let refusal: String
 
   /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
-  init(_ call: Invocation, refusal: String, verb: String) throws(Failure) {
+  init(_ call: Invocation, refusal: String, verb: String) throws(CLIError) {
     session = call.session
     path = call.flags.text("output")
     self.refusal = refusal
     if path.isEmpty {
       if session.host.isTerminal(.output) {
-        throw Failure("cowardly refusing to \(verb) to a terminal. Use the -o flag or redirect")
+        throw CLIError("cowardly refusing to \(verb) to a terminal. Use the -o flag or redirect")
       }
       return
     }
     let folder = parentFolder(path)
     if !session.host.fileExists(session.host.absolute(folder)) {
-      throw Failure("\(refusal): invalid output path: stat \(folder): no such file or directory")
+      throw CLIError("\(refusal): invalid output path: stat \(folder): no such file or directory")
     }
   }
 
   /// Writes the whole stream to the destination.
-  func copy(_ stream: any EngineStream) throws(Failure) {
+  func copy(_ stream: any EngineStream) throws(CLIError) {
     defer { stream.close() }
     var bytes: [UInt8] = []
     while let more = stream.read() {
@@ -49,7 +49,7 @@ struct ArchiveOutput {
     do throws(FileTrouble) {
       try session.host.replaceFile(session.host.resolved(session.host.absolute(path)), bytes)
     } catch {
-      throw Failure("\(refusal): open \(path): \(error.reason)")
+      throw CLIError("\(refusal): open \(path): \(error.reason)")
     }
   }
 }

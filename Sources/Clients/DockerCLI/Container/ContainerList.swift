@@ -31,7 +31,7 @@ package enum ContainerList {
       + "state: {{- pad .State 1 0}}\nstatus: {{- pad .Status 1 0}}\nnames: {{.Names}}\n"
       + "labels: {{- pad .Labels 1 0}}\nports: {{- pad .Ports 1 0}}\n", rawQuiet: "container_id: {{.ID}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let flags = call.flags
     let isQuiet = flags.isOn("quiet")
     var format = flags.text("format")
@@ -44,7 +44,7 @@ package enum ContainerList {
     let count = flags.isOn("latest") && flags.int("last") == -1 ? 1 : flags.int("last")
     if flags.isOn("all") { query["all"] = "1" }
     if count > 0 { query["limit"] = String(count) }
-    let asksForSize = try asksForSize(format) && !isQuiet && !flags.isSet("size")
+    let asksForSize = try templateUsesSize(format) && !isQuiet && !flags.isSet("size")
     if flags.isOn("size") || asksForSize { query["size"] = "1" }
     if isQuiet, format != "raw" { format = "" }
     let containers = try call.session.engine().get("/containers/json", query).array ?? []
@@ -61,18 +61,18 @@ package enum ContainerList {
 
   /// Returns whether a template uses the size, which the engine computes only on request. The template is run on an
   /// empty row, so an invalid template fails here.
-  private static func asksForSize(_ format: String) throws(Failure) -> Bool {
+  private static func templateUsesSize(_ format: String) throws(CLIError) -> Bool {
     if format.isEmpty { return false }
     let template: Template
     do throws(TemplateError) {
       template = try Template(format)
     } catch {
-      throw Failure("failed to parse template: \(error.message)")
+      throw CLIError("failed to parse template: \(error.message)")
     }
     do throws(TemplateError) {
       _ = try template.run(on: .object(row(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
     } catch {
-      throw Failure("failed to execute template: \(error.message)")
+      throw CLIError("failed to execute template: \(error.message)")
     }
     // A row printed as JSON includes the size.
     return format.includes(".Size") || format.includes("json .}}")
@@ -132,7 +132,7 @@ package enum ContainerList {
 ///
 /// Source: docker/cli `cli/command/formatter/container.go` (`DisplayablePorts`).
 package enum PortList {
-  private struct Run {
+  private struct PortRange {
     var address: String
     var transport: String
     var ports: ClosedRange<Int64>
@@ -145,7 +145,7 @@ package enum PortList {
       }
       return key(a) < key(b)
     }
-    var runs: [Run] = []
+    var runs: [PortRange] = []
     var singles: [String] = []
     for port in sorted {
       let (target, published) = (port["PrivatePort"].int ?? 0, port["PublicPort"].int ?? 0)
@@ -161,7 +161,7 @@ package enum PortList {
       } else if !runs.contains(where: {
         $0.address == address && $0.transport == transport && $0.ports.contains(target)
       }) {
-        runs.append(Run(address: address, transport: transport, ports: target...target))
+        runs.append(PortRange(address: address, transport: transport, ports: target...target))
       }
     }
     let merged = runs.map { run in

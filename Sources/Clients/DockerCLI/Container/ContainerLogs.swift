@@ -10,7 +10,7 @@ enum ContainerLogs {
         "until", nil,
         "Show logs before a timestamp (e.g. \"2013-01-02T13:23:37Z\") or relative (e.g. \"42m\" for 42 minutes)")
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let engine = call.session.engine()
       let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
       var query = try LogOptions.query(call)

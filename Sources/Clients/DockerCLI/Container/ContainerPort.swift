@@ -10,7 +10,7 @@ enum ContainerPort {
     short: "List port mappings or a specific mapping for the container",
     aliases: ["docker container port", "docker port"], arity: .between(1, 2), run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let name = call.arguments[0]
     let container = try call.session.engine().get("/containers/\(pathEscaped(name))/json")
     let ports = container["NetworkSettings"]["Ports"].fields ?? []
@@ -28,11 +28,11 @@ enum ContainerPort {
       do throws(FlagTrouble) {
         number = try goUnsigned(port, bits: 16)
       } catch {
-        throw Failure("Error: invalid port (\(port)): \(error.reason)")
+        throw CLIError("Error: invalid port (\(port)): \(error.reason)")
       }
       let bindings = container["NetworkSettings"]["Ports"]["\(number)/\(transport)"]
       lines = addresses(bindings)
-      if lines.isEmpty { throw Failure("Error: No public port '\(wanted)' published for \(name)") }
+      if lines.isEmpty { throw CLIError("Error: No public port '\(wanted)' published for \(name)") }
     } else {
       for field in ports { lines += addresses(field.value).map { "\(field.key) -> \($0)" } }
     }

@@ -7,11 +7,11 @@ enum ContainerPrune {
     options: [
       SharedOptions.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let question = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.confirms(question) { return }
       let answer = try call.session.engine().post("/containers/prune", call.flags.filters().query)
-      call.session.write(Pruned.list("Deleted Containers:", answer["ContainersDeleted"]))
-      call.session.print(Pruned.total(answer["SpaceReclaimed"].int ?? 0))
+      call.session.write(PruneReport.list("Deleted Containers:", answer["ContainersDeleted"]))
+      call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
     })
 }

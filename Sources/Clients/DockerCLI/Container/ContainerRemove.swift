@@ -15,19 +15,19 @@ enum ContainerRemove {
       Option("force", "f", .bool, "Force the removal of a running container (uses SIGKILL)"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var query = Query()
     for (flag, key) in [("volumes", "v"), ("link", "link"), ("force", "force")] where call.flags.isOn(flag) {
       query[key] = "1"
     }
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for argument in call.arguments {
       let name = String(argument.drop { $0 == "/" })
       if name.isEmpty {
-        failures.note(Failure("Container name cannot be empty"))
+        failures.record(CLIError("Container name cannot be empty"))
         continue
       }
-      do throws(Failure) {
+      do throws(CLIError) {
         try call.session.engine().delete("/containers/\(pathEscaped(name))", query)
         call.session.print(argument)
       } catch {
@@ -35,10 +35,10 @@ enum ContainerRemove {
         if call.flags.isOn("force"), error.isNotFound {
           call.session.warn(error.message)
         } else {
-          failures.note(error)
+          failures.record(error)
         }
       }
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 }

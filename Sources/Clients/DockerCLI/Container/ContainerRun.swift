@@ -11,30 +11,30 @@ enum ContainerRun {
     use: "run [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create and run a new container from an image",
     aliases: ["docker container run", "docker run"], arity: .atLeast(1),
     options: RunOptions.shared + RunOptions.run + [help], endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(Failure) in
-      do throws(Failure) { try start(call) } catch { throw prefixed(error, call) }
+    run: { (call: Invocation) throws(CLIError) in
+      do throws(CLIError) { try start(call) } catch { throw prefixed(error, call) }
     })
 
   static let create = Command(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new container",
     aliases: ["docker container create", "docker create"], arity: .atLeast(1),
     options: RunOptions.shared + RunOptions.create + [help], endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(Failure) in
-      do throws(Failure) {
-        call.session.print(try make(call, isAttached: true))
+    run: { (call: Invocation) throws(CLIError) in
+      do throws(CLIError) {
+        call.session.print(try createContainer(call, isAttached: true))
       } catch {
         // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
         throw error.status == 125 ? prefixed(error, call) : error
       }
     })
 
-  private static let notTerminal = Failure("the input device is not a TTY")
-  private static let bothWays = Failure("conflicting options: cannot specify both --attach and --detach")
+  private static let notTerminal = CLIError("the input device is not a TTY")
+  private static let attachDetachConflict = CLIError("conflicting options: cannot specify both --attach and --detach")
 
   /// Adds the `docker:` prefix and a usage hint to an error from before the container's process starts. The exit
   /// status is 125, or as in a shell, 127 for a missing command and 126 for one that cannot be executed.
-  private static func prefixed(_ failure: Failure, _ call: Invocation) -> Failure {
-    if failure.message.isEmpty || failure == notTerminal || failure == bothWays { return failure }
+  private static func prefixed(_ failure: CLIError, _ call: Invocation) -> CLIError {
+    if failure.message.isEmpty || failure == notTerminal || failure == attachDetachConflict { return failure }
     let text = failure.message
     let isOfFlags = failure.status == 125
     var status: Int32 = 125
@@ -47,19 +47,19 @@ enum ContainerRun {
     } else if text.includes("permission denied") || text.includes("is a directory") {
       status = 126
     }
-    return Failure("docker: \(text)\n\nRun '\(call.path) --help' for more information", status: status)
+    return CLIError("docker: \(text)\n\nRun '\(call.path) --help' for more information", status: status)
   }
 
-  private static func start(_ call: Invocation) throws(Failure) {
+  private static func start(_ call: Invocation) throws(CLIError) {
     let (flags, session) = (call.flags, call.session)
     let isDetached = flags.isOn("detach")
     if isDetached, !flags.list("attach").isEmpty {
-      throw bothWays
+      throw attachDetachConflict
     }
     if flags.isOn("interactive"), flags.isOn("tty"), !isDetached, !session.host.isTerminal(.input) {
       throw notTerminal
     }
-    let id = try make(call, isAttached: !isDetached)
+    let id = try createContainer(call, isAttached: !isDetached)
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
     let engine = session.engine()
     if isDetached {
@@ -71,28 +71,28 @@ enum ContainerRun {
       return
     }
     let chosen = flags.list("attach").map { $0.lowercased() }
-    var attachment = Attachment(
+    var attachment = ContainerAttachment(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
       hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
     attachment.forwardsInterrupt = flags.isOn("sig-proxy")
-    let status = try attachment.run(waitingFor: condition, in: session) { () throws(Failure) in
+    let status = try attachment.run(waitingFor: condition, in: session) { () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
-    if status != 0 { throw Failure("", status: status) }
+    if status != 0 { throw CLIError("", status: status) }
   }
 
   /// Creates the container and returns its ID.
-  private static func make(_ call: Invocation, isAttached: Bool) throws(Failure) -> String {
+  private static func createContainer(_ call: Invocation, isAttached: Bool) throws(CLIError) -> String {
     let (flags, session) = (call.flags, call.session)
     let image = call.arguments[0]
     let request = RunRequest(
       flags: flags, host: session.host, image: image, command: Array(call.arguments.dropFirst()),
       isAttached: isAttached)
     let body: JSON
-    do throws(Failure) { body = try request.body() } catch { throw Failure(error.message, status: 125) }
+    do throws(CLIError) { body = try request.body() } catch { throw CLIError(error.message, status: 125) }
     let idFile = flags.text("cidfile")
     if !idFile.isEmpty, session.host.fileExists(session.host.absolute(idFile)) {
-      throw Failure(
+      throw CLIError(
         "container ID file found, make sure the other container isn't running or delete \(idFile)")
     }
     var query = Query()
@@ -105,7 +105,7 @@ enum ContainerRun {
     let policy = flags.text("pull")
     if policy == "always" { try pull(image, call) }
     let answer: JSON
-    do throws(Failure) {
+    do throws(CLIError) {
       answer = try session.engine().post("/containers/create", query, body: body)
     } catch {
       // Any 404 is assumed to mean that the image is missing.
@@ -124,7 +124,7 @@ enum ContainerRun {
       do throws(FileTrouble) {
         try session.host.writeFile(session.host.absolute(idFile), Array(id.utf8))
       } catch {
-        throw Failure("failed to create the container ID file: open \(idFile): \(error.reason)")
+        throw CLIError("failed to create the container ID file: open \(idFile): \(error.reason)")
       }
     }
     return id
@@ -133,7 +133,7 @@ enum ContainerRun {
   /// Checks that a platform without a slash names a known operating system or architecture.
   ///
   /// Source: containerd/platforms `platforms.go` (`Parse`), `database.go`.
-  private static func checkPlatform(_ text: String) throws(Failure) {
+  private static func checkPlatform(_ text: String) throws(CLIError) {
     let known = [
       "aix", "android", "darwin", "dragonfly", "freebsd", "hurd", "illumos", "ios", "js", "linux", "nacl", "netbsd",
       "openbsd", "plan9", "solaris", "windows", "zos", "386", "amd64", "arm", "arm64", "loong64", "mips", "mips64",
@@ -141,18 +141,18 @@ enum ContainerRun {
       "x86_64", "x86-64", "aarch64", "armhf", "armel", "i386", "macos",
     ]
     if text.isEmpty || text.includes("/") || known.contains(text.lowercased()) { return }
-    throw Failure(
+    throw CLIError(
       "error parsing specified platform: \(text.goQuoted): unknown operating system or architecture: invalid argument")
   }
 
-  private static func checkPull(_ flags: Flags) throws(Failure) {
+  private static func checkPull(_ flags: Flags) throws(CLIError) {
     let policy = flags.text("pull")
     if ["always", "missing", "never", ""].contains(policy) { return }
-    throw Failure(
+    throw CLIError(
       "invalid pull option: '\(policy)': must be one of \"always\", \"missing\" or \"never\"", status: 125)
   }
 
-  private static func pull(_ image: String, _ call: Invocation) throws(Failure) {
+  private static func pull(_ image: String, _ call: Invocation) throws(CLIError) {
     var reference = try ImageReference(argument: image)
     reference = reference.withDefaultTag
     try ImagePull.pull(

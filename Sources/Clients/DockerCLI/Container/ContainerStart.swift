@@ -14,18 +14,18 @@ enum ContainerStart {
       Option("checkpoint-dir", nil, hidden: true, "Use a custom checkpoint storage directory"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     for flag in ["checkpoint", "checkpoint-dir"] where call.flags.isSet(flag) {
-      throw Failure("\"--\(flag)\" is only supported on a Docker daemon with experimental features enabled")
+      throw CLIError("\"--\(flag)\" is only supported on a Docker daemon with experimental features enabled")
     }
     let engine = call.session.engine()
     if call.flags.isOn("attach") || call.flags.isOn("interactive") {
-      if call.arguments.count > 1 { throw Failure("you cannot start and attach multiple containers at once") }
-      return try attached(call, engine)
+      if call.arguments.count > 1 { throw CLIError("you cannot start and attach multiple containers at once") }
+      return try startAttached(call, engine)
     }
     var failed: [String] = []
     for name in call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         try engine.post("/containers/\(pathEscaped(name))/start")
         call.session.print(name)
       } catch {
@@ -33,19 +33,19 @@ enum ContainerStart {
         failed.append(name)
       }
     }
-    if !failed.isEmpty { throw Failure("Error: failed to start containers: \(failed.joined(separator: ", "))") }
+    if !failed.isEmpty { throw CLIError("Error: failed to start containers: \(failed.joined(separator: ", "))") }
   }
 
-  private static func attached(_ call: Invocation, _ engine: DaemonClient) throws(Failure) {
+  private static func startAttached(_ call: Invocation, _ engine: DaemonClient) throws(CLIError) {
     let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
     let config = container["Config"]
-    let attachment = Attachment(
+    let attachment = ContainerAttachment(
       id: container["Id"].string ?? "", hasInput: call.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
     let status = try attachment.run(waitingFor: removesItself ? "removed" : "next-exit", in: call.session) {
-      () throws(Failure) in try engine.post("/containers/\(attachment.id)/start")
+      () throws(CLIError) in try engine.post("/containers/\(attachment.id)/start")
     }
-    if status != 0 { throw Failure("", status: status) }
+    if status != 0 { throw CLIError("", status: status) }
   }
 }

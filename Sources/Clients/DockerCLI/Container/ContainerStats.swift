@@ -22,7 +22,7 @@ package enum ContainerStats {
     ],
     table: "{{.ID}}\t{{.Name}}\t{{.CPUPerc}}\t{{.MemUsage}}\t{{.MemPerc}}\t{{.NetIO}}\t{{.BlockIO}}\t{{.PIDs}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var format = call.flags.text("format")
     if format.isEmpty { format = call.session.settings["statsFormat"].string ?? "" }
@@ -67,7 +67,7 @@ package enum ContainerStats {
       "container.statsContext",
       [
         ("Container", .string(container)), ("Name", .string(name.isEmpty ? "--" : name)),
-        ("ID", .string(isTruncated ? truncatedID(id) : id)), ("CPUPerc", percent(processor(stats))),
+        ("ID", .string(isTruncated ? truncatedID(id) : id)), ("CPUPerc", percent(cpuPercent(stats))),
         ("MemUsage", .string("\(bytesSize(used)) / \(bytesSize(limit))")),
         ("MemPerc", percent(limit > 0 ? used / limit * 100 : 0)), ("NetIO", pair(network.received, network.sent)),
         ("BlockIO", pair(disk.read, disk.written)),
@@ -76,7 +76,7 @@ package enum ContainerStats {
   }
 
   /// Returns the CPU usage in percent since the previous sample.
-  private static func processor(_ stats: JSON) -> Double {
+  private static func cpuPercent(_ stats: JSON) -> Double {
     func total(_ key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
     func system(_ key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
     let own = total("cpu_stats") - total("precpu_stats")

@@ -5,7 +5,7 @@ enum ContainerTop {
   static let command = Command(
     use: "top CONTAINER [ps OPTIONS]", short: "Display the running processes of a container",
     aliases: ["docker container top", "docker top"], arity: .atLeast(1), endsFlagsAtArgument: true,
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let options = call.arguments.dropFirst().joined(separator: " ")
       let query: Query = options.isEmpty ? [:] : ["ps_args": options]
       let answer = try call.session.engine().get("/containers/\(pathEscaped(call.arguments[0]))/top", query)

@@ -28,25 +28,25 @@ enum ContainerUpdate {
       Option("restart", nil, "Restart policy to apply when a container exits"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
-    if call.flags.names.isEmpty { throw Failure("you must provide one or more flags when using this command") }
+  private static func run(_ call: Invocation) throws(CLIError) {
+    if call.flags.names.isEmpty { throw CLIError("you must provide one or more flags when using this command") }
     let body = try body(call.flags)
     var warnings: [String] = []
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for name in call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         let answer = try call.session.engine().post("/containers/\(pathEscaped(name))/update", body: body)
         call.session.print(name)
         warnings += (answer["Warnings"].array ?? []).compactMap(\.string)
       } catch {
-        failures.note(error)
+        failures.record(error)
       }
     }
     for warning in warnings { call.session.print(warning) }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
-  private static func body(_ flags: Flags) throws(Failure) -> JSON {
+  private static func body(_ flags: Flags) throws(CLIError) -> JSON {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
     config["BlkioWeight"] = .uint(flags.uint("blkio-weight"))
     for (field, flag) in [("CpusetCpus", "cpuset-cpus"), ("CpusetMems", "cpuset-mems")] {

@@ -14,10 +14,10 @@ struct RunRequest {
   let isAttached: Bool
 
   /// The body of `POST /containers/create`.
-  func body() throws(Failure) -> JSON {
+  func body() throws(CLIError) -> JSON {
     var config = GoType.structure(containerStructs["container.CreateRequest"]).zero
     let attached = flags.list("attach").map { $0.lowercased() }
-    try check()
+    try validateFlags()
     let hasInput = flags.isOn("interactive")
     config["Hostname"] = .string(flags.text("hostname"))
     config["Domainname"] = .string(flags.text("domainname"))
@@ -29,9 +29,9 @@ struct RunRequest {
     config["OpenStdin"] = .bool(hasInput)
     config["StdinOnce"] = .bool(hasInput && config["AttachStdin"].isTrue)
     let environment = try Environment.variables(files: flags.list("env-file"), flags: flags.list("env"), in: host)
-    config["Env"] = optional(environment)
-    config["Cmd"] = optional(command)
-    if let health = try ServiceSettings.healthcheck(flags) { config["Healthcheck"] = health }
+    config["Env"] = stringsOrNil(environment)
+    config["Cmd"] = stringsOrNil(command)
+    if let health = try ServiceSpecParts.healthcheck(flags) { config["Healthcheck"] = health }
     config["Image"] = .string(image)
     config["WorkingDir"] = .string(flags.text("workdir"))
     if flags.isSet("entrypoint") {
@@ -47,35 +47,35 @@ struct RunRequest {
     let (exposed, bindings) = try ports()
     config["ExposedPorts"] = emptyObjects(exposed)
     config["HostConfig"] = try hostConfig(binds: binds, bindings: bindings)
-    let networks = try networking()
+    let networks = try parseNetworks()
     config["HostConfig"]["NetworkMode"] = .string(networks.first?.name ?? "default")
     config["NetworkingConfig"] = GoValue(ordered: endpoints(networks))
     return config.json
   }
 
-  private func optional(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
+  private func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
 
   private func emptyObjects(_ keys: [String]) -> GoValue {
     .map(.any, Table(keys.map { ($0, GoValue.map(.any, Table())) }))
   }
 
   /// Splits the `-v` values into binds, which have a source, and anonymous volumes, which have only a target.
-  private func volumes() throws(Failure) -> (binds: [String], anonymous: [String]) {
+  private func volumes() throws(CLIError) -> (binds: [String], anonymous: [String]) {
     var (binds, anonymous): ([String], [String]) = ([], [])
     for text in flags.list("volume") {
-      if text.isEmpty { throw Failure("invalid empty volume spec") }
+      if text.isEmpty { throw CLIError("invalid empty volume spec") }
       guard let (source, rest) = text.cut(":") else {
         anonymous.append(text)
         continue
       }
-      if source.isEmpty || rest.isEmpty { throw Failure("invalid spec: \(text): empty section between colons") }
+      if source.isEmpty || rest.isEmpty { throw CLIError("invalid spec: \(text): empty section between colons") }
       let isPath = source.hasPrefix(".") || source.hasPrefix("~")
       binds.append((isPath ? cleanPath(host.absolute(source)) : source) + ":" + rest)
     }
     return (binds, anonymous)
   }
 
-  private func ports() throws(Failure) -> (exposed: [String], bindings: GoValue) {
+  private func ports() throws(CLIError) -> (exposed: [String], bindings: GoValue) {
     var exposed = Set<String>()
     let type = GoType.structure(containerStructs["container.PortBinding"])
     var bindings = Table<String, GoValue>()
@@ -97,8 +97,8 @@ struct RunRequest {
     for text in flags.list("expose") {
       let (span, transport) = text.cut("/") ?? (text, "tcp")
       let (low, high) = span.cut("-") ?? (span, span)
-      func trouble(_ reason: String) -> Failure {
-        Failure("invalid range format for --expose: \(text), error: \(reason)")
+      func trouble(_ reason: String) -> CLIError {
+        CLIError("invalid range format for --expose: \(text), error: \(reason)")
       }
       let bounds: (UInt64, UInt64)
       do throws(FlagTrouble) {
@@ -119,37 +119,37 @@ struct RunRequest {
     return (published == 0 ? "" : "\(published):") + "\(port["TargetPort"].printed)/\(port["Protocol"].printed)"
   }
 
-  private func hostConfig(binds: [String], bindings: GoValue) throws(Failure) -> GoValue {
+  private func hostConfig(binds: [String], bindings: GoValue) throws(CLIError) -> GoValue {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
-    func list(_ field: String, _ flag: String) { config[field] = optional(flags.list(flag)) }
+    func list(_ field: String, _ flag: String) { config[field] = stringsOrNil(flags.list(flag)) }
     func text(_ field: String, _ flag: String) { config[field] = .string(flags.text(flag)) }
     func size(_ field: String, _ flag: String) {
       config[field] = .int(flags.text(flag) == "-1" ? -1 : flags.size(flag))
     }
     func number(_ field: String, _ flag: String) { config[field] = .int(flags.int(flag)) }
-    config["Binds"] = optional(binds)
+    config["Binds"] = stringsOrNil(binds)
     config["PortBindings"] = bindings
     config["LogConfig"]["Type"] = .string(flags.text("log-driver"))
     config["LogConfig"]["Config"] = .strings(flags.map("log-opt"))
     if flags.text("log-driver") == "none", !flags.list("log-opt").isEmpty {
-      throw Failure("invalid logging opts for driver none")
+      throw CLIError("invalid logging opts for driver none")
     }
     config["RestartPolicy"] = try Self.restartPolicy(flags.text("restart"))
     if flags.isOn("rm"), !["no", ""].contains(config["RestartPolicy"]["Name"].string ?? "") {
-      throw Failure("conflicting options: cannot specify both --restart and --rm")
+      throw CLIError("conflicting options: cannot specify both --restart and --rm")
     }
     config["AutoRemove"] = .bool(flags.isOn("rm"))
     text("VolumeDriver", "volume-driver")
     list("VolumesFrom", "volumes-from")
     config["ConsoleSize"] = .slice(.int, [.int(0), .int(0)])
     config["Annotations"] = .strings(flags.map("annotation"))
-    config["CapAdd"] = optional(normalizedCapabilities(flags.list("cap-add")))
-    config["CapDrop"] = optional(normalizedCapabilities(flags.list("cap-drop")))
+    config["CapAdd"] = stringsOrNil(normalizedCapabilities(flags.list("cap-add")))
+    config["CapDrop"] = stringsOrNil(normalizedCapabilities(flags.list("cap-drop")))
     text("CgroupnsMode", "cgroupns")
     for (field, flag) in [("DNS", "dns"), ("DNSOptions", "dns-option"), ("DNSSearch", "dns-search")] {
       config[field] = .strings(flags.list(flag))
     }
-    config["ExtraHosts"] = optional(flags.list("add-host").compactMap(hostAddress).map { "\($0.name):\($0.address)" })
+    config["ExtraHosts"] = stringsOrNil(flags.list("add-host").compactMap(hostAddress).map { "\($0.name):\($0.address)" })
     list("GroupAdd", "group-add")
     for (field, flag) in [
       ("IpcMode", "ipc"), ("PidMode", "pid"), ("UTSMode", "uts"), ("UsernsMode", "userns"), ("Isolation", "isolation"),
@@ -163,7 +163,7 @@ struct RunRequest {
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
     // The CLI translates this option into empty `MaskedPaths` and `ReadonlyPaths`.
     let unconfined = "systempaths=unconfined"
-    config["SecurityOpt"] = optional(flags.list("security-opt").filter { $0 != unconfined })
+    config["SecurityOpt"] = stringsOrNil(flags.list("security-opt").filter { $0 != unconfined })
     if flags.list("security-opt").contains(unconfined) {
       for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .strings([]) }
     }
@@ -198,12 +198,12 @@ struct RunRequest {
   }
 
   /// Parses a `--restart` value such as `on-failure:3`.
-  static func restartPolicy(_ text: String) throws(Failure) -> GoValue {
+  static func restartPolicy(_ text: String) throws(CLIError) -> GoValue {
     var policy = GoType.structure(containerStructs["container.RestartPolicy"]).zero
     let (name, count) = text.cut(":") ?? (text, "0")
-    if text.hasPrefix(":") { throw Failure("invalid restart policy format: no policy provided before colon") }
+    if text.hasPrefix(":") { throw CLIError("invalid restart policy format: no policy provided before colon") }
     guard let number = count.isEmpty ? 0 : Int64(count) else {
-      throw Failure("invalid restart policy format: maximum retry count must be an integer")
+      throw CLIError("invalid restart policy format: maximum retry count must be an integer")
     }
     policy["Name"] = .string(name)
     policy["MaximumRetryCount"] = .int(number)
@@ -211,38 +211,38 @@ struct RunRequest {
   }
 
   /// Returns the lines of the `--label-file` files.
-  private func labelLines() throws(Failure) -> [String] {
+  private func labelLines() throws(CLIError) -> [String] {
     var lines: [String] = []
     for path in flags.list("label-file") { lines += try Environment.read(path, in: host, inherits: false) }
     return lines
   }
 
   /// Validates the MAC address, devices, namespace modes, security and storage options, and network aliases.
-  private func check() throws(Failure) {
+  private func validateFlags() throws(CLIError) {
     let address = flags.text("mac-address")
-    if !address.isEmpty, !Self.isHardwareAddress(address) { throw Failure("\(address) is not a valid mac address") }
+    if !address.isEmpty, !Self.isHardwareAddress(address) { throw CLIError("\(address) is not a valid mac address") }
     for text in flags.list("device") where !text.hasPrefix("/") {
       let path = text.cut(":")?.before ?? text
       // A Container Device Interface (CDI) device has a vendor, a class and a name: `vendor.com/gpu=0`.
-      if !(text.contains("/") && text.contains("=")) { throw Failure("\(path) is not an absolute path") }
+      if !(text.contains("/") && text.contains("=")) { throw CLIError("\(path) is not an absolute path") }
     }
-    func mode(_ flag: String, _ name: String, _ known: [String]) throws(Failure) {
+    func mode(_ flag: String, _ name: String, _ known: [String]) throws(CLIError) {
       let text = flags.text(flag)
       if text.isEmpty || known.contains(text) || flag == "pid" && text.hasPrefix("container:") { return }
-      throw Failure("--\(flag): invalid \(name) mode")
+      throw CLIError("--\(flag): invalid \(name) mode")
     }
     try mode("pid", "PID", ["host"])
     try mode("uts", "UTS", ["host"])
     try mode("userns", "USER", ["host"])
     try mode("cgroupns", "CGROUP", ["host", "private"])
     for text in flags.list("security-opt") where !text.contains("=") && !text.contains(":") {
-      if text != "no-new-privileges" { throw Failure("Invalid --security-opt: \(text.goQuoted)") }
+      if text != "no-new-privileges" { throw CLIError("Invalid --security-opt: \(text.goQuoted)") }
     }
-    for text in flags.list("storage-opt") where !text.contains("=") { throw Failure("invalid storage option") }
+    for text in flags.list("storage-opt") where !text.contains("=") { throw CLIError("invalid storage option") }
     if !flags.list("network-alias").isEmpty {
       let chosen = flags.list("network").first ?? "default"
       if ["default", "bridge", "host", "none"].contains(chosen) || chosen.hasPrefix("container:") {
-        throw Failure("network-scoped aliases are only supported for user-defined networks")
+        throw CLIError("network-scoped aliases are only supported for user-defined networks")
       }
     }
   }
@@ -269,14 +269,14 @@ struct RunRequest {
   }
 
   /// Parses the `--network` values. Address flags such as `--ip` apply to the first network.
-  private func networking() throws(Failure) -> [NetworkValue] {
+  private func parseNetworks() throws(CLIError) -> [NetworkValue] {
     var networks: [NetworkValue] = []
     for text in flags.list("network") {
       do throws(FlagTrouble) { networks.append(try NetworkValue(text)) } catch { throw error.failure }
     }
     if networks.count > 1, let bad = networks.first(where: { ["host", "none", "bridge", "default"].contains($0.name) })
     {
-      throw Failure(
+      throw CLIError(
         "conflicting options: cannot attach both user-defined and non-user-defined network-modes: \(bad.name)")
     }
     return networks
@@ -288,7 +288,7 @@ struct RunRequest {
     for (place, network) in all.enumerated() {
       var endpoint = GoValue.zero("network.EndpointSettings")
       let aliases = (network?.aliases ?? []) + (place == 0 ? flags.list("network-alias") : [])
-      endpoint["Aliases"] = optional(aliases)
+      endpoint["Aliases"] = stringsOrNil(aliases)
       if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .strings(options) }
       if place == 0 {
         let links = flags.list("link")

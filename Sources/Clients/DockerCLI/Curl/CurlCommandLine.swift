@@ -25,7 +25,7 @@ public enum CurlCommandLine {
   ]
 
   /// A failed transfer, with curl's exit status and error message.
-  private struct Trouble: Error {
+  private struct TransferError: Error {
     var status: Int32
     var text: String
   }
@@ -42,7 +42,7 @@ public enum CurlCommandLine {
       host.write(Array("curl: try 'curl --help' or 'curl --manual' for more information\n".utf8), to: .error)
       return 2
     }
-    do throws(Trouble) {
+    do throws(TransferError) {
       try transfer(url, flags, host)
       return 0
     } catch {
@@ -53,10 +53,10 @@ public enum CurlCommandLine {
     }
   }
 
-  private static func transfer(_ url: String, _ flags: Flags, _ host: any CLIHost) throws(Trouble) {
+  private static func transfer(_ url: String, _ flags: Flags, _ host: any CLIHost) throws(TransferError) {
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : url
     if bare.includes("://") {
-      throw Trouble(status: 1, text: "Protocol \"\(bare.prefix { $0 != ":" })\" not supported")
+      throw TransferError(status: 1, text: "Protocol \"\(bare.prefix { $0 != ":" })\" not supported")
     }
     let authority = String(bare.prefix { $0 != "/" && $0 != "?" })
     var target = String(bare.dropFirst(authority.count).prefix { $0 != "#" })
@@ -81,12 +81,12 @@ public enum CurlCommandLine {
     let answer = try send(
       EngineRequest(method, target, headers: headers, body: sends ? body : []), to: authority, flags, host)
     if flags.isOn("fail"), answer.status >= 400 {
-      throw Trouble(status: 22, text: "The requested URL returned error: \(answer.status)")
+      throw TransferError(status: 22, text: "The requested URL returned error: \(answer.status)")
     }
     var output: [UInt8] = []
     if flags.isOn("include") || flags.isOn("head") {
       let lines =
-        ["HTTP/1.1 \(answer.status) \(reason(answer.status))"] + answer.headers.map { "\($0.name): \($0.value)" }
+        ["HTTP/1.1 \(answer.status) \(reasonPhrase(answer.status))"] + answer.headers.map { "\($0.name): \($0.value)" }
       output = Array((lines.joined(separator: "\r\n") + "\r\n\r\n").utf8)
     }
     if method != "HEAD" { output += answer.body }
@@ -94,7 +94,7 @@ public enum CurlCommandLine {
     if path.isEmpty {
       host.write(output, to: .output)
     } else if (try? host.writeFile(host.absolute(path), output)) == nil {
-      throw Trouble(status: 23, text: "Failure writing output to destination")
+      throw TransferError(status: 23, text: "Failure writing output to destination")
     }
     let note = flags.text("write-out").replacing("\\n", with: "\n").replacing("\\t", with: "\t")
       .replacing("%{http_code}", with: String(answer.status)).replacing("%{response_code}", with: String(answer.status))
@@ -105,10 +105,10 @@ public enum CurlCommandLine {
 
   private static func send(
     _ request: EngineRequest, to authority: String, _ flags: Flags, _ host: any CLIHost
-  ) throws(Trouble) -> EngineResponse {
+  ) throws(TransferError) -> EngineResponse {
     let socket = flags.text("unix-socket")
     let (name, port) = authority.cut(":") ?? (authority, "80")
-    let refused = Trouble(
+    let refused = TransferError(
       status: 7, text: "Failed to connect to \(name) port \(port) after 0 ms: Couldn't connect to server")
     if socket.isEmpty, port != "2375" { throw refused }
     do throws(EngineUnreachable) {
@@ -120,7 +120,7 @@ public enum CurlCommandLine {
   }
 
   /// Returns the request body: the values of all data flags joined by `&`. `@PATH` stands for a file's contents.
-  private static func body(_ flags: Flags, _ host: any CLIHost) throws(Trouble) -> [UInt8] {
+  private static func body(_ flags: Flags, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
     var parts: [[UInt8]] = []
     for flag in ["json", "data", "data-binary", "data-raw", "data-urlencode"] {
       for text in flags.list(flag) {
@@ -142,19 +142,19 @@ public enum CurlCommandLine {
     return Array(parts.joined(separator: [UInt8(ascii: flags.isSet("json") ? "\n" : "&")]))
   }
 
-  private static func contents(_ path: String, _ host: any CLIHost) throws(Trouble) -> [UInt8] {
+  private static func contents(_ path: String, _ host: any CLIHost) throws(TransferError) -> [UInt8] {
     if path == "-" {
       var bytes: [UInt8] = []
       while let more = host.readInput() { bytes += more }
       return bytes
     }
     guard let bytes = try? host.readFile(host.absolute(path)) else {
-      throw Trouble(status: 26, text: "Failed to open \(path)")
+      throw TransferError(status: 26, text: "Failed to open \(path)")
     }
     return bytes
   }
 
-  private static func reason(_ status: Int) -> String {
+  private static func reasonPhrase(_ status: Int) -> String {
     let words = [
       200: "OK", 201: "Created", 204: "No Content", 304: "Not Modified", 400: "Bad Request", 401: "Unauthorized",
       403: "Forbidden", 404: "Not Found", 405: "Method Not Allowed", 406: "Not Acceptable", 409: "Conflict",

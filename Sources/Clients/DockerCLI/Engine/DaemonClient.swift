@@ -17,7 +17,7 @@ package final class DaemonClient {
   /// The negotiated API version.
   package private(set) var version = DaemonClient.newestVersion
   /// The engine's swarm status from the ping; nil if the engine did not report it or is unreachable.
-  package private(set) var standing: SwarmStanding?
+  package private(set) var swarmStatus: EngineSwarmStatus?
 
   package init(
     address: String?, host: any CLIHost, usesTLS: Bool = false,
@@ -29,7 +29,7 @@ package final class DaemonClient {
       let client = try connected()
       self.client = client
       let answer = try client.send(EngineRequest("HEAD", "/_ping"))
-      standing = answer.header("Swarm").map { SwarmStanding(header: $0) }
+      swarmStatus = answer.header("Swarm").map { EngineSwarmStatus(header: $0) }
       if let fixed = host.environment("DOCKER_API_VERSION"), !fixed.isEmpty {
         version = fixed.hasPrefix("v") ? String(fixed.dropFirst()) : fixed
       } else if let theirs = answer.header("Api-Version"), naturallyPrecedes(theirs, version) {
@@ -48,12 +48,12 @@ package final class DaemonClient {
   package func sleep(_ span: Duration) { client?.sleep(span) }
 
   /// Sends a GET request and returns the parsed JSON response.
-  package func get(_ path: String, _ query: Query = Query()) throws(Failure) -> JSON {
+  package func get(_ path: String, _ query: Query = Query()) throws(CLIError) -> JSON {
     try decoded(send("GET", path, query).body)
   }
 
   /// Sends a GET request and returns the unparsed response body.
-  package func raw(_ path: String, _ query: Query = Query()) throws(Failure) -> [UInt8] {
+  package func getRaw(_ path: String, _ query: Query = Query()) throws(CLIError) -> [UInt8] {
     try send("GET", path, query).body
   }
 
@@ -61,14 +61,14 @@ package final class DaemonClient {
   @discardableResult
   package func post(
     _ path: String, _ query: Query = Query(), body: JSON? = nil, headers: [HTTPHeader] = []
-  ) throws(Failure) -> JSON {
+  ) throws(CLIError) -> JSON {
     let answer = try send("POST", path, query, body: body, headers: headers)
     return answer.body.isEmpty ? .null : try decoded(answer.body)
   }
 
   /// Sends a DELETE request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func delete(_ path: String, _ query: Query = Query()) throws(Failure) -> JSON {
+  package func delete(_ path: String, _ query: Query = Query()) throws(CLIError) -> JSON {
     let answer = try send("DELETE", path, query)
     return answer.body.isEmpty ? .null : try decoded(answer.body)
   }
@@ -78,25 +78,25 @@ package final class DaemonClient {
   package func send(
     _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
-  ) throws(Failure) -> EngineResponse {
+  ) throws(CLIError) -> EngineResponse {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
-    let client = try reached(by: request)
+    let client = try connectedClient(by: request)
     let answer: EngineResponse
-    do throws(EngineUnreachable) { answer = try client.send(request) } catch { throw lost(error, request) }
-    if answer.status >= 400 { throw Self.refusal(answer) }
+    do throws(EngineUnreachable) { answer = try client.send(request) } catch { throw connectionError(error, request) }
+    if answer.status >= 400 { throw Self.daemonError(answer) }
     return answer
   }
 
   /// Sends requests without bodies concurrently and returns their results in the same order.
-  package func send(together requests: [(method: String, path: String, query: Query)]) -> [Result<JSON, Failure>] {
+  package func send(together requests: [(method: String, path: String, query: Query)]) -> [Result<JSON, CLIError>] {
     let all = requests.map { request($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
-      return all.map { .failure(lost(unreachable ?? EngineUnreachable(reason: "EOF"), $0)) }
+      return all.map { .failure(connectionError(unreachable ?? EngineUnreachable(reason: "EOF"), $0)) }
     }
     return zip(all, client.send(together: all)).map { request, answer in
       switch answer {
-      case .failure(let error): .failure(lost(error, request))
-      case .success(let answer) where answer.status >= 400: .failure(Self.refusal(answer))
+      case .failure(let error): .failure(connectionError(error, request))
+      case .success(let answer) where answer.status >= 400: .failure(Self.daemonError(answer))
       case .success(let answer): .success((try? JSON.parse(answer.body)) ?? .null)
       }
     }
@@ -106,16 +106,16 @@ package final class DaemonClient {
   package func open(
     _ method: String, _ path: String, _ query: Query = Query(), body: JSON? = nil, bytes: [UInt8]? = nil,
     headers: [HTTPHeader] = []
-  ) throws(Failure) -> any EngineStream {
+  ) throws(CLIError) -> any EngineStream {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
-    let client = try reached(by: request)
+    let client = try connectedClient(by: request)
     let stream: any EngineStream
-    do throws(EngineUnreachable) { stream = try client.open(request) } catch { throw lost(error, request) }
+    do throws(EngineUnreachable) { stream = try client.open(request) } catch { throw connectionError(error, request) }
     if stream.head.status >= 400 {
       var answer = stream.head
       while let more = stream.read() { answer.body += more }
       stream.close()
-      throw Self.refusal(answer)
+      throw Self.daemonError(answer)
     }
     return stream
   }
@@ -134,36 +134,36 @@ package final class DaemonClient {
     return EngineRequest(method, "/v\(version)\(path)\(query.text)", headers: headers, body: bytes)
   }
 
-  private func decoded(_ bytes: [UInt8]) throws(Failure) -> JSON {
-    do throws(JSONError) { return try JSON.parse(bytes) } catch { throw Failure(error.message) }
+  private func decoded(_ bytes: [UInt8]) throws(CLIError) -> JSON {
+    do throws(JSONError) { return try JSON.parse(bytes) } catch { throw CLIError(error.message) }
   }
 
-  private func reached(by request: EngineRequest) throws(Failure) -> any EngineClient {
-    if let unreachable { throw lost(unreachable, request) }
-    guard let client else { throw lost(EngineUnreachable(reason: "EOF"), request) }
+  private func connectedClient(by request: EngineRequest) throws(CLIError) -> any EngineClient {
+    if let unreachable { throw connectionError(unreachable, request) }
+    guard let client else { throw connectionError(EngineUnreachable(reason: "EOF"), request) }
     return client
   }
 
   /// Returns the error for an unreachable engine. Docker's message names the cause only for TLS failures.
-  private func lost(_ error: EngineUnreachable, _ request: EngineRequest) -> Failure {
+  private func connectionError(_ error: EngineUnreachable, _ request: EngineRequest) -> CLIError {
     if usesTLS, let address, !error.reason.hasPrefix("dial ") {
       let method = request.method.prefix(1) + request.method.dropFirst().lowercased()
       let url = "https" + address.drop { $0 != ":" } + request.target
-      return Failure("error during connect: \(method) \(url.goQuoted): \(error.reason)")
+      return CLIError("error during connect: \(method) \(url.goQuoted): \(error.reason)")
     }
-    return Failure(
+    return CLIError(
       "Cannot connect to the Docker daemon at \(address ?? EngineAddress.standard)."
         + " Is the docker daemon running?")
   }
 
-  private static func refusal(_ answer: EngineResponse) -> Failure {
+  private static func daemonError(_ answer: EngineResponse) -> CLIError {
     let message: String
     if let document = try? JSON.parse(answer.body), let text = document["message"].string {
       message = text
     } else {
       message = String(decoding: answer.body, as: UTF8.self)
     }
-    return Failure("Error response from daemon: \(message.trimmed())", httpStatus: answer.status)
+    return CLIError("Error response from daemon: \(message.trimmed())", httpStatus: answer.status)
   }
 }
 

@@ -2,9 +2,9 @@ import EngineTypes
 import SimBase
 
 /// A simplified `DaemonClient` for CLIs in other modules, with the same version negotiation and error messages.
-package struct EngineCalls {
+package struct SimpleEngineClient {
   /// The query parameters of a request.
-  package typealias Questions = KeyValuePairs<String, String>
+  package typealias QueryParameters = KeyValuePairs<String, String>
 
   private let engine: DaemonClient
 
@@ -21,24 +21,24 @@ package struct EngineCalls {
   package func sleep(_ span: Duration) { engine.sleep(span) }
 
   /// Sends a GET request and returns the parsed JSON response.
-  package func get(_ path: String, _ parameters: Questions = [:]) throws(Failure) -> JSON {
+  package func get(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) -> JSON {
     try engine.get(path, query(parameters))
   }
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func post(_ path: String, _ parameters: Questions = [:], body: JSON? = nil) throws(Failure) -> JSON {
+  package func post(_ path: String, _ parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON {
     try engine.post(path, query(parameters), body: body)
   }
 
   /// Sends a DELETE request.
-  package func delete(_ path: String, _ parameters: Questions = [:]) throws(Failure) {
+  package func delete(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) {
     try engine.delete(path, query(parameters))
   }
 
   /// Sends a HEAD request and returns the response, or nil for a 404.
-  package func head(_ path: String, _ parameters: Questions) throws(Failure) -> EngineResponse? {
-    do throws(Failure) {
+  package func head(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> EngineResponse? {
+    do throws(CLIError) {
       return try engine.send("HEAD", path, query(parameters))
     } catch {
       if error.isNotFound { return nil }
@@ -47,42 +47,42 @@ package struct EngineCalls {
   }
 
   /// Sends a PUT request with `bytes` as its body.
-  package func put(_ path: String, _ parameters: Questions, bytes: [UInt8]) throws(Failure) {
+  package func put(_ path: String, _ parameters: QueryParameters, bytes: [UInt8]) throws(CLIError) {
     try engine.send("PUT", path, query(parameters), bytes: bytes)
   }
 
   /// Sends a GET request and returns the response as a stream.
-  package func open(_ path: String, _ parameters: Questions) throws(Failure) -> any EngineStream {
+  package func open(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> any EngineStream {
     try engine.open("GET", path, query(parameters))
   }
 
   /// Sends a GET request and reads the streamed response to its end.
-  package func download(_ path: String, _ parameters: Questions) throws(Failure) -> [UInt8] {
-    drained(try open(path, parameters))
+  package func download(_ path: String, _ parameters: QueryParameters) throws(CLIError) -> [UInt8] {
+    readAll(try open(path, parameters))
   }
 
   /// Pulls an image without printing progress. Throws if the progress stream reports an error.
-  package func pull(_ image: String, tag: String) throws(Failure) {
-    let progress = drained(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
+  package func pull(_ image: String, tag: String) throws(CLIError) {
+    let progress = readAll(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
-      if let trouble = (try? JSON.parse(Array(line)))?["error"].string { throw Failure(trouble) }
+      if let trouble = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(trouble) }
     }
   }
 
   /// Sends a POST request and upgrades the connection to a bidirectional stream.
-  package func hijack(_ path: String, body: JSON) throws(Failure) -> any EngineStream {
+  package func hijack(_ path: String, body: JSON) throws(CLIError) -> any EngineStream {
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     return try engine.open("POST", path, body: body, headers: headers)
   }
 
-  private func drained(_ stream: any EngineStream) -> [UInt8] {
+  private func readAll(_ stream: any EngineStream) -> [UInt8] {
     defer { stream.close() }
     var bytes: [UInt8] = []
     while let more = stream.read() { bytes += more }
     return bytes
   }
 
-  private func query(_ parameters: Questions) -> Query {
+  private func query(_ parameters: QueryParameters) -> Query {
     var query = Query()
     for (key, value) in parameters { query[key] = value }
     return query

@@ -13,7 +13,7 @@ package enum LogOptions {
     Option("tail", "n", default: "all", "Number of lines to show from the end of the logs"),
   ]
 
-  package static func query(_ call: Invocation) throws(Failure) -> Query {
+  package static func query(_ call: Invocation) throws(CLIError) -> Query {
     var query: Query = ["stdout": "1", "stderr": "1", "tail": call.flags.text("tail")]
     if call.flags.isOn("follow") { query["follow"] = "1" }
     if call.flags.isOn("timestamps") { query["timestamps"] = "1" }
@@ -28,7 +28,7 @@ package enum LogOptions {
 /// Converts a time flag (RFC 3339, Unix seconds, or a duration ago) to the API's `seconds.nanoseconds` format.
 ///
 /// Source: docker/docker `api/types/time/timestamp.go`.
-package func engineDate(_ text: String, now: Timestamp, of name: String) throws(Failure) -> String {
+package func engineDate(_ text: String, now: Timestamp, of name: String) throws(CLIError) -> String {
   func seconds(_ date: Timestamp) -> String {
     let (whole, rest) = (date.unixNanoseconds / 1_000_000_000, date.unixNanoseconds % 1_000_000_000)
     let digits = String(rest)
@@ -39,7 +39,7 @@ package func engineDate(_ text: String, now: Timestamp, of name: String) throws(
   for suffix in ["", "Z", ":00Z", ":00:00Z", "T00:00:00Z"] {
     if let date = Timestamp(rfc3339: text + suffix) { return seconds(date) }
   }
-  throw Failure("invalid value for \"\(name)\": failed to parse value as time or duration: \(text.goQuoted)")
+  throw CLIError("invalid value for \"\(name)\": failed to parse value as time or duration: \(text.goQuoted)")
 }
 
 /// Reads container output from an engine, either multiplexed into stdout and stderr frames or as raw bytes.
@@ -56,16 +56,16 @@ package struct LogStream {
   /// Calls `body` with each chunk and its target stream, until `body` returns false or the output ends.
   ///
   /// Throws if the engine sends an error frame.
-  package func forEach(_ body: ([UInt8], CLIStream) -> Bool) throws(Failure) {
-    var frames = LogFrames(isFramed: isFramed)
+  package func forEach(_ body: ([UInt8], CLIStream) -> Bool) throws(CLIError) {
+    var frames = LogFrameDecoder(isFramed: isFramed)
     while let more = stream.read() {
-      for (bytes, target) in frames.take(more) { if !body(bytes, target) { return } }
+      for (bytes, target) in frames.decode(more) { if !body(bytes, target) { return } }
       if let trouble = frames.trouble { throw trouble }
     }
   }
 
   /// Copies everything to the session's streams.
-  package func copy(to session: Session) throws(Failure) {
+  package func copy(to session: Session) throws(CLIError) {
     try forEach { bytes, target in
       session.host.write(bytes, to: target)
       return !session.host.isInterrupted
@@ -74,16 +74,16 @@ package struct LogStream {
 }
 
 /// Incrementally splits an engine's multiplexed output into stdout and stderr frames.
-package struct LogFrames {
+package struct LogFrameDecoder {
   private let isFramed: Bool
   private var pending: [UInt8] = []
   /// The error from an error frame in the output, if one was received.
-  package private(set) var trouble: Failure?
+  package private(set) var trouble: CLIError?
 
   package init(isFramed: Bool) { self.isFramed = isFramed }
 
   /// Appends `bytes` and returns the frames that are now complete, each with its target stream.
-  package mutating func take(_ bytes: [UInt8]) -> [([UInt8], CLIStream)] {
+  package mutating func decode(_ bytes: [UInt8]) -> [([UInt8], CLIStream)] {
     guard isFramed else { return bytes.isEmpty ? [] : [(bytes, .output)] }
     pending += bytes
     var result: [([UInt8], CLIStream)] = []
@@ -93,7 +93,7 @@ package struct LogFrames {
       guard pending.count - start >= 8 + size else { break }
       let frame = Array(pending[start + 8..<start + 8 + size])
       if pending[start] == 3 {
-        trouble = Failure("error from daemon in stream: \(String(decoding: frame, as: UTF8.self))")
+        trouble = CLIError("error from daemon in stream: \(String(decoding: frame, as: UTF8.self))")
         break
       }
       result.append((frame, pending[start] == 2 ? .error : .output))

@@ -4,9 +4,9 @@ import SimBase
 ///
 /// The help omits commands that the engine cannot run: a worker's `docker --help` has no `service`.
 /// Source: docker/docker `client/ping.go`; docker/cli `cmd/docker/docker.go` (`hideUnsupportedFeatures`).
-package struct SwarmStanding: Equatable {
+package struct EngineSwarmStatus: Equatable {
   /// The swarm role that a command or flag requires of the engine.
-  package enum Need: Sendable {
+  package enum Requirement: Sendable {
     case manager
     /// Part of a swarm, in whatever state.
     case member
@@ -23,7 +23,7 @@ package struct SwarmStanding: Equatable {
   }
 
   /// Returns whether the engine has the required swarm role.
-  package func meets(_ need: Need) -> Bool {
+  package func meets(_ need: Requirement) -> Bool {
     switch need {
     case .manager: isManager
     case .member: state != "inactive"

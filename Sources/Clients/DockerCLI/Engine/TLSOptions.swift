@@ -22,13 +22,13 @@ package struct TLSOptions: Sendable {
   }
 
   /// Reads the CA certificate, client certificate and key from their files.
-  func credentials(in host: any CLIHost) throws(Failure) -> DockerCredentials {
+  func credentials(in host: any CLIHost) throws(CLIError) -> DockerCredentials {
     var texts: [String] = []
     for path in paths {
       do throws(FileTrouble) {
         texts.append(path.isEmpty ? "" : String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self))
       } catch {
-        throw Failure("Failed to initialize: unable to resolve docker endpoint: open \(path): \(error.reason)")
+        throw CLIError("Failed to initialize: unable to resolve docker endpoint: open \(path): \(error.reason)")
       }
     }
     // The client certificate and key are used only if both are present.

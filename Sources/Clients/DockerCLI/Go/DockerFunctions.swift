@@ -4,12 +4,12 @@ import SimBase
 /// The template functions that Docker adds to Go's built-in ones.
 ///
 /// Source: docker/cli `templates/templates.go` (`basicFunctions`, `HeaderFunctions`).
-struct DockerFunctions: TemplateFunctions {
+struct DockerTemplateFunctions: TemplateFunctions {
   /// Whether a table header is being rendered. String functions other than `pad` then return their first argument.
   let isForHeaders: Bool
 
-  static let rows = DockerFunctions(isForHeaders: false)
-  static let headers = DockerFunctions(isForHeaders: true)
+  static let rows = DockerTemplateFunctions(isForHeaders: false)
+  static let headers = DockerTemplateFunctions(isForHeaders: true)
 
   let names = ["json", "split", "join", "title", "lower", "upper", "pad", "truncate"]
 
@@ -20,9 +20,9 @@ struct DockerFunctions: TemplateFunctions {
       // A row has its own `MarshalJSON`, which escapes HTML characters.
       if case .object = value, !isForHeaders { return .string(value.json.goText) }
       return isForHeaders ? value : .string(value.json.text)
-    case "lower": return try changed(call) { $0.lowercased() }
-    case "upper": return try changed(call) { $0.uppercased() }
-    case "title": return try changed(call, capitalized)
+    case "lower": return try transformText(call) { $0.lowercased() }
+    case "upper": return try transformText(call) { $0.uppercased() }
+    case "title": return try transformText(call, capitalized)
     case "split":
       if isForHeaders { return call.arguments.first ?? .none }
       _ = try call.exactly(2)
@@ -46,7 +46,7 @@ struct DockerFunctions: TemplateFunctions {
     }
   }
 
-  private func changed(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateTrouble) -> GoValue {
+  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateTrouble) -> GoValue {
     _ = try call.one()
     let text = try call.text()
     return .string(isForHeaders ? text : change(text))
@@ -56,13 +56,13 @@ struct DockerFunctions: TemplateFunctions {
 extension Template {
   /// Parses a `--format` template, with Docker's functions available.
   init(_ text: String, name: String = "") throws(TemplateError) {
-    try self.init(text, name: name, functions: DockerFunctions.rows)
+    try self.init(text, name: name, functions: DockerTemplateFunctions.rows)
   }
 
   /// Renders the template as a table header, for which string functions leave their argument unchanged.
   ///
   /// An error truncates the line at that point, because the real CLI ignores it.
-  func header(on value: GoValue) -> String { prefix(on: value, functions: DockerFunctions.headers) }
+  func header(on value: GoValue) -> String { prefix(on: value, functions: DockerTemplateFunctions.headers) }
 }
 
 /// Returns `text` with the first letter of each word in upper case.

@@ -15,7 +15,7 @@ struct GoSchema: Sendable {
       let words = line.split(separator: " ").map(String.init)
       guard let first = words.first else { continue }
       if !line.hasPrefix(" "), words.count > 1 {
-        for alias in words.dropFirst() { names[alias] = .named(alias, type(first)) }
+        for alias in words.dropFirst() { names[alias] = .named(alias, parseType(first)) }
       } else if !line.hasPrefix(" ") {
         if !name.isEmpty { structs[name] = GoStruct(name: name, fields: fields) }
         name = first
@@ -23,11 +23,11 @@ struct GoSchema: Sendable {
       } else if first.hasPrefix("+") {
         let embedded = String(first.dropFirst())
         let plain = embedded.split(separator: ".").last.map(String.init) ?? embedded
-        fields.append(.init(plain, key: "", type(embedded), isEmbedded: true))
+        fields.append(.init(plain, key: "", parseType(embedded), isEmbedded: true))
       } else {
         let last = words[words.count - 1]
         let omits = last.hasSuffix("?")
-        let fieldType = type(omits ? String(last.dropLast()) : last)
+        let fieldType = parseType(omits ? String(last.dropLast()) : last)
         for word in words.dropLast() {
           let parts = word.split(separator: "=").map(String.init)
           fields.append(
@@ -44,11 +44,11 @@ struct GoSchema: Sendable {
     return found
   }
 
-  private func type(_ text: String) -> GoType {
-    if text.hasPrefix("*") { return .pointer(type(String(text.dropFirst()))) }
+  private func parseType(_ text: String) -> GoType {
+    if text.hasPrefix("*") { return .pointer(parseType(String(text.dropFirst()))) }
     if text == "[]byte" { return .bytes }
-    if text.hasPrefix("[]") { return .slice(type(String(text.dropFirst(2)))) }
-    if text.hasPrefix("map:") { return .map(type(String(text.dropFirst(4)))) }
+    if text.hasPrefix("[]") { return .slice(parseType(String(text.dropFirst(2)))) }
+    if text.hasPrefix("map:") { return .map(parseType(String(text.dropFirst(4)))) }
     switch text {
     case "bool": return .bool
     case "string": return .string

@@ -14,7 +14,7 @@ extension GoValue {
     case .uint: self = .uint(UInt64(clamping: json.int ?? 0))
     case .float: self = .float(json.double ?? 0)
     case .bytes: self = .bytes(json.string.map(decodedBase64) ?? [])
-    case .time: self = .time(json.string.flatMap(date))
+    case .time: self = .time(json.string.flatMap(parseGoTime))
     case .duration: self = .duration(.nanoseconds(json.int ?? 0))
     case .fileMode: self = .fileMode(UInt32(clamping: json.int ?? 0))
     case .any: self.init(untyped: json)
@@ -76,4 +76,4 @@ extension GoValue {
 }
 
 /// Parses an RFC 3339 date from a response. Returns nil for Go's zero time, whose year 1 a `Timestamp` cannot hold.
-package func date(_ text: String) -> Timestamp? { text.hasPrefix("0001-") ? nil : Timestamp(rfc3339: text) }
+package func parseGoTime(_ text: String) -> Timestamp? { text.hasPrefix("0001-") ? nil : Timestamp(rfc3339: text) }

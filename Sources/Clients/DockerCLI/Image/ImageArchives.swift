@@ -9,7 +9,7 @@ enum ImageArchives {
     short: "Save one or more images to a tar archive (streamed to STDOUT by default)",
     aliases: ["docker image save", "docker save"], arity: .atLeast(1),
     options: [Option("output", "o", "Write to a file, instead of STDOUT"), platform("Save")],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let output = try ArchiveOutput(call, refusal: "failed to save image", verb: "save")
       var query = Query()
       query.append("names", call.arguments)
@@ -40,11 +40,11 @@ enum ImageArchives {
       "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")")
   }
 
-  private static func runLoad(_ call: Invocation) throws(Failure) {
+  private static func runLoad(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let path = call.flags.text("input")
     if path.isEmpty, session.host.isTerminal(.input) {
-      throw Failure("requested load from stdin, but stdin is empty")
+      throw CLIError("requested load from stdin, but stdin is empty")
     }
     let isQuiet = call.flags.isOn("quiet") || !session.host.isTerminal(.output)
     let bytes = path.isEmpty ? session.readAllInput() : try contents(of: path, in: session)
@@ -55,7 +55,7 @@ enum ImageArchives {
     try printer.follow(answer)
   }
 
-  private static func runImport(_ call: Invocation) throws(Failure) {
+  private static func runImport(_ call: Invocation) throws(CLIError) {
     let (session, source) = (call.session, call.arguments[0])
     var query: Query = ["fromSrc": source]
     var bytes: [UInt8] = []
@@ -77,11 +77,11 @@ enum ImageArchives {
     try printer.follow(answer)
   }
 
-  private static func contents(of path: String, in session: Session) throws(Failure) -> [UInt8] {
+  private static func contents(of path: String, in session: Session) throws(CLIError) -> [UInt8] {
     do throws(FileTrouble) {
       return try session.host.readFile(session.host.absolute(path))
     } catch {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 }

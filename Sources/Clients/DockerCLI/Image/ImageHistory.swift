@@ -24,7 +24,7 @@ enum ImageHistory {
     ],
     table: "{{.ID}}\t{{.CreatedSince}}\t{{.CreatedBy}}\t{{.Size}}\t{{.Comment}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let layers = try call.session.engine().get("/images/\(pathEscaped(call.arguments[0]))/history").array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
     let isHuman = call.flags.isOn("human")

@@ -16,12 +16,12 @@ enum ImageInspect {
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
         """),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       try Inspector.run(
         call.arguments, format: call.flags.text("format"), badFormatStatus: 64, in: call.session
-      ) { (name: String) throws(Failure) in
+      ) { (name: String) throws(CLIError) in
         Inspector.Element(
-          ordered: try call.session.engine().raw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse")
+          ordered: try call.session.engine().getRaw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse")
       }
     })
 }

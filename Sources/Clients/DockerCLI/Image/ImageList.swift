@@ -28,7 +28,7 @@ enum ImageList {
     raw: "repository: {{.Repository}}\ntag: {{.Tag}}\nimage_id: {{.ID}}\ncreated_at: {{.CreatedAt}}\n"
       + "virtual_size: {{.Size}}\n", rawQuiet: "image_id: {{.ID}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var filters = call.flags.filters()
     if let name = call.arguments.first { filters.add("reference", name) }
     var query = filters.query

@@ -11,7 +11,7 @@ enum ImagePrune {
       Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let takesAll = call.flags.isOn("all")
     let what =
       takesAll ? "all images without at least one container associated to them." : "all dangling images."
@@ -19,11 +19,11 @@ enum ImagePrune {
     if !call.flags.isOn("force"), !call.session.confirms(question) { return }
     let (text, space) = try prune(call.flags.filters(), all: takesAll, call.session.engine())
     call.session.write(text)
-    call.session.print(Pruned.total(space))
+    call.session.print(PruneReport.total(space))
   }
 
   /// Prunes images and returns the report to print and the number of bytes reclaimed.
-  static func prune(_ filters: Filters, all: Bool, _ engine: DaemonClient) throws(Failure) -> (
+  static func prune(_ filters: Filters, all: Bool, _ engine: DaemonClient) throws(CLIError) -> (
     text: String, space: Int64
   ) {
     var filters = filters

@@ -15,12 +15,12 @@ package enum ImagePull {
       Option("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.isOn("all-tags")
     let isQuiet = call.flags.isOn("quiet")
     if takesAll, reference.tag != nil || reference.digest != nil {
-      throw Failure("tag can't be used with --all-tags/-a")
+      throw CLIError("tag can't be used with --all-tags/-a")
     }
     if !takesAll, reference.tag == nil, reference.digest == nil {
       reference = reference.withDefaultTag
@@ -33,7 +33,7 @@ package enum ImagePull {
   /// Pulls an image and prints its progress unless `isQuiet`.
   package static func pull(
     _ reference: ImageReference, platform: String, in session: Session, to stream: CLIStream, isQuiet: Bool
-  ) throws(Failure) {
+  ) throws(CLIError) {
     var query: Query = ["fromImage": reference.name]
     if let tag = reference.digest ?? reference.tag { query["tag"] = tag }
     if !platform.isEmpty { query["platform"] = platform }

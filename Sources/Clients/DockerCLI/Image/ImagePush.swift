@@ -21,12 +21,12 @@ enum ImagePush {
       Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.isOn("all-tags")
     let isQuiet = call.flags.isOn("quiet")
     if takesAll, reference.tag != nil || reference.digest != nil {
-      throw Failure("tag can't be used with --all-tags/-a")
+      throw CLIError("tag can't be used with --all-tags/-a")
     }
     if !takesAll, reference.tag == nil, reference.digest == nil {
       reference = reference.withDefaultTag

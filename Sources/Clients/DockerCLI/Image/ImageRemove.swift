@@ -15,15 +15,15 @@ enum ImageRemove {
         "Remove only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let isForced = call.flags.isOn("force")
     var query = Query()
     if isForced { query["force"] = "1" }
     if call.flags.isOn("no-prune") { query["noprune"] = "1" }
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     var isFatal = false
     for image in call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         for change in try call.session.engine().delete("/images/\(pathEscaped(image))", query).array ?? [] {
           if let id = change["Deleted"].string {
             call.session.print("Deleted: \(id)")
@@ -33,10 +33,10 @@ enum ImageRemove {
         }
       } catch {
         if !error.isNotFound { isFatal = true }
-        failures.note(error)
+        failures.record(error)
       }
     }
-    if isFatal || !isForced { return try failures.raise() }
+    if isFatal || !isForced { return try failures.throwIfAny() }
     for failure in failures.all { call.session.warn(failure.message) }
   }
 }

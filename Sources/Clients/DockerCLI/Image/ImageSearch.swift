@@ -20,7 +20,7 @@ enum ImageSearch {
     ],
     table: "{{.Name}}\t{{.Description}}\t{{.StarCount}}\t{{.IsOfficial}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var query = call.flags.filters().query
     query["term"] = call.arguments[0]
     if call.flags.int("limit") > 0 { query["limit"] = String(call.flags.int("limit")) }

@@ -7,18 +7,18 @@ enum ImageTag {
     use: "tag SOURCE_IMAGE[:TAG] TARGET_IMAGE[:TAG]",
     short: "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE",
     aliases: ["docker image tag", "docker tag"], arity: .exactly(2),
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let (source, target) = (call.arguments[0], call.arguments[1])
-      func parsed(_ text: String) throws(Failure) -> ImageReference {
+      func parsed(_ text: String) throws(CLIError) -> ImageReference {
         do throws(FlagTrouble) {
           return try ImageReference(flag: text)
         } catch {
-          throw Failure("Error parsing reference: \(text.goQuoted) is not a valid repository/tag: \(error.reason)")
+          throw CLIError("Error parsing reference: \(text.goQuoted) is not a valid repository/tag: \(error.reason)")
         }
       }
       if !isImageID(source) { _ = try parsed(source) }
       var reference = try parsed(target)
-      if reference.digest != nil { throw Failure("refusing to create a tag with a digest reference") }
+      if reference.digest != nil { throw CLIError("refusing to create a tag with a digest reference") }
       reference = reference.withDefaultTag
       try call.session.engine().post(
         "/images/\(pathEscaped(source))/tag", ["repo": reference.familiarName, "tag": reference.tag ?? ""])

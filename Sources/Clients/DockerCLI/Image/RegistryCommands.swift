@@ -28,16 +28,16 @@ enum RegistryCommands {
     return bare.cut("/")?.before ?? bare
   }
 
-  private static func runLogin(_ call: Invocation) throws(Failure) {
+  private static func runLogin(_ call: Invocation) throws(CLIError) {
     let (flags, session) = (call.flags, call.session)
     var password = flags.text("password")
     if flags.isOn("password-stdin") {
       if flags.isSet("password") {
-        throw Failure(
+        throw CLIError(
           "conflicting options: cannot specify both --password and --password-stdin")
       }
       if flags.text("username").isEmpty {
-        throw Failure(
+        throw CLIError(
           "the --password-stdin option requires --username to be set")
       }
       password = String(decoding: session.readAllInput(), as: UTF8.self)
@@ -48,14 +48,14 @@ enum RegistryCommands {
     var user = flags.text("username")
     if user.isEmpty {
       guard session.host.isTerminal(.input) else {
-        throw Failure("Error: Cannot perform an interactive login from a non TTY device")
+        throw CLIError("Error: Cannot perform an interactive login from a non TTY device")
       }
       session.write("Username: ")
       user = session.readLine().trimmed()
     }
     if password.isEmpty {
       guard session.host.isTerminal(.input) else {
-        throw Failure("Error: Cannot perform an interactive login from a non TTY device")
+        throw CLIError("Error: Cannot perform an interactive login from a non TTY device")
       }
       session.write("Password: ")
       password = session.readLine()
@@ -73,14 +73,14 @@ enum RegistryCommands {
     if let status = answer["Status"].string, !status.isEmpty { session.print(status) }
   }
 
-  private static func runLogout(_ call: Invocation) throws(Failure) {
+  private static func runLogout(_ call: Invocation) throws(CLIError) {
     let server = server(call)
     call.session.print("Removing login credentials for \(server)")
     try save(server, nil, in: call.session)
   }
 
   /// Stores a registry's credentials in `config.json`, or removes them if `entry` is nil.
-  private static func save(_ server: String, _ entry: JSON?, in session: Session) throws(Failure) {
+  private static func save(_ server: String, _ entry: JSON?, in session: Session) throws(CLIError) {
     var entries = (session.settings["auths"].fields ?? []).filter { $0.key != server }
     if let entry { entries.append(.init(server, entry)) }
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }
@@ -88,7 +88,7 @@ enum RegistryCommands {
     do throws(FileTrouble) {
       try session.save(settings: settings)
     } catch {
-      throw Failure("Error saving credentials: \(error.reason)")
+      throw CLIError("Error saving credentials: \(error.reason)")
     }
   }
 }

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// The engine writes struct fields in declaration order and maps sorted by key, so the JSON in its original order
 /// prints as the decoded struct would. Maps are distinguished from structs by field name.
-enum Document {
+enum InspectDocument {
   /// Fields that hold maps.
   private static let maps: Set<String> = [
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",

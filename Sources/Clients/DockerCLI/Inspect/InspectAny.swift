@@ -36,20 +36,20 @@ enum InspectAny {
     Kind(name: "config", path: "/configs/", type: "swarm.Config", isOfSwarm: true),
   ]
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let wanted = call.flags.text("type")
     if !wanted.isEmpty, !kinds.contains(where: { $0.name == wanted }) {
       let list = kinds.map(\.name).sorted().map(\.goQuoted).joined(separator: ", ")
-      throw Failure("unknown type: \(wanted.goQuoted): must be one of \(list)")
+      throw CLIError("unknown type: \(wanted.goQuoted): must be one of \(list)")
     }
     let format = call.flags.text("format")
     try Inspector.run(call.arguments, format: format, badFormatStatus: 64, in: call.session) {
-      (name: String) throws(Failure) in
+      (name: String) throws(CLIError) in
       try find(name, wanted, call)
     }
   }
 
-  private static func find(_ name: String, _ wanted: String, _ call: Invocation) throws(Failure) -> Inspector.Element {
+  private static func find(_ name: String, _ wanted: String, _ call: Invocation) throws(CLIError) -> Inspector.Element {
     let engine = call.session.engine()
     var isManager: Bool?
     for kind in kinds where wanted.isEmpty || kind.name == wanted {
@@ -60,8 +60,8 @@ enum InspectAny {
       var query = Query()
       if kind.name == "service" { query["insertDefaults"] = "true" }
       if kind.name == "container", call.flags.isOn("size") { query["size"] = "1" }
-      do throws(Failure) {
-        let document = try engine.raw(kind.path + pathEscaped(name) + kind.suffix, query)
+      do throws(CLIError) {
+        let document = try engine.getRaw(kind.path + pathEscaped(name) + kind.suffix, query)
         if call.flags.isOn("size"), kind.name != "container" {
           call.session.warn("WARNING: --size ignored for \(kind.name)")
         }
@@ -75,6 +75,6 @@ enum InspectAny {
         throw error
       }
     }
-    throw Failure("Error: No such object: \(name)")
+    throw CLIError("Error: No such object: \(name)")
   }
 }

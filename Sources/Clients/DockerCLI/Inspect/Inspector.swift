@@ -25,34 +25,34 @@ struct Inspector {
   /// Prints the objects that can be found, then throws the errors for the others.
   static func run(
     _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: Session,
-    find: (String) throws(Failure) -> Element
-  ) throws(Failure) {
+    find: (String) throws(CLIError) -> Element
+  ) throws(CLIError) {
     var template: Template?
     if !format.isEmpty, format != "json" {
       do throws(TemplateError) {
         template = try Template(format)
       } catch {
-        throw Failure("template parsing error: \(error.message)", status: badFormatStatus)
+        throw CLIError("template parsing error: \(error.message)", status: badFormatStatus)
       }
     }
     var elements: [Element] = []
     var output = ""
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for name in names {
-      do throws(Failure) {
+      do throws(CLIError) {
         let element = try find(name)
         if let template { output += try apply(template, to: element) + "\n" } else { elements.append(element) }
       } catch {
-        failures.note(Failure(error.message))
+        failures.record(CLIError(error.message))
       }
     }
     if template == nil { output = array(elements, isCompact: format == "json") }
     session.write(output.isEmpty ? "\n" : output)
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
   /// Runs a template on an object's Go struct, and falls back to the raw JSON if that fails.
-  private static func apply(_ template: Template, to element: Element) throws(Failure) -> String {
+  private static func apply(_ template: Template, to element: Element) throws(CLIError) -> String {
     do throws(TemplateError) {
       if let typed = element.typed {
         do throws(TemplateError) {
@@ -66,7 +66,7 @@ struct Inspector {
       let document = (try? JSON.parse(element.raw ?? [])) ?? .null
       return try template.run(on: GoValue(untyped: document), missingKeyIsError: true)
     } catch {
-      throw Failure("template parsing error: \(error.message)")
+      throw CLIError("template parsing error: \(error.message)")
     }
   }
 
@@ -89,13 +89,13 @@ extension Inspector.Element {
 
 /// Indents JSON text without changing its scalars, as Go's `json.Indent` does.
 package func indentedJSON(_ bytes: [UInt8], by indent: String = "    ") -> String {
-  laidOut(bytes, indent: Array(indent.utf8))
+  reformattedJSON(bytes, indent: Array(indent.utf8))
 }
 
 /// Removes insignificant whitespace from JSON text.
-func compactedJSON(_ bytes: [UInt8]) -> String { laidOut(bytes, indent: nil) }
+func compactedJSON(_ bytes: [UInt8]) -> String { reformattedJSON(bytes, indent: nil) }
 
-private func laidOut(_ bytes: [UInt8], indent: [UInt8]?) -> String {
+private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
   var result: [UInt8] = []
   var depth = 0
   var isInText = false

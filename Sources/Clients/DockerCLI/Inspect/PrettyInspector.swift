@@ -5,9 +5,9 @@ enum PrettyInspector {
   /// Prints the named objects. If `format` is `pretty`, prints their human-readable form, or nothing if any is missing.
   /// Other formats are passed to `Inspector`.
   static func run(
-    _ call: Invocation, format: String, find: (String) throws(Failure) -> Inspector.Element,
-    pretty: (GoValue) throws(Failure) -> String
-  ) throws(Failure) {
+    _ call: Invocation, format: String, find: (String) throws(CLIError) -> Inspector.Element,
+    pretty: (GoValue) throws(CLIError) -> String
+  ) throws(CLIError) {
     guard format == "pretty" else {
       return try Inspector.run(call.arguments, format: format, in: call.session, find: find)
     }
@@ -19,11 +19,11 @@ enum PrettyInspector {
 
 extension Invocation {
   /// Returns `pretty` if `--pretty` is set, and otherwise the value of `--format`.
-  func prettyOrFormat() throws(Failure) -> String {
+  func prettyOrFormat() throws(CLIError) -> String {
     if flags.isOn("pretty") { return "pretty" }
     let format = flags.text("format")
     if format.hasPrefix("pretty"), format != "pretty" {
-      throw Failure("cannot supply extra formatting options to the pretty template")
+      throw CLIError("cannot supply extra formatting options to the pretty template")
     }
     return format
   }

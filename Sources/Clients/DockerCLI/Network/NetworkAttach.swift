@@ -18,7 +18,7 @@ enum NetworkAttach {
         "gw-priority", nil, .int,
         "Highest gw-priority provides the default gateway. Accepts positive and negative values."),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let flags = call.flags
       var address = GoValue.zero("network.EndpointIPAMConfig")
       address["IPv4Address"] = .string(flags.text("ip"))
@@ -39,7 +39,7 @@ enum NetworkAttach {
   static let disconnect = Command(
     use: "disconnect [OPTIONS] NETWORK CONTAINER", short: "Disconnect a container from a network", arity: .exactly(2),
     options: [Option("force", "f", .bool, "Force the container to disconnect from a network")],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       try call.session.engine().post(
         "/networks/\(pathEscaped(call.arguments[0]))/disconnect",
         body: ["Container": .string(call.arguments[1]), "Force": .bool(call.flags.isOn("force"))])

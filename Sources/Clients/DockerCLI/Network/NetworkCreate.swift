@@ -27,7 +27,7 @@ enum NetworkCreate {
       Option("ipam-opt", nil, .map, shows: "map[]", "Set IPAM driver specific options"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let flags = call.flags
     var request = GoValue.zero("network.CreateRequest")
     request["Name"] = .string(call.arguments[0])
@@ -44,21 +44,21 @@ enum NetworkCreate {
     if flags.isSet("config-from") { request["ConfigFrom"]["Network"] = .string(flags.text("config-from")) }
     request["IPAM"]["Driver"] = .string(flags.text("ipam-driver"))
     request["IPAM"]["Options"] = .strings(flags.map("ipam-opt"))
-    request["IPAM"]["Config"] = try addressing(flags)
+    request["IPAM"]["Config"] = try ipamConfigs(flags)
     let answer = try call.session.engine().post("/networks/create", body: request.json)
     if let warning = answer["Warning"].string, !warning.isEmpty { call.session.warn(warning) }
     call.session.print(answer["Id"].string ?? "")
   }
 
   /// Builds the IPAM configs by assigning each range, gateway and auxiliary address to the subnet that contains it.
-  private static func addressing(_ flags: Flags) throws(Failure) -> GoValue {
+  private static func ipamConfigs(_ flags: Flags) throws(CLIError) -> GoValue {
     let (subnets, ranges, gateways) = (flags.list("subnet"), flags.list("ip-range"), flags.list("gateway"))
     if subnets.count < ranges.count || subnets.count < gateways.count {
-      throw Failure("every ip-range or gateway must have a corresponding subnet")
+      throw CLIError("every ip-range or gateway must have a corresponding subnet")
     }
     for (place, subnet) in subnets.enumerated() {
       for earlier in subnets[..<place] where try overlaps(subnet, earlier) {
-        throw Failure("multiple overlapping subnet configuration is not supported")
+        throw CLIError("multiple overlapping subnet configuration is not supported")
       }
     }
     let type = GoType.structure(engineStructs["network.IPAMConfig"])
@@ -69,18 +69,18 @@ enum NetworkCreate {
       configs[subnet] = config
     }
     for range in ranges {
-      let subnet = try home(of: range.cut("/")?.before ?? range, subnets, "range \(range)")
+      let subnet = try containingSubnet(of: range.cut("/")?.before ?? range, subnets, "range \(range)")
       configs[existing: subnet]["IPRange"] = .string(range)
     }
     for gateway in gateways {
-      let subnet = try home(of: gateway, subnets, "gateway \(gateway)")
+      let subnet = try containingSubnet(of: gateway, subnets, "gateway \(gateway)")
       if let other = configs[subnet]?["Gateway"].string, !other.isEmpty {
-        throw Failure("cannot configure multiple gateways (\(gateway), \(other)) for the same subnet (\(subnet))")
+        throw CLIError("cannot configure multiple gateways (\(gateway), \(other)) for the same subnet (\(subnet))")
       }
       configs[existing: subnet]["Gateway"] = .string(gateway)
     }
     for (name, address) in flags.map("aux-address") {
-      let subnet = try home(of: address, subnets, "aux-address \(address)")
+      let subnet = try containingSubnet(of: address, subnets, "aux-address \(address)")
       var addresses = configs[subnet]?["AuxAddress"].textMap ?? Table()
       addresses[name] = address
       configs[existing: subnet]["AuxAddress"] = .strings(addresses)
@@ -88,22 +88,22 @@ enum NetworkCreate {
     return .slice(type, configs.values)
   }
 
-  private static func home(of address: String, _ subnets: [String], _ what: String) throws(Failure) -> String {
+  private static func containingSubnet(of address: String, _ subnets: [String], _ what: String) throws(CLIError) -> String {
     for subnet in subnets where try contains(subnet, address) { return subnet }
-    throw Failure("no matching subnet for \(what)")
+    throw CLIError("no matching subnet for \(what)")
   }
 
-  private static func overlaps(_ a: String, _ b: String) throws(Failure) -> Bool {
-    try prefix(a).overlaps(try prefix(b))
+  private static func overlaps(_ a: String, _ b: String) throws(CLIError) -> Bool {
+    try parseSubnet(a).overlaps(try parseSubnet(b))
   }
 
-  private static func contains(_ subnet: String, _ address: String) throws(Failure) -> Bool {
-    let network = try prefix(subnet)
+  private static func contains(_ subnet: String, _ address: String) throws(CLIError) -> Bool {
+    let network = try parseSubnet(subnet)
     return NetworkAddress(address).map(network.contains) ?? false
   }
 
-  private static func prefix(_ text: String) throws(Failure) -> NetworkPrefix {
-    guard let parsed = NetworkPrefix(text) else { throw Failure("invalid subnet: invalid CIDR address: \(text)") }
+  private static func parseSubnet(_ text: String) throws(CLIError) -> NetworkPrefix {
+    guard let parsed = NetworkPrefix(text) else { throw CLIError("invalid subnet: invalid CIDR address: \(text)") }
     return parsed
   }
 }

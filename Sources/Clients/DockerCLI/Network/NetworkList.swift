@@ -22,7 +22,7 @@ enum NetworkList {
     table: "{{.ID}}\t{{.Name}}\t{{.Driver}}\t{{.Scope}}",
     raw: "network_id: {{.ID}}\nname: {{.Name}}\ndriver: {{.Driver}}\nscope: {{.Scope}}\n")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let networks = try call.session.engine().get("/networks", call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
     let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { row($0, isTruncated) }
@@ -42,7 +42,7 @@ enum NetworkList {
         ("IPv4", .string(String(network["EnableIPv4"].bool ?? false))),
         ("IPv6", .string(String(network["EnableIPv6"].bool ?? false))),
         ("Internal", .string(String(network["Internal"].bool ?? false))), ("Labels", .string(joinedLabels(labels))),
-        ("CreatedAt", .string(goTime(date(network["Created"].string ?? "")))),
+        ("CreatedAt", .string(goTime(parseGoTime(network["Created"].string ?? "")))),
       ], labels: labels)
   }
 }

@@ -7,18 +7,18 @@ enum NetworkPrune {
     options: [
       SharedOptions.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let question =
         "WARNING! This will remove all custom networks not used by at least one container.\n"
         + "Are you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.confirms(question) { return }
       let answer = try call.session.engine().post("/networks/prune", call.flags.filters().query)
-      call.session.write(Pruned.list("Deleted Networks:", answer["NetworksDeleted"]))
+      call.session.write(PruneReport.list("Deleted Networks:", answer["NetworksDeleted"]))
     })
 }
 
 /// Formats the output of the `prune` commands.
-enum Pruned {
+enum PruneReport {
   /// Returns the title, the removed names and a blank line, or an empty string if nothing was removed.
   static func list(_ title: String, _ names: JSON) -> String {
     let names = (names.array ?? []).compactMap(\.string)

@@ -14,14 +14,14 @@ enum NetworkRemove {
     + " engine version. Otherwise, removal may not be effective and functionality of newly create ingress networks"
     + " will be impaired.\nAre you sure you want to continue?"
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var hasFailed = false
     for name in call.arguments {
       let path = "/networks/\(pathEscaped(name))"
       let isIngress = (try? engine.get(path))?["Ingress"].bool ?? false
       if isIngress, !call.session.confirms(warning) { continue }
-      do throws(Failure) {
+      do throws(CLIError) {
         try engine.delete(path)
         call.session.print(name)
       } catch {
@@ -30,6 +30,6 @@ enum NetworkRemove {
         hasFailed = true
       }
     }
-    if hasFailed { throw Failure("exit status 1") }
+    if hasFailed { throw CLIError("exit status 1") }
   }
 }

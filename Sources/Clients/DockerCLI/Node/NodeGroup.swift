@@ -10,11 +10,11 @@ extension CommandTree {
 }
 
 /// Resolves `self` to the ID of the connected node. Other names are returned unchanged.
-func nodeReference(_ name: String, _ engine: DaemonClient) throws(Failure) -> String {
+func nodeReference(_ name: String, _ engine: DaemonClient) throws(CLIError) -> String {
   guard name == "self" else { return name }
   let swarm = try engine.get("/info")["Swarm"]
   if let id = swarm["NodeID"].string, !id.isEmpty { return id }
   // Listing nodes makes the engine return the real error, such as that it is not a manager.
   _ = try engine.get("/nodes")
-  throw Failure("node ID not found in /info")
+  throw CLIError("node ID not found in /info")
 }

@@ -9,10 +9,10 @@ enum NodeInspect {
     use: "inspect [OPTIONS] self|NODE [NODE...]", short: "Display detailed information on one or more nodes",
     arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let format = try call.prettyOrFormat()
-    func find(_ name: String) throws(Failure) -> Inspector.Element {
+    func find(_ name: String) throws(CLIError) -> Inspector.Element {
       let node = try engine.get("/nodes/\(pathEscaped(try nodeReference(name, engine)))")
       return Inspector.Element(typed: GoValue(node, as: "swarm.Node"), raw: nil)
     }
@@ -33,14 +33,14 @@ enum NodeInspect {
     labels("Labels", spec["Labels"])
     line("Hostname:              \t", description["Hostname"])
     if case .time(let joined) = node["CreatedAt"] { text += "Joined at:             \t\(prettyDate(joined))\n" }
-    text += "Status:\n State:\t\t\t\(prettyWord(status["State"].string ?? ""))\n"
-    if status["Message"].isTrue { text += " Message:              \t\(prettyWord(status["Message"].string ?? ""))\n" }
-    text += " Availability:         \t\(prettyWord(spec["Availability"].string ?? ""))\n"
+    text += "Status:\n State:\t\t\t\(capitalizedWord(status["State"].string ?? ""))\n"
+    if status["Message"].isTrue { text += " Message:              \t\(capitalizedWord(status["Message"].string ?? ""))\n" }
+    text += " Availability:         \t\(capitalizedWord(spec["Availability"].string ?? ""))\n"
     if status["Addr"].isTrue { line(" Address:\t\t", status["Addr"]) }
     if let manager = node["ManagerStatus"].target {
       text += "Manager Status:\n"
       line(" Address:\t\t", manager["Addr"])
-      text += " Raft Status:\t\t\(prettyWord(manager["Reachability"].string ?? ""))\n"
+      text += " Raft Status:\t\t\(capitalizedWord(manager["Reachability"].string ?? ""))\n"
       text += " Leader:\t\t\(manager["Leader"].isTrue ? "Yes" : "No")\n"
     }
     text += "Platform:\n"

@@ -20,7 +20,7 @@ enum NodeList {
     raw: "node_id: {{.ID}}\nhostname: {{.Hostname}}\nstatus: {{.Status}}\navailability: {{.Availability}}\n"
       + "manager_status: {{.ManagerStatus}}\n")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let nodes = try engine.get("/nodes", call.flags.filters().query).array ?? []
     let isQuiet = call.flags.isOn("quiet")
@@ -32,7 +32,7 @@ enum NodeList {
   private static func row(_ node: JSON, _ swarm: JSON) -> TableRow {
     let id = node["ID"].string ?? ""
     let manager = node["ManagerStatus"]
-    let reachability = manager["Leader"].bool == true ? "Leader" : prettyWord(manager["Reachability"].string ?? "")
+    let reachability = manager["Leader"].bool == true ? "Leader" : capitalizedWord(manager["Reachability"].string ?? "")
     let (mine, cluster) = (node["Description"]["TLSInfo"], swarm["Cluster"]["TLSInfo"])
     let isUnknown = (mine.fields ?? []).isEmpty || (cluster.fields ?? []).isEmpty
     let tlsStatus = mine == cluster ? "Ready" : "Needs Rotation"
@@ -41,8 +41,8 @@ enum NodeList {
       [
         ("ID", .string(id)), ("Self", .bool(id == swarm["NodeID"].string)),
         ("Hostname", .string(node["Description"]["Hostname"].string ?? "")),
-        ("Status", .string(prettyWord(node["Status"]["State"].string ?? ""))),
-        ("Availability", .string(prettyWord(node["Spec"]["Availability"].string ?? ""))),
+        ("Status", .string(capitalizedWord(node["Status"]["State"].string ?? ""))),
+        ("Availability", .string(capitalizedWord(node["Spec"]["Availability"].string ?? ""))),
         ("ManagerStatus", .string(manager.isNull ? "" : reachability)),
         ("EngineVersion", .string(node["Description"]["Engine"]["EngineVersion"].string ?? "")),
         ("TLSStatus", .string(isUnknown ? "Unknown" : tlsStatus)),

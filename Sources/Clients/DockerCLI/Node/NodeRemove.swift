@@ -6,8 +6,8 @@ enum NodeRemove {
     use: "rm [OPTIONS] NODE [NODE...]", short: "Remove one or more nodes from the swarm",
     aliases: ["docker node rm", "docker node remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force remove a node from the swarm")],
-    run: { (call: Invocation) throws(Failure) in
-      try call.eachArgument { (name: String) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
+      try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete("/nodes/\(pathEscaped(name))", call.flags.isOn("force") ? ["force": "1"] : [:])
         call.session.print(name)
       }
@@ -16,11 +16,11 @@ enum NodeRemove {
 
 extension Invocation {
   /// Calls `body` for each argument, then throws the collected errors, if any.
-  func eachArgument(_ body: (String) throws(Failure) -> Void) throws(Failure) {
-    var failures = Failures()
+  func forEachArgument(_ body: (String) throws(CLIError) -> Void) throws(CLIError) {
+    var failures = CLIErrorCollector()
     for name in arguments {
-      do throws(Failure) { try body(name) } catch { failures.note(error) }
+      do throws(CLIError) { try body(name) } catch { failures.record(error) }
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 }

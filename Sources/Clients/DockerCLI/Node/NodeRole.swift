@@ -6,17 +6,17 @@ import EngineTypes
 enum NodeRole {
   static let promote = Command(
     use: "promote NODE [NODE...]", short: "Promote one or more nodes to manager in the swarm", arity: .atLeast(1),
-    run: { (call: Invocation) throws(Failure) in
-      try set("manager", call) { "Node \($0) promoted to a manager in the swarm." }
+    run: { (call: Invocation) throws(CLIError) in
+      try setRole("manager", call) { "Node \($0) promoted to a manager in the swarm." }
     })
 
   static let demote = Command(
     use: "demote NODE [NODE...]", short: "Demote one or more nodes from manager in the swarm", arity: .atLeast(1),
-    run: { (call: Invocation) throws(Failure) in
-      try set("worker", call) { "Manager \($0) demoted in the swarm." }
+    run: { (call: Invocation) throws(CLIError) in
+      try setRole("worker", call) { "Manager \($0) demoted in the swarm." }
     })
 
-  private static func set(_ role: String, _ call: Invocation, _ successMessage: (String) -> String) throws(Failure) {
+  private static func setRole(_ role: String, _ call: Invocation, _ successMessage: (String) -> String) throws(CLIError) {
     let engine = call.session.engine()
     for name in call.arguments {
       var node = GoValue(try engine.get("/nodes/\(pathEscaped(name))"), as: "swarm.Node")

@@ -11,24 +11,24 @@ enum NodeTasks {
       SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var tasks: [JSON] = []
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     // The filter accumulates across nodes, so earlier nodes' tasks are listed repeatedly, as in the real CLI.
     var filters = call.flags.filters()
     for name in call.arguments.isEmpty ? ["self"] : call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         let node = try engine.get("/nodes/\(pathEscaped(try nodeReference(name, engine)))")
         filters.add("node", node["ID"].string ?? "")
         tasks += try engine.get("/tasks", filters.query).array ?? []
       } catch {
-        failures.note(error)
+        failures.record(error)
       }
     }
     if !(tasks.isEmpty && !failures.all.isEmpty) {
       try TaskListing(call, isTruncated: !call.flags.isOn("no-trunc")).print(tasks)
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 }

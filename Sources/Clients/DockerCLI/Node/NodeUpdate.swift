@@ -14,7 +14,7 @@ enum NodeUpdate {
       Option("label-rm", nil, .list, "Remove a node label if exists"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let flags = call.flags
     let engine = call.session.engine()
     let name = call.arguments[0]
@@ -24,7 +24,7 @@ enum NodeUpdate {
     var labels = node["Spec"]["Labels"].textMap
     for (key, value) in flags.map("label-add") { labels[key] = value }
     for key in flags.list("label-rm") {
-      if labels.removeValue(key) == nil { throw Failure("key \(key) doesn't exist in node's labels") }
+      if labels.removeValue(key) == nil { throw CLIError("key \(key) doesn't exist in node's labels") }
     }
     if flags.isAnySet("label-add", "label-rm") { node["Spec"]["Labels"] = .strings(labels) }
     try send(node, to: engine)
@@ -32,7 +32,7 @@ enum NodeUpdate {
   }
 
   /// Updates a node's spec, passing the version at which the node was read.
-  static func send(_ node: GoValue, to engine: DaemonClient) throws(Failure) {
+  static func send(_ node: GoValue, to engine: DaemonClient) throws(CLIError) {
     let version = String(node["Version"]["Index"].integer ?? 0)
     try engine.post("/nodes/\(node["ID"].string ?? "")/update", ["version": version], body: node["Spec"].json)
   }

@@ -34,34 +34,34 @@ enum PluginCommands {
   static let inspect = Command(
     use: "inspect [OPTIONS] PLUGIN [PLUGIN...]", short: "Display detailed information on one or more plugins",
     arity: .atLeast(1), options: [Inspector.formatOption],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       try Inspector.run(call.arguments, format: call.flags.text("format"), in: call.session) {
-        (name: String) throws(Failure) in
+        (name: String) throws(CLIError) in
         try Inspector.Element(
-          ordered: call.session.engine().raw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
+          ordered: call.session.engine().getRaw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
       }
     })
 
   static let enable = Command(
     use: "enable [OPTIONS] PLUGIN", short: "Enable a plugin", arity: .exactly(1),
     options: [Option("timeout", nil, .int, default: "30", "HTTP client timeout (in seconds)")],
-    run: { (call: Invocation) throws(Failure) in
-      try change(call, "enable", ["timeout": String(call.flags.int("timeout"))])
+    run: { (call: Invocation) throws(CLIError) in
+      try postAction(call, "enable", ["timeout": String(call.flags.int("timeout"))])
     })
 
   static let disable = Command(
     use: "disable [OPTIONS] PLUGIN", short: "Disable a plugin", arity: .exactly(1),
     options: [Option("force", "f", .bool, "Force the disable of an active plugin")],
-    run: { (call: Invocation) throws(Failure) in
-      try change(call, "disable", call.flags.isOn("force") ? ["force": "1"] : [:])
+    run: { (call: Invocation) throws(CLIError) in
+      try postAction(call, "disable", call.flags.isOn("force") ? ["force": "1"] : [:])
     })
 
   static let remove = Command(
     use: "rm [OPTIONS] PLUGIN [PLUGIN...]", short: "Remove one or more plugins",
     aliases: ["docker plugin rm", "docker plugin remove"], otherNames: ["remove"], arity: .atLeast(1),
     options: [Option("force", "f", .bool, "Force the removal of an active plugin")],
-    run: { (call: Invocation) throws(Failure) in
-      try call.eachArgument { (name: String) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
+      try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete(
           "/plugins/\(pathEscaped(name))", call.flags.isOn("force") ? ["force": "1"] : [:])
         call.session.print(name)
@@ -70,7 +70,7 @@ enum PluginCommands {
 
   static let set = Command(
     use: "set PLUGIN KEY=VALUE [KEY=VALUE...]", short: "Change settings for a plugin", arity: .atLeast(2),
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let settings = JSON.array(call.arguments.dropFirst().map { .string($0) })
       try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/set", body: settings)
     })
@@ -84,9 +84,9 @@ enum PluginCommands {
   static let push = Command(
     use: "push [OPTIONS] PLUGIN[:TAG]", short: "Push a plugin to a registry", arity: .exactly(1),
     options: [Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let name = try reference(call.arguments[0])
-      try follow("/plugins/\(pathEscaped(name.familiar))/push", [:], of: name, call)
+      try postWithProgress("/plugins/\(pathEscaped(name.familiar))/push", [:], of: name, call)
     })
 
   static let install = Command(
@@ -95,10 +95,10 @@ enum PluginCommands {
       Option("alias", nil, "Local name for plugin"),
       Option("disable", nil, .bool, "Do not enable the plugin on install"), unverified, grant,
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let remote = try reference(call.arguments[0])
       let name = call.flags.isSet("alias") ? call.flags.text("alias") : remote.familiar
-      try follow("/plugins/pull", ["remote": remote.familiar, "name": name], of: remote, call)
+      try postWithProgress("/plugins/pull", ["remote": remote.familiar, "name": name], of: remote, call)
       if !call.flags.isOn("disable") {
         try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", ["timeout": "0"])
       }
@@ -112,12 +112,12 @@ enum PluginCommands {
       Option(
         "skip-remote-check", nil, .bool, "Do not check if specified remote plugin matches existing plugin image"),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let name = call.arguments[0]
       let plugin = try call.session.engine().get("/plugins/\(pathEscaped(name))/json")
-      if plugin["Enabled"].bool == true { throw Failure("the plugin must be disabled before upgrading") }
+      if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
       let remote = try reference(call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
-      try follow("/plugins/\(pathEscaped(name))/upgrade", ["remote": remote.familiar], of: remote, call)
+      try postWithProgress("/plugins/\(pathEscaped(name))/upgrade", ["remote": remote.familiar], of: remote, call)
     })
 
   private static let listing = Listing(
@@ -129,7 +129,7 @@ enum PluginCommands {
     raw: "plugin_id: {{.ID}}\nname: {{.Name}}\ndescription: {{.Description}}\nenabled: {{.Enabled}}\n",
     rawQuiet: "plugin_id: {{.ID}}")
 
-  private static func runList(_ call: Invocation) throws(Failure) {
+  private static func runList(_ call: Invocation) throws(CLIError) {
     let plugins = try call.session.engine().get("/plugins", call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
     let rows = plugins.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { plugin in
@@ -148,12 +148,12 @@ enum PluginCommands {
     call.session.write(try listing.text(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
-  private static func runCreate(_ call: Invocation) throws(Failure) {
+  private static func runCreate(_ call: Invocation) throws(CLIError) {
     let host = call.session.host
     let folder = cleanPath(host.absolute(call.arguments[1]))
     _ = try reference(call.arguments[0])
     for name in ["", "/config.json", "/rootfs"] where !host.fileExists(folder + name) {
-      throw Failure("stat \(folder)\(name): no such file or directory")
+      throw CLIError("stat \(folder)\(name): no such file or directory")
     }
     var archive = TarArchive()
     for name in host.list(folder) { try archive.add(folder + "/" + name, as: name, from: host) }
@@ -163,18 +163,18 @@ enum PluginCommands {
     call.session.print(call.arguments[0])
   }
 
-  private static func change(_ call: Invocation, _ verb: String, _ query: Query) throws(Failure) {
+  private static func postAction(_ call: Invocation, _ verb: String, _ query: Query) throws(CLIError) {
     try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/\(verb)", query)
     call.session.print(call.arguments[0])
   }
 
-  private static func reference(_ text: String) throws(Failure) -> ImageReference {
+  private static func reference(_ text: String) throws(CLIError) -> ImageReference {
     try ImageReference(argument: text).withDefaultTag
   }
 
-  private static func follow(
+  private static func postWithProgress(
     _ path: String, _ query: Query, of reference: ImageReference, _ call: Invocation
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let login = HTTPHeader("X-Registry-Auth", RegistryLogin(session: call.session).header(for: reference.name))
     let answer = try call.session.engine().open("POST", path, query, headers: [login])
     var printer = ProgressPrinter(session: call.session)

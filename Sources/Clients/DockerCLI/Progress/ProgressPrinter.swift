@@ -52,7 +52,7 @@ package struct ProgressPrinter {
   }
 
   /// Prints a message on a new line, without progress.
-  package mutating func line(_ id: String, _ status: String) { show(id: id, status: status, detail: nil) }
+  package mutating func printLine(_ id: String, _ status: String) { show(id: id, status: status, detail: nil) }
 
   /// Prints one message. A nil `detail` means no progress, and ends the current block of redrawn lines.
   package mutating func show(id: String, status: String, detail: Detail?) {
@@ -86,7 +86,7 @@ package struct ProgressPrinter {
   }
 
   /// Prints text unchanged, and ends the current block of redrawn lines.
-  package mutating func raw(_ text: String) {
+  package mutating func printRaw(_ text: String) {
     lines = [:]
     if !isQuiet { emit(text) }
   }
@@ -118,7 +118,7 @@ package struct ProgressPrinter {
 
 extension ProgressPrinter {
   /// Prints an engine's stream of JSON progress messages until it ends. Throws if the stream reports an error.
-  package mutating func follow(_ stream: any EngineStream) throws(Failure) {
+  package mutating func follow(_ stream: any EngineStream) throws(CLIError) {
     var pending: [UInt8] = []
     while let more = stream.read() {
       pending += more
@@ -132,13 +132,13 @@ extension ProgressPrinter {
     stream.close()
   }
 
-  private mutating func show(_ line: [UInt8]) throws(Failure) {
+  private mutating func show(_ line: [UInt8]) throws(CLIError) {
     guard let message = try? JSON.parse(line) else { return }
     if let error = message["error"].string {
-      throw Failure(error, status: message["errorDetail"]["code"].int.map { Int32(clamping: $0) } ?? 1)
+      throw CLIError(error, status: message["errorDetail"]["code"].int.map { Int32(clamping: $0) } ?? 1)
     }
     if let id = message["aux"]["ID"].string { builtID = id }
-    if let text = message["stream"].string { return raw(text) }
+    if let text = message["stream"].string { return printRaw(text) }
     guard let status = message["status"].string else { return }
     let detail = message["progressDetail"]
     show(

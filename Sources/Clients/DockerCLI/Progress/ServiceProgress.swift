@@ -29,28 +29,28 @@ struct ServiceProgress {
   }
 
   /// Waits until the service has converged. Throws if its update or rollback is paused.
-  mutating func wait() throws(Failure) {
+  mutating func wait() throws(CLIError) {
     while true {
       let path = "/services/\(pathEscaped(service))"
       let object = try engine.get(path, ["insertDefaults": "false"])
       if let span = object["Spec"]["UpdateConfig"]["Monitor"].int, span != 0 { monitor = .nanoseconds(span) }
       if updater == nil { updater = try taskProgress(of: object) }
-      if try isOver(object["UpdateStatus"]) { return }
+      if try handleUpdateStatus(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
         printer.show("verify", "Service \(service) converged")
-        if let rollbackMessage { printer.line("rollback", rollbackMessage) }
+        if let rollbackMessage { printer.printLine("rollback", rollbackMessage) }
         return
       }
       isConverged = try poll(object)
       if isConverged, !object["JobStatus"].isNull {
-        printer.line("", "job complete")
+        printer.printLine("", "job complete")
         return
       }
-      noteConvergence()
+      showVerification()
       if session.host.isInterrupted {
         if !isConverged {
-          printer.line("", "Operation continuing in background.")
-          printer.line("", "Use `docker service ps \(service)` to check progress.")
+          printer.printLine("", "Operation continuing in background.")
+          printer.printLine("", "Use `docker service ps \(service)` to check progress.")
         }
         return
       }
@@ -59,16 +59,16 @@ struct ServiceProgress {
   }
 
   /// Handles the service's `UpdateStatus`. Returns true if the wait should end.
-  private mutating func isOver(_ status: JSON) throws(Failure) -> Bool {
+  private mutating func handleUpdateStatus(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {
     case "updating": isRollingBack = false
     case "completed": return !isConverged
-    case "paused": throw Failure("service update paused: \(message)")
+    case "paused": throw CLIError("service update paused: \(message)")
     case "rollback_started":
       if !isRollingBack, !message.isEmpty { printer.show("rollback", message) }
       isRollingBack = true
-    case "rollback_paused": throw Failure("service rollback paused: \(message)")
+    case "rollback_paused": throw CLIError("service rollback paused: \(message)")
     case "rollback_completed":
       if !isConverged { rollbackMessage = message }
       isRollingBack = true
@@ -78,7 +78,7 @@ struct ServiceProgress {
   }
 
   /// Fetches tasks and nodes and shows their progress. Returns whether the service has converged.
-  private mutating func poll(_ object: JSON) throws(Failure) -> Bool {
+  private mutating func poll(_ object: JSON) throws(CLIError) -> Bool {
     let filters = Filters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
     let tasks = try engine.get("/tasks", filters.query).array ?? []
     var activeNodes = Set<String>()
@@ -90,7 +90,7 @@ struct ServiceProgress {
   }
 
   /// Shows the remaining verification time, or reports that a task failed during verification.
-  private mutating func noteConvergence() {
+  private mutating func showVerification() {
     guard isConverged else {
       if convergedAt != nil { printer.show("verify", "Detected task failure") }
       convergedAt = nil

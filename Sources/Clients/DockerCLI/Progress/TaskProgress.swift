@@ -8,17 +8,17 @@ protocol TaskProgress {
   mutating func update(
     _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
-  ) throws(Failure) -> Bool
+  ) throws(CLIError) -> Bool
 }
 
 /// Returns the progress display for the service's mode.
-func taskProgress(of service: JSON) throws(Failure) -> any TaskProgress {
+func taskProgress(of service: JSON) throws(CLIError) -> any TaskProgress {
   let mode = service["Spec"]["Mode"]
   if !mode["Replicated"]["Replicas"].isNull { return ReplicatedProgress() }
   if !mode["Global"].isNull { return GlobalProgress() }
   if !mode["ReplicatedJob"].isNull { return ReplicatedJobProgress(service) }
   if !mode["GlobalJob"].isNull { return GlobalJobProgress() }
-  throw Failure("unrecognized service mode")
+  throw CLIError("unrecognized service mode")
 }
 
 /// The fields of a task that the progress display uses.
@@ -51,17 +51,17 @@ struct ObservedTask {
   ]
 
   /// Returns a state's position in the task lifecycle, from 1, or 0 for a state that progress ignores.
-  static func number(_ state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
+  static func stateRank(_ state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
 
-  var isKnown: Bool { Self.number(state) > 0 && Self.number(desired) > 0 }
-  var isEnded: Bool { Self.number(state) > 9 }
-  var isMeantToEnd: Bool { Self.number(desired) > 9 }
+  var isKnown: Bool { Self.stateRank(state) > 0 && Self.stateRank(desired) > 0 }
+  var isEnded: Bool { Self.stateRank(state) > 9 }
+  var isMeantToEnd: Bool { Self.stateRank(desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
   /// Returns whether this task rather than `other` represents their slot: lowest desired state, then lowest state.
   func supersedes(_ other: ObservedTask) -> Bool {
-    let (mine, theirs) = (Self.number(desired), Self.number(other.desired))
-    return mine == theirs ? Self.number(state) < Self.number(other.state) : mine < theirs
+    let (mine, theirs) = (Self.stateRank(desired), Self.stateRank(other.desired))
+    return mine == theirs ? Self.stateRank(state) < Self.stateRank(other.state) : mine < theirs
   }
 
   /// The task's error as shown instead of its progress bar: one line, truncated at 75 bytes.
@@ -73,7 +73,7 @@ struct ObservedTask {
   /// Shows the task on its line, as an error or as a bar up to `end`.
   func show(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.show(id, shortError) }
-    printer.show(id, state.padded(to: 9), current: Self.number(state), total: end, hidesCounts: true)
+    printer.show(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
   }
 }
 
@@ -95,9 +95,9 @@ private struct ReplicatedProgress: TaskProgress {
   mutating func update(
     _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
-  ) throws(Failure) -> Bool {
+  ) throws(CLIError) -> Bool {
     guard let replicas = service["Spec"]["Mode"]["Replicated"]["Replicas"].int.map(Int.init) else {
-      throw Failure("no replica count")
+      throw CLIError("no replica count")
     }
     if !isInitialized {
       showOverall(0, of: replicas, isRollingBack, &printer)
@@ -137,7 +137,7 @@ private struct GlobalProgress: TaskProgress {
   mutating func update(
     _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
-  ) throws(Failure) -> Bool {
+  ) throws(CLIError) -> Bool {
     var byNode = Table<String, ObservedTask>()
     for task in tasks where task.isKnown {
       if let other = byNode[task.node], !task.supersedes(other) { continue }
@@ -194,7 +194,7 @@ private struct ReplicatedJobProgress: TaskProgress {
     }
     var bySlot: [Int64: ObservedTask] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
-      if let other = bySlot[task.slot], ObservedTask.number(other.state) <= ObservedTask.number(task.state) { continue }
+      if let other = bySlot[task.slot], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) { continue }
       bySlot[task.slot] = task
     }
     var active = 0
@@ -202,7 +202,7 @@ private struct ReplicatedJobProgress: TaskProgress {
     for slot in 0..<Int64(bySlot.count) {
       let task = bySlot[slot] ?? ObservedTask(missingSlot: slot)
       if total <= barLimit { task.show(as: "\(task.slot + 1)/\(total)", upTo: 10, &printer) }
-      if ObservedTask.number(task.state) < 10 { active += 1 }
+      if ObservedTask.stateRank(task.state) < 10 { active += 1 }
       if task.state == "complete" { complete += 1 }
     }
     showOverall(active: active, complete: complete, &printer)
@@ -244,7 +244,7 @@ private struct GlobalJobProgress: TaskProgress {
     }
     var byNode = Table<String, ObservedTask>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
-      if let other = byNode[task.node], ObservedTask.number(other.state) <= ObservedTask.number(task.state) { continue }
+      if let other = byNode[task.node], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) { continue }
       byNode[task.node] = task
     }
     var complete = 0

@@ -13,17 +13,17 @@ enum SecretCreate {
       Option("template-driver", nil, "Template driver"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var spec = GoValue.zero("swarm.SecretSpec")
     spec["Name"] = .string(call.arguments[0])
     spec["Labels"] = .strings(call.flags.map("label"))
     let driver = call.flags.text("driver")
     if !driver.isEmpty {
-      if call.arguments.count > 1 { throw Failure("When using secret driver secret data must be empty") }
+      if call.arguments.count > 1 { throw CLIError("When using secret driver secret data must be empty") }
       spec["Driver"]["Name"] = .string(driver)
     } else {
-      guard call.arguments.count > 1 else { throw Failure("secret file is required") }
-      spec["Data"] = .bytes(try StoredObjects.contents(of: call.arguments[1], in: call.session))
+      guard call.arguments.count > 1 else { throw CLIError("secret file is required") }
+      spec["Data"] = .bytes(try SecretOrConfigCommands.contents(of: call.arguments[1], in: call.session))
     }
     if call.flags.isSet("template-driver") { spec["Templating"]["Name"] = .string(call.flags.text("template-driver")) }
     call.session.print(try call.session.engine().post("/secrets/create", body: spec.json)["ID"].string ?? "")

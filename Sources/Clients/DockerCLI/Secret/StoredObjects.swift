@@ -4,14 +4,14 @@ import SimBase
 /// The `ls`, `inspect` and `rm` commands, which are the same for secrets and configs.
 ///
 /// Source: docker/cli `cli/command/secret`, `cli/command/config`.
-struct StoredObjects: Sendable {
+struct SecretOrConfigCommands: Sendable {
   /// `secret` or `config`.
   var kind: String
   /// The name of the Go struct that templates see.
   var type: String
 
-  static let secrets = StoredObjects(kind: "secret", type: "swarm.Secret")
-  static let configs = StoredObjects(kind: "config", type: "swarm.Config")
+  static let secrets = SecretOrConfigCommands(kind: "secret", type: "swarm.Secret")
+  static let configs = SecretOrConfigCommands(kind: "config", type: "swarm.Config")
 
   private var isSecret: Bool { kind == "secret" }
   private var title: String { kind.uppercased() }
@@ -20,22 +20,22 @@ struct StoredObjects: Sendable {
     Command(
       use: "ls [OPTIONS]", short: "List \(kind)s", aliases: ["docker \(kind) ls", "docker \(kind) list"],
       otherNames: ["list"], options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter],
-      run: { (call: Invocation) throws(Failure) in try runList(call) })
+      run: { (call: Invocation) throws(CLIError) in try runList(call) })
   }
 
   var inspect: Command {
     Command(
       use: "inspect [OPTIONS] \(title) [\(title)...]", short: "Display detailed information on one or more \(kind)s",
       arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty],
-      run: { (call: Invocation) throws(Failure) in try runInspect(call) })
+      run: { (call: Invocation) throws(CLIError) in try runInspect(call) })
   }
 
   var remove: Command {
     Command(
       use: "rm \(title) [\(title)...]", short: "Remove one or more \(kind)s",
       aliases: ["docker \(kind) rm", "docker \(kind) remove"], otherNames: ["remove"], arity: .atLeast(1),
-      run: { (call: Invocation) throws(Failure) in
-        try call.eachArgument { (name: String) throws(Failure) in
+      run: { (call: Invocation) throws(CLIError) in
+        try call.forEachArgument { (name: String) throws(CLIError) in
           try call.session.engine().delete("/\(kind)s/\(pathEscaped(name))")
           call.session.print(name)
         }
@@ -43,7 +43,7 @@ struct StoredObjects: Sendable {
   }
 
   /// Reads a file, or standard input for `-`. Throws if the data is empty.
-  static func contents(of path: String, in session: Session) throws(Failure) -> [UInt8] {
+  static func contents(of path: String, in session: Session) throws(CLIError) -> [UInt8] {
     let place = path == "-" ? "STDIN" : path
     let bytes: [UInt8]
     if path == "-" {
@@ -52,19 +52,19 @@ struct StoredObjects: Sendable {
       do throws(FileTrouble) {
         bytes = try session.host.readFile(session.host.absolute(path))
       } catch {
-        throw Failure("error reading from \(path): open \(path): \(error.reason)")
+        throw CLIError("error reading from \(path): open \(path): \(error.reason)")
       }
     }
-    if bytes.isEmpty { throw Failure("error reading from \(place): data is empty") }
+    if bytes.isEmpty { throw CLIError("error reading from \(place): data is empty") }
     return bytes
   }
 
-  private func runList(_ call: Invocation) throws(Failure) {
+  private func runList(_ call: Invocation) throws(CLIError) {
     let objects = try call.session.engine().get("/\(kind)s", call.flags.filters().query).array ?? []
     let now = call.session.now
     let rows = objects.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map { object in
       let labels = labelTable(object["Spec"]["Labels"])
-      func age(_ field: String) -> GoValue { .string(humanAge(date(object[field].string ?? ""), now: now) + " ago") }
+      func age(_ field: String) -> GoValue { .string(humanAge(parseGoTime(object[field].string ?? ""), now: now) + " ago") }
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
         ("CreatedAt", age("CreatedAt")), ("UpdatedAt", age("UpdatedAt")), ("Labels", .string(joinedLabels(labels))),
@@ -82,10 +82,10 @@ struct StoredObjects: Sendable {
     call.session.write(try listing.text(rows, format: format, quiet: call.flags.isOn("quiet")))
   }
 
-  private func runInspect(_ call: Invocation) throws(Failure) {
+  private func runInspect(_ call: Invocation) throws(CLIError) {
     let format = try call.prettyOrFormat()
-    func find(_ name: String) throws(Failure) -> Inspector.Element {
-      try Inspector.Element(document: call.session.engine().raw("/\(kind)s/\(pathEscaped(name))"), as: type)
+    func find(_ name: String) throws(CLIError) -> Inspector.Element {
+      try Inspector.Element(document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
     }
     let pretty = { (object: GoValue) in isSecret ? prettySecret(object) : prettyConfig(object) }
     try PrettyInspector.run(call, format: format, find: find, pretty: pretty)

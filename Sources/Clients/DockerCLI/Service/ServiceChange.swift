@@ -5,24 +5,24 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/service/update.go` (`updateService`). **Differs from Docker:** environment variables
 /// keep their order, which the real CLI loses by storing them in a map.
-struct ServiceChange {
+struct ServiceSpecUpdater {
   let flags: Flags
   let session: Session
 
   /// Applies every flag that was given.
-  mutating func apply(to spec: inout GoValue) throws(Failure) {
+  mutating func apply(to spec: inout GoValue) throws(CLIError) {
     changeMap("label", &spec["Labels"])
     try changeContainer(&spec["TaskTemplate"]["ContainerSpec"])
     try changeTask(&spec["TaskTemplate"])
     if flags.isAnySet("network-add", "network-rm") { try changeNetworks(&spec) }
     if flags.isSet("replicas") {
       guard spec["Mode"]["Replicated"].isTrue else {
-        throw Failure("replicas can only be used with replicated mode")
+        throw CLIError("replicas can only be used with replicated mode")
       }
       spec["Mode"]["Replicated"]["Replicas"] = .uint(flags.uint("replicas"))
     }
     for (prefix, field) in [("update", "UpdateConfig"), ("rollback", "RollbackConfig")] {
-      if let config = ServiceSettings.updateConfig(flags, prefix: prefix, over: present(spec[field])) {
+      if let config = ServiceSpecParts.updateConfig(flags, prefix: prefix, over: dereferenced(spec[field])) {
         spec[field] = config
       }
     }
@@ -32,15 +32,15 @@ struct ServiceChange {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
       spec["TaskTemplate"]["ContainerSpec"][field] = try changedReferences(current, kind: kind)
     }
-    try ServiceSettings.settleCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecParts.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
   /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
-  private func present(_ value: GoValue) -> GoValue? {
+  private func dereferenced(_ value: GoValue) -> GoValue? {
     if case .pointer(_, let target) = value { target } else { value.isTrue ? value : nil }
   }
 
-  private func changeContainer(_ spec: inout GoValue) throws(Failure) {
+  private func changeContainer(_ spec: inout GoValue) throws(CLIError) {
     changeMap("container-label", &spec["Labels"])
     for (flag, field) in [
       ("image", "Image"), ("workdir", "Dir"), ("user", "User"), ("hostname", "Hostname"), ("isolation", "Isolation"),
@@ -62,12 +62,12 @@ struct ServiceChange {
     for (flag, field) in [("dns", "Nameservers"), ("dns-option", "Options"), ("dns-search", "Search")]
     where flags.isAnySet(flag + "-add", flag + "-rm") { changeList(flag, &spec["DNSConfig"][field], eachOnce: true) }
     if flags.isAnySet("host-add", "host-rm") { changeHosts(&spec) }
-    if ServiceSettings.touchesHealth(flags) { try changeHealth(&spec) }
+    if ServiceSpecParts.hasHealthFlags(flags) { try changeHealth(&spec) }
     if flags.isAnySet("cap-add", "cap-drop") { changeCapabilities(&spec) }
-    if let credential = ServiceSettings.credentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
+    if let credential = ServiceSpecParts.credentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
   }
 
-  private func changeTask(_ task: inout GoValue) throws(Failure) {
+  private func changeTask(_ task: inout GoValue) throws(CLIError) {
     if flags.isSet("limit-cpu") { task["Resources"]["Limits"]["NanoCPUs"] = cpus("limit-cpu") }
     if flags.isSet("limit-memory") { task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.size("limit-memory")) }
     if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.int("limit-pids")) }
@@ -76,7 +76,7 @@ struct ServiceChange {
       task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.size("reserve-memory"))
     }
     if flags.isAnySet("generic-resource-add", "generic-resource-rm") { try changeGenericResources(&task) }
-    if let policy = ServiceSettings.restartPolicy(flags, over: present(task["RestartPolicy"])) {
+    if let policy = ServiceSpecParts.restartPolicy(flags, over: dereferenced(task["RestartPolicy"])) {
       task["RestartPolicy"] = policy
     }
     if flags.isAnySet("constraint-add", "constraint-rm") { changeList("constraint", &task["Placement"]["Constraints"]) }
@@ -112,7 +112,7 @@ struct ServiceChange {
     field = .strings(eachOnce ? Set(texts).sorted() : texts.sorted())
   }
 
-  private func changeEnvironment(_ spec: inout GoValue) throws(Failure) {
+  private func changeEnvironment(_ spec: inout GoValue) throws(CLIError) {
     guard flags.isAnySet("env-add", "env-rm") else { return }
     func name(_ variable: String) -> String { variable.cut("=")?.before ?? variable }
     let removed = flags.list("env-rm")
@@ -127,13 +127,13 @@ struct ServiceChange {
     spec["Env"] = .strings(variables)
   }
 
-  private func changeMounts(_ spec: inout GoValue) throws(Failure) {
+  private func changeMounts(_ spec: inout GoValue) throws(CLIError) {
     guard flags.isAnySet("mount-add", "mount-rm") || !spec["Mounts"].elements.isEmpty else { return }
     var mounts: [GoValue] = []
     for text in flags.list("mount-add") {
       guard let mount = try? MountValue.parse(text, session.host) else { continue }
       if mounts.contains(where: { $0["Target"].string == mount["Target"].string }) {
-        throw Failure("duplicate mount target")
+        throw CLIError("duplicate mount target")
       }
       mounts.append(mount)
     }
@@ -177,14 +177,14 @@ struct ServiceChange {
     spec["Hosts"] = .strings(distinct)
   }
 
-  private func changeHealth(_ spec: inout GoValue) throws(Failure) {
+  private func changeHealth(_ spec: inout GoValue) throws(CLIError) {
     if flags.isOn("no-healthcheck") {
-      if let none = try ServiceSettings.healthcheck(flags) { spec["Healthcheck"] = none }
+      if let none = try ServiceSpecParts.healthcheck(flags) { spec["Healthcheck"] = none }
       return
     }
-    var health = present(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
+    var health = dereferenced(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
     if health["Test"].texts.first == "NONE" { health["Test"] = .slice(.string, nil) }
-    ServiceSettings.setHealthSpans(flags, &health)
+    ServiceSpecParts.applyHealthTimingFlags(flags, &health)
     if flags.isSet("health-cmd") {
       let command = flags.text("health-cmd")
       health["Test"] = .strings(command.isEmpty ? nil : ["CMD-SHELL", command])
@@ -204,20 +204,20 @@ struct ServiceChange {
     toDrop.removeAll { $0 == "RESET" || toAdd.contains($0) }
     for name in toDrop where adds.remove(name) == nil { drops.insert(name) }
     for name in toAdd where drops.remove(name) == nil { adds.insert(name) }
-    let settled = settledCapabilities(add: adds.sorted(), drop: drops.sorted())
+    let settled = effectiveCapabilities(add: adds.sorted(), drop: drops.sorted())
     spec["CapabilityAdd"] = .strings(settled.add)
     spec["CapabilityDrop"] = .strings(settled.drop)
   }
 
-  private func changeGenericResources(_ task: inout GoValue) throws(Failure) {
+  private func changeGenericResources(_ task: inout GoValue) throws(CLIError) {
     var resources = task["Resources"]["Reservations"]["GenericResources"].elements
     func kind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
-    let added = try ServiceSettings.genericResources(flags.list("generic-resource-add")).elements
+    let added = try ServiceSpecParts.genericResources(flags.list("generic-resource-add")).elements
     resources.removeAll { added.map(kind).contains(kind($0)) }
     resources += added
     for name in flags.list("generic-resource-rm") {
       guard let place = resources.firstIndex(where: { kind($0) == name }) else {
-        throw Failure("could not find generic-resource `\(name)` to remove it")
+        throw CLIError("could not find generic-resource `\(name)` to remove it")
       }
       resources.remove(at: place)
     }
@@ -229,22 +229,22 @@ struct ServiceChange {
     let kept = task["Placement"]["Preferences"].elements.filter { preference in
       !removed.contains(preference["Spread"]["SpreadDescriptor"].string ?? "")
     }
-    let added = ServiceSettings.preferences(flags.list("placement-pref-add")).elements
+    let added = ServiceSpecParts.preferences(flags.list("placement-pref-add")).elements
     task["Placement"]["Preferences"].elements = kept + added
   }
 
-  private func changeNetworks(_ spec: inout GoValue) throws(Failure) {
+  private func changeNetworks(_ spec: inout GoValue) throws(CLIError) {
     var networks = spec["TaskTemplate"]["Networks"].elements
     if networks.isEmpty { networks = spec["Networks"].elements }
     spec["Networks"] = .slice(.structure(engineStructs["swarm.NetworkAttachmentConfig"]), nil)
     for name in flags.list("network-rm") {
-      let id = try ServiceSettings.networkID(name, in: session)
+      let id = try ServiceSpecParts.networkID(name, in: session)
       networks.removeAll { $0["Target"].string == id }
     }
     for text in flags.list("network-add") {
-      let attachment = try ServiceSettings.attachment(text, in: session)
+      let attachment = try ServiceSpecParts.attachment(text, in: session)
       if networks.contains(where: { $0["Target"].string == attachment["Target"].string }) {
-        throw Failure("service is already attached to network \((try? NetworkValue(text))?.name ?? text)")
+        throw CLIError("service is already attached to network \((try? NetworkValue(text))?.name ?? text)")
       }
       networks.append(attachment)
     }
@@ -278,11 +278,11 @@ struct ServiceChange {
     endpoint["Ports"].elements = ports.sorted { key($0) < key($1) }
   }
 
-  private func changedReferences(_ current: GoValue, kind: String) throws(Failure) -> GoValue {
+  private func changedReferences(_ current: GoValue, kind: String) throws(CLIError) -> GoValue {
     let removed = flags.list("\(kind)-rm")
     let name = kind == "secret" ? "SecretName" : "ConfigName"
     let kept = current.elements.filter { !removed.contains($0[name].string ?? "") }
-    let added = try ServiceSettings.fileReferences(flags.list("\(kind)-add"), kind: kind, in: session)
-    return ServiceSettings.referenceList(kept + added, kind: kind)
+    let added = try ServiceSpecParts.fileReferences(flags.list("\(kind)-add"), kind: kind, in: session)
+    return ServiceSpecParts.referenceList(kept + added, kind: kind)
   }
 }

@@ -9,16 +9,16 @@ enum ServiceCreate {
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new service", arity: .atLeast(1),
     options: ServiceOptions.create + ServiceOptions.shared(statesDefaults: true), endsFlagsAtArgument: true, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let (flags, session) = (call.flags, call.session)
     let builder = ServiceSpecBuilder(
       flags: flags, session: session, image: call.arguments[0], arguments: Array(call.arguments.dropFirst()))
     var spec = try builder.spec()
     for (flag, field) in [("secret", "Secrets"), ("config", "Configs")] {
-      let references = try ServiceSettings.fileReferences(flags.list(flag), kind: flag, in: session)
-      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSettings.referenceList(references, kind: flag)
+      let references = try ServiceSpecParts.fileReferences(flags.list(flag), kind: flag, in: session)
+      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecParts.referenceList(references, kind: flag)
     }
-    try ServiceSettings.settleCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecParts.resolveCredentialSpec(flags, &spec["TaskTemplate"]["ContainerSpec"], in: session)
     let id = try send(spec, flags, in: session)
     session.print(id)
     if flags.isOn("detach") { return }
@@ -26,7 +26,7 @@ enum ServiceCreate {
     try progress.wait()
   }
 
-  private static func send(_ spec: GoValue, _ flags: Flags, in session: Session) throws(Failure) -> String {
+  private static func send(_ spec: GoValue, _ flags: Flags, in session: Session) throws(CLIError) -> String {
     var spec = spec
     let engine = session.engine()
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""

@@ -9,22 +9,22 @@ enum ServiceInspect {
     use: "inspect [OPTIONS] SERVICE [SERVICE...]", short: "Display detailed information on one or more services",
     arity: .atLeast(1), options: [Inspector.formatOption, SharedOptions.pretty], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let isPretty = call.flags.isOn("pretty")
     let format = call.flags.text("format")
-    if isPretty, !format.isEmpty { throw Failure("--format is incompatible with human friendly format") }
-    func find(_ name: String) throws(Failure) -> Inspector.Element {
-      do throws(Failure) {
+    if isPretty, !format.isEmpty { throw CLIError("--format is incompatible with human friendly format") }
+    func find(_ name: String) throws(CLIError) -> Inspector.Element {
+      do throws(CLIError) {
         let service = try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "true"])
         return Inspector.Element(typed: GoValue(service, as: "swarm.Service"), raw: nil)
       } catch {
-        throw error.isNotFound ? Failure("Error: no such service: \(name)") : error
+        throw error.isNotFound ? CLIError("Error: no such service: \(name)") : error
       }
     }
     let now = call.session.now
-    let pretty = { (service: GoValue) throws(Failure) in
-      ServicePretty(service: service, networks: networkNames(of: service, engine), now: now).text
+    let pretty = { (service: GoValue) throws(CLIError) in
+      ServicePrettyPrinter(service: service, networks: networkNames(of: service, engine), now: now).text
     }
     try PrettyInspector.run(call, format: isPretty ? "pretty" : format, find: find, pretty: pretty)
   }

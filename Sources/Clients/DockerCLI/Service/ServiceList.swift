@@ -19,7 +19,7 @@ enum ServiceList {
     raw: "id: {{.ID}}\nname: {{.Name}}\nmode: {{.Mode}}\nreplicas: {{.Replicas}}\nimage: {{.Image}}\n"
       + "ports: {{.Ports}}\n")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let isQuiet = call.flags.isOn("quiet")
     var query = call.flags.filters().query
     if !isQuiet { query["status"] = "true" }

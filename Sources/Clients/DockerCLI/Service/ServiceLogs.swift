@@ -14,29 +14,29 @@ enum ServiceLogs {
       Option("no-task-ids", nil, .bool, "Do not include task IDs in output"),
     ] + LogOptions.options, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let isRaw = call.flags.isOn("raw")
     var padding = 1
     var isTTY = false
     var path = "services"
-    do throws(Failure) {
+    do throws(CLIError) {
       let spec = try engine.get("/services/\(pathEscaped(name))", ["insertDefaults": "false"])["Spec"]
       isTTY = spec["TaskTemplate"]["ContainerSpec"]["TTY"].bool ?? false
       if let replicas = spec["Mode"]["Replicated"]["Replicas"].int { padding = String(replicas).count }
     } catch {
       guard error.isNotFound else { throw error }
-      do throws(Failure) {
+      do throws(CLIError) {
         let task = try engine.get("/tasks/\(pathEscaped(name))")
         isTTY = task["Spec"]["ContainerSpec"]["TTY"].bool ?? false
         padding = String(task["Slot"].int ?? 0).count
         path = "tasks"
       } catch {
-        throw error.isNotFound ? Failure("no such task or service: \(name)") : error
+        throw error.isNotFound ? CLIError("no such task or service: \(name)") : error
       }
     }
-    if isTTY, !isRaw { throw Failure("tty service logs only supported with --raw") }
+    if isTTY, !isRaw { throw CLIError("tty service logs only supported with --raw") }
     var query = try LogOptions.query(call)
     if !isRaw { query["details"] = "1" }
     let stream = try engine.open("GET", "/\(path)/\(pathEscaped(name))/logs", query)
@@ -44,11 +44,11 @@ enum ServiceLogs {
     if isTTY || isRaw {
       return try LogStream(stream: stream, isFramed: !isTTY).copy(to: call.session)
     }
-    var lines = ServiceLogLines(call: call, padding: padding)
-    var failure: Failure?
+    var lines = ServiceLogFormatter(call: call, padding: padding)
+    var failure: CLIError?
     try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
-      do throws(Failure) {
-        call.session.host.write(try lines.line(bytes), to: target)
+      do throws(CLIError) {
+        call.session.host.write(try lines.formatLine(bytes), to: target)
       } catch {
         failure = failure ?? error
       }
@@ -59,7 +59,7 @@ enum ServiceLogs {
 }
 
 /// Prefixes each line of a service's logs with the task that printed it.
-private struct ServiceLogLines {
+private struct ServiceLogFormatter {
   let call: Invocation
   let padding: Int
   private let resolver: NameResolver
@@ -72,12 +72,12 @@ private struct ServiceLogLines {
   }
 
   /// Formats one log line. The input is `[time ]details text`, where the details name the node, service and task.
-  mutating func line(_ bytes: [UInt8]) throws(Failure) -> [UInt8] {
+  mutating func formatLine(_ bytes: [UInt8]) throws(CLIError) -> [UInt8] {
     let parts = call.flags.isOn("timestamps") ? 3 : 2
     var words: [[UInt8]] = bytes.split(separator: 32, maxSplits: parts - 1, omittingEmptySubsequences: false).map(
       Array.init)
     guard words.count == parts else {
-      throw Failure("invalid context in log message: \(String(decoding: bytes, as: UTF8.self))")
+      throw CLIError("invalid context in log message: \(String(decoding: bytes, as: UTF8.self))")
     }
     var details = Table<String, String>()
     for pair in String(decoding: words[parts - 2], as: UTF8.self).split(separator: ",") {
@@ -87,7 +87,7 @@ private struct ServiceLogLines {
     let prefix = "com.docker.swarm."
     guard let node = details.removeValue(prefix + "node.id"), let service = details.removeValue(prefix + "service.id"),
       let task = details.removeValue(prefix + "task.id")
-    else { throw Failure("missing node id in context") }
+    else { throw CLIError("missing node id in context") }
     var head = ""
     if parts == 3 { head += String(decoding: words[0], as: UTF8.self) + " " }
     head += try title(task: task, service: service, node: node) + "    | "
@@ -97,7 +97,7 @@ private struct ServiceLogLines {
     return Array(head.utf8) + words.removeLast()
   }
 
-  private mutating func title(task: String, service: String, node: String) throws(Failure) -> String {
+  private mutating func title(task: String, service: String, node: String) throws(CLIError) -> String {
     if let known = titles[task] { return known }
     let nodeName = try resolver.node(node)
     var name = try resolver.service(service)

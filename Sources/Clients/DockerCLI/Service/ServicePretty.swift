@@ -4,7 +4,7 @@ import SimBase
 /// Formats a service for `docker service inspect --pretty`.
 ///
 /// Source: docker/cli `cli/command/service/formatter.go` (`serviceInspectPrettyTemplate`), including its whitespace.
-struct ServicePretty {
+struct ServicePrettyPrinter {
   let service: GoValue
   let networks: [String]
   let now: Timestamp

@@ -3,8 +3,8 @@ enum ServiceRemove {
   static let command = Command(
     use: "rm SERVICE [SERVICE...]", short: "Remove one or more services",
     aliases: ["docker service rm", "docker service remove"], otherNames: ["remove"], arity: .atLeast(1),
-    run: { (call: Invocation) throws(Failure) in
-      try call.eachArgument { (name: String) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
+      try call.forEachArgument { (name: String) throws(CLIError) in
         try call.session.engine().delete("/services/\(pathEscaped(name))")
         call.session.print(name)
       }

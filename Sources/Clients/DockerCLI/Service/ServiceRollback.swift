@@ -9,7 +9,7 @@ enum ServiceRollback {
     use: "rollback [OPTIONS] SERVICE", short: "Revert changes to a service's configuration", arity: .exactly(1),
     options: [SharedOptions.quietProgress, SharedOptions.detach], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let name = call.arguments[0]
     let service = GoValue(

@@ -9,44 +9,44 @@ enum ServiceScale {
     use: "scale SERVICE=REPLICAS [SERVICE=REPLICAS...]", short: "Scale one or multiple replicated services",
     arity: .atLeast(1), options: [SharedOptions.detach], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     func isPair(_ text: String) -> Bool { text.cut("=").map { !$0.before.isEmpty && !$0.after.isEmpty } ?? false }
     for argument in call.arguments where !isPair(argument) {
-      throw Failure(
+      throw CLIError(
         "invalid scale specifier '\(argument)'.\nSee '\(call.path) --help'.\n\n"
           + "Usage:  \(call.command.useLine(call.path))"
           + "\n\n\(call.command.short)")
     }
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     var scaled: [String] = []
     for argument in call.arguments {
       guard let (name, count) = argument.cut("=") else { continue }
-      do throws(Failure) {
+      do throws(CLIError) {
         try scale(name, to: count, call.session)
         scaled.append(name)
       } catch {
-        failures.note(Failure("\(name): \(error.message)"))
+        failures.record(CLIError("\(name): \(error.message)"))
       }
     }
     if !call.flags.isOn("detach") {
       for name in scaled {
-        do throws(Failure) {
+        do throws(CLIError) {
           var progress = ServiceProgress(of: name, in: call.session, isQuiet: false)
           try progress.wait()
         } catch {
-          failures.note(Failure("\(name): \(error.message)"))
+          failures.record(CLIError("\(name): \(error.message)"))
         }
       }
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
-  private static func scale(_ name: String, to text: String, _ session: Session) throws(Failure) {
+  private static func scale(_ name: String, to text: String, _ session: Session) throws(CLIError) {
     let count: UInt64
     do throws(FlagTrouble) {
       count = try goUnsigned(text, bits: 64)
     } catch {
-      throw Failure("invalid replicas value \(text): \(error.reason)")
+      throw CLIError("invalid replicas value \(text): \(error.reason)")
     }
     let engine = session.engine()
     var service = GoValue(
@@ -57,7 +57,7 @@ enum ServiceScale {
     } else if mode["ReplicatedJob"].isTrue {
       service["Spec"]["Mode"]["ReplicatedJob"]["TotalCompletions"] = .uint(count)
     } else {
-      throw Failure("scale can only be used with replicated or replicated-job mode")
+      throw CLIError("scale can only be used with replicated or replicated-job mode")
     }
     let answer = try ServiceUpdate.send(service, to: engine)
     for warning in answer["Warnings"].array ?? [] { session.warn(warning.string ?? "") }

@@ -4,7 +4,7 @@ import SimBase
 /// Builds the parts of a service spec that `service create` and `service update` set with the same flags.
 ///
 /// Source: docker/cli `cli/command/service/opts.go`, `parse.go`.
-enum ServiceSettings {
+enum ServiceSpecParts {
   /// Returns `current` with the `--restart-*` flags applied, or nil if none of them is set.
   static func restartPolicy(_ flags: Flags, over current: GoValue?) -> GoValue? {
     guard flags.isAnySet("restart-condition", "restart-delay", "restart-max-attempts", "restart-window") else {
@@ -52,18 +52,18 @@ enum ServiceSettings {
   ]
 
   /// Returns the health check that the flags specify, or nil if they specify none.
-  static func healthcheck(_ flags: Flags) throws(Failure) -> GoValue? {
+  static func healthcheck(_ flags: Flags) throws(CLIError) -> GoValue? {
     let isGiven = healthFlags.contains { flags.isSet($0) && !["", "0"].contains(flags.text($0)) }
     var health = GoValue.zero("container.HealthConfig")
     if flags.isOn("no-healthcheck") {
-      if isGiven { throw Failure("--no-healthcheck conflicts with --health-* options") }
+      if isGiven { throw CLIError("--no-healthcheck conflicts with --health-* options") }
       health["Test"] = .strings(["NONE"])
       return health
     }
     guard isGiven else { return nil }
     let command = flags.text("health-cmd")
     if !command.isEmpty { health["Test"] = .strings(["CMD-SHELL", command]) }
-    setHealthSpans(flags, &health)
+    applyHealthTimingFlags(flags, &health)
     if flags.isSet("health-start-interval") {
       health["StartInterval"] = .duration(flags.duration("health-start-interval"))
     }
@@ -71,7 +71,7 @@ enum ServiceSettings {
   }
 
   /// Sets the given durations and retry count in a health check. The start interval is left out, as updates ignore it.
-  static func setHealthSpans(_ flags: Flags, _ health: inout GoValue) {
+  static func applyHealthTimingFlags(_ flags: Flags, _ health: inout GoValue) {
     for (flag, field) in [
       ("health-interval", "Interval"), ("health-timeout", "Timeout"), ("health-start-period", "StartPeriod"),
     ] where flags.isSet(flag) { health[field] = .duration(flags.duration(flag)) }
@@ -79,7 +79,7 @@ enum ServiceSettings {
   }
 
   /// Returns whether any health check flag that `service update` applies is set.
-  static func touchesHealth(_ flags: Flags) -> Bool {
+  static func hasHealthFlags(_ flags: Flags) -> Bool {
     flags.isSet("no-healthcheck") || healthFlags.contains { $0 != "health-start-interval" && flags.isSet($0) }
   }
 
@@ -105,9 +105,9 @@ enum ServiceSettings {
   }
 
   /// Resolves a `config://` credential spec to the config's ID, and adds that config to the container's configs.
-  static func settleCredentialSpec(
+  static func resolveCredentialSpec(
     _ flags: Flags, _ container: inout GoValue, in session: Session
-  ) throws(Failure) {
+  ) throws(CLIError) {
     let name = container["Privileges"]["CredentialSpec"]["Config"].string ?? ""
     guard flags.isSet("credential-spec"), !name.isEmpty else { return }
     let reference = try runtimeConfig(name, in: session)
@@ -117,12 +117,12 @@ enum ServiceSettings {
   }
 
   /// Looks up a config on the engine and returns a runtime reference to it, which mounts no file.
-  static func runtimeConfig(_ name: String, in session: Session) throws(Failure) -> GoValue {
+  static func runtimeConfig(_ name: String, in session: Session) throws(CLIError) -> GoValue {
     var filters = Filters()
     filters.add("name", name)
     let found = try session.engine().get("/configs", filters.query).array ?? []
     guard let object = found.first(where: { $0["Spec"]["Name"].string == name }) else {
-      throw Failure("config not found: \(name)")
+      throw CLIError("config not found: \(name)")
     }
     let id = object["ID"].string ?? ""
     var reference = GoValue.zero("swarm.ConfigReference")
@@ -134,24 +134,24 @@ enum ServiceSettings {
   }
 
   /// Parses `kind=amount` pairs into the generic resources of a request.
-  static func genericResources(_ texts: [String]) throws(Failure) -> GoValue {
+  static func genericResources(_ texts: [String]) throws(CLIError) -> GoValue {
     let type = GoType.structure(engineStructs["swarm.GenericResource"])
     var resources: [GoValue] = []
     for text in texts {
       guard let (kind, amount) = text.cut("=") else { continue }
       let trouble = "invalid generic resource specification: could not parse GenericResource: "
       if amount.contains("=") {
-        throw Failure(trouble + "incorrect term \(text), missing '=' or malformed expression")
+        throw CLIError(trouble + "incorrect term \(text), missing '=' or malformed expression")
       }
-      if let number = Int64(amount), number < 0 { throw Failure(trouble + "cannot ask for negative resource \(kind)") }
+      if let number = Int64(amount), number < 0 { throw CLIError(trouble + "cannot ask for negative resource \(kind)") }
       guard let number = Int64(amount) else {
-        throw Failure(
+        throw CLIError(
           "invalid generic-resource request `\(kind)=\(amount)`, Named Generic Resources is not supported for service"
             + " create or update"
         )
       }
       if number < 0 {
-        throw Failure(
+        throw CLIError(
           "invalid generic resource specification: could not parse GenericResource: cannot ask for negative resource "
             + kind)
       }
@@ -164,7 +164,7 @@ enum ServiceSettings {
   }
 
   /// Parses a `--network` value into an attachment, looking up the network's ID on the engine.
-  static func attachment(_ text: String, in session: Session) throws(Failure) -> GoValue {
+  static func attachment(_ text: String, in session: Session) throws(CLIError) -> GoValue {
     let value: NetworkValue
     do throws(FlagTrouble) { value = try NetworkValue(text) } catch { throw error.failure }
     var attachment = GoValue.zero("swarm.NetworkAttachmentConfig")
@@ -174,12 +174,12 @@ enum ServiceSettings {
     return attachment
   }
 
-  static func networkID(_ name: String, in session: Session) throws(Failure) -> String {
+  static func networkID(_ name: String, in session: Session) throws(CLIError) -> String {
     try session.engine().get("/networks/\(pathEscaped(name))", ["scope": "swarm"])["Id"].string ?? ""
   }
 
   /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
-  static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(Failure) -> [GoValue] {
+  static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(CLIError) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for text in texts {
       do throws(FlagTrouble) { values.append(try FileReferenceValue(text, kind: kind)) } catch { throw error.failure }
@@ -190,10 +190,10 @@ enum ServiceSettings {
   /// Looks up the IDs of secrets or configs and returns references to them.
   static func resolve(
     _ values: [FileReferenceValue], kind: String, in session: Session
-  ) throws(Failure) -> [GoValue] {
+  ) throws(CLIError) -> [GoValue] {
     if values.isEmpty { return [] }
     for (place, value) in values.enumerated() where values[..<place].contains(where: { $0.target == value.target }) {
-      throw Failure("duplicate \(kind) target for \(value.source) not allowed")
+      throw CLIError("duplicate \(kind) target for \(value.source) not allowed")
     }
     let isSecret = kind == "secret"
     var filters = Filters()
@@ -202,7 +202,7 @@ enum ServiceSettings {
     var references: [GoValue] = []
     for value in values {
       guard let object = found.first(where: { $0["Spec"]["Name"].string == value.source }) else {
-        throw Failure("\(kind) not found: \(value.source)")
+        throw CLIError("\(kind) not found: \(value.source)")
       }
       var reference = GoValue.zero(isSecret ? "swarm.SecretReference" : "swarm.ConfigReference")
       reference["File"]["Name"] = .string(value.target)

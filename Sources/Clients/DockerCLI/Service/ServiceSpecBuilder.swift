@@ -11,7 +11,7 @@ struct ServiceSpecBuilder {
   let arguments: [String]
 
   /// Returns the service spec, looking up network IDs on the engine.
-  func spec() throws(Failure) -> GoValue {
+  func spec() throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ServiceSpec")
     spec["Name"] = .string(flags.text("name"))
     spec["Labels"] = .strings(flags.map("label"))
@@ -20,7 +20,7 @@ struct ServiceSpecBuilder {
     task["ContainerSpec"] = try container()
     task["Resources"]["Limits"] = limits()
     task["Resources"]["Reservations"] = try reservations()
-    if let policy = ServiceSettings.restartPolicy(flags, over: nil) { task["RestartPolicy"] = policy }
+    if let policy = ServiceSpecParts.restartPolicy(flags, over: nil) { task["RestartPolicy"] = policy }
     task["Placement"] = placement()
     task["Networks"] = try networks()
     if flags.isSet("log-driver"), !flags.text("log-driver").isEmpty {
@@ -28,9 +28,9 @@ struct ServiceSpecBuilder {
       task["LogDriver"]["Options"] = .strings(flags.map("log-opt"))
     }
     spec["TaskTemplate"] = task
-    let changes = ["update", "rollback"].map { ServiceSettings.updateConfig(flags, prefix: $0, over: nil) }
+    let changes = ["update", "rollback"].map { ServiceSpecParts.updateConfig(flags, prefix: $0, over: nil) }
     if flags.text("mode").hasSuffix("-job"), changes.contains(where: { $0 != nil }) {
-      throw Failure("update and rollback configuration is not supported for jobs")
+      throw CLIError("update and rollback configuration is not supported for jobs")
     }
     if let config = changes[0] { spec["UpdateConfig"] = config }
     if let config = changes[1] { spec["RollbackConfig"] = config }
@@ -41,13 +41,13 @@ struct ServiceSpecBuilder {
     return spec
   }
 
-  private func mode() throws(Failure) -> GoValue {
+  private func mode() throws(CLIError) -> GoValue {
     var mode = GoValue.zero("swarm.ServiceMode")
     let replicas: GoValue? = flags.isSet("replicas") ? .uint(flags.uint("replicas")) : nil
     let concurrent: GoValue? = flags.isSet("max-concurrent") ? .uint(flags.uint("max-concurrent")) : nil
     let word = flags.text("mode")
-    func refuse(_ isGiven: Bool, _ flag: String, _ modes: String) throws(Failure) {
-      if isGiven { throw Failure("\(flag) can only be used with \(modes) mode") }
+    func refuse(_ isGiven: Bool, _ flag: String, _ modes: String) throws(CLIError) {
+      if isGiven { throw CLIError("\(flag) can only be used with \(modes) mode") }
     }
     switch word {
     case "global", "global-job":
@@ -64,12 +64,12 @@ struct ServiceSpecBuilder {
       mode["ReplicatedJob"] = .zero("swarm.ReplicatedJob")
       if let count = concurrent ?? replicas { mode["ReplicatedJob"]["MaxConcurrent"] = count }
       if let replicas { mode["ReplicatedJob"]["TotalCompletions"] = replicas }
-    default: throw Failure("Unknown mode: \(word), only replicated and global supported")
+    default: throw CLIError("Unknown mode: \(word), only replicated and global supported")
     }
     return mode
   }
 
-  private func container() throws(Failure) -> GoValue {
+  private func container() throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
     func list(_ field: String, _ texts: [String]) { spec[field] = .strings(texts.isEmpty ? nil : texts) }
     spec["Image"] = .string(image)
@@ -93,10 +93,10 @@ struct ServiceSpecBuilder {
     spec["DNSConfig"]["Options"] = .strings(flags.list("dns-option"))
     list("Hosts", flags.list("host").compactMap(hostAddress).map { "\($0.address) \($0.name)" })
     if flags.isSet("stop-grace-period") { spec["StopGracePeriod"] = .duration(flags.duration("stop-grace-period")) }
-    if let health = try ServiceSettings.healthcheck(flags) { spec["Healthcheck"] = health }
+    if let health = try ServiceSpecParts.healthcheck(flags) { spec["Healthcheck"] = health }
     spec["Isolation"] = .string(flags.text("isolation"))
     spec["Sysctls"] = .strings(flags.map("sysctl"))
-    let capabilities = settledCapabilities(add: flags.list("cap-add"), drop: flags.list("cap-drop"))
+    let capabilities = effectiveCapabilities(add: flags.list("cap-add"), drop: flags.list("cap-drop"))
     list("CapabilityAdd", capabilities.add)
     list("CapabilityDrop", capabilities.drop)
     let limits = flags.list("ulimit").compactMap { try? parsedUlimit($0) }
@@ -105,12 +105,12 @@ struct ServiceSpecBuilder {
       limits.sorted { ($0["Name"].string ?? "") < ($1["Name"].string ?? "") })
     spec["OomScoreAdj"] = .int(flags.int("oom-score-adj"))
     spec["Init"] = .bool(flags.isOn("init"))
-    if let credential = ServiceSettings.credentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
+    if let credential = ServiceSpecParts.credentialSpec(flags) { spec["Privileges"]["CredentialSpec"] = credential }
     return spec
   }
 
   /// Returns the environment variables in order. A later value for a name replaces the earlier one and goes last.
-  private func environment() throws(Failure) -> [String] {
+  private func environment() throws(CLIError) -> [String] {
     let given = try Environment.variables(files: flags.list("env-file"), flags: flags.list("env"), in: session.host)
     var result: [String] = []
     for variable in given {
@@ -129,26 +129,26 @@ struct ServiceSpecBuilder {
     return limits
   }
 
-  private func reservations() throws(Failure) -> GoValue {
+  private func reservations() throws(CLIError) -> GoValue {
     var reservations = GoValue.zero("swarm.Resources")
     reservations["NanoCPUs"] = .int((try? parsedCPUs(flags.text("reserve-cpu"))) ?? 0)
     reservations["MemoryBytes"] = .int(flags.size("reserve-memory"))
-    reservations["GenericResources"] = try ServiceSettings.genericResources(flags.list("generic-resource"))
+    reservations["GenericResources"] = try ServiceSpecParts.genericResources(flags.list("generic-resource"))
     return reservations
   }
 
   private func placement() -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
     placement["Constraints"] = .strings(flags.list("constraint"))
-    placement["Preferences"] = ServiceSettings.preferences(flags.list("placement-pref"))
+    placement["Preferences"] = ServiceSpecParts.preferences(flags.list("placement-pref"))
     placement["MaxReplicas"] = .uint(flags.uint("replicas-max-per-node"))
     return placement
   }
 
-  private func networks() throws(Failure) -> GoValue {
+  private func networks() throws(CLIError) -> GoValue {
     var attachments: [GoValue] = []
     for text in flags.list("network") {
-      attachments.append(try ServiceSettings.attachment(text, in: session))
+      attachments.append(try ServiceSpecParts.attachment(text, in: session))
     }
     attachments.sort { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") }
     return .slice(.structure(engineStructs["swarm.NetworkAttachmentConfig"]), attachments)

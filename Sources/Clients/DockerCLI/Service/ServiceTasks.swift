@@ -10,7 +10,7 @@ enum ServiceTasks {
       SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var byID = Filters()
     var byName = Filters()
@@ -21,19 +21,19 @@ enum ServiceTasks {
     let found = try engine.get("/services", byID.query).array ?? []
     let named = try engine.get("/services", byName.query).array ?? []
     var filters = call.flags.filters()
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for name in call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         if let id = try lookUp(name, byID: found, byName: named) {
           filters.add("service", id)
         } else {
-          failures.note(Failure("no such service: \(name)"))
+          failures.record(CLIError("no such service: \(name)"))
         }
       } catch {
-        failures.note(error)
+        failures.record(error)
       }
     }
-    if !filters.contains("service") { return try failures.raise() }
+    if !filters.contains("service") { return try failures.throwIfAny() }
     if filters.contains("node") {
       let nodes = filters.values("node")
       filters.remove("node")
@@ -42,15 +42,15 @@ enum ServiceTasks {
     let tasks = try engine.get("/tasks", filters.query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc") && !call.flags.isOn("quiet")
     try TaskListing(call, isTruncated: isTruncated).print(tasks)
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
   /// Finds a service's ID by full ID, then by name, then by ID prefix. Returns nil if nothing matches.
-  private static func lookUp(_ name: String, byID: [JSON], byName: [JSON]) throws(Failure) -> String? {
+  private static func lookUp(_ name: String, byID: [JSON], byName: [JSON]) throws(CLIError) -> String? {
     if let exact = byID.first(where: { $0["ID"].string == name }) { return exact["ID"].string }
     if let exact = byName.first(where: { $0["Spec"]["Name"].string == name }) { return exact["ID"].string }
     let prefixed = byID.filter { ($0["ID"].string ?? "").hasPrefix(name) }
-    if prefixed.count > 1 { throw Failure("multiple services found with provided prefix: \(name)") }
+    if prefixed.count > 1 { throw CLIError("multiple services found with provided prefix: \(name)") }
     return prefixed.first?["ID"].string
   }
 }

@@ -9,7 +9,7 @@ enum ServiceUpdate {
     use: "update [OPTIONS] SERVICE", short: "Update a service", arity: .exactly(1),
     options: ServiceOptions.update + ServiceOptions.shared(statesDefaults: false), run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let (flags, session) = (call.flags, call.session)
     let engine = session.engine()
     let name = call.arguments[0]
@@ -18,11 +18,11 @@ enum ServiceUpdate {
     var query = Query()
     if flags.isOn("rollback") {
       if flags.names.contains(where: { !["rollback", "detach", "quiet"].contains($0) }) {
-        throw Failure("other flags may not be combined with --rollback")
+        throw CLIError("other flags may not be combined with --rollback")
       }
       query["rollback"] = "previous"
     }
-    var change = ServiceChange(flags: flags, session: session)
+    var change = ServiceSpecUpdater(flags: flags, session: session)
     try change.apply(to: &service["Spec"])
     var headers: [HTTPHeader] = []
     if flags.isOn("with-registry-auth") {
@@ -47,7 +47,7 @@ enum ServiceUpdate {
   @discardableResult
   static func send(
     _ service: GoValue, to engine: DaemonClient, _ query: Query = Query(), headers: [HTTPHeader] = []
-  ) throws(Failure) -> JSON {
+  ) throws(CLIError) -> JSON {
     var query = query
     query["version"] = String(service["Version"]["Index"].integer ?? 0)
     return try engine.post(

@@ -11,7 +11,7 @@ enum StackConfig {
       StackDeploy.composeFile,
       Option("skip-interpolation", nil, .bool, "Skip interpolation and output only merged config"),
     ],
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let file = try ComposeFile(
         call.flags.list("compose-file"), in: call.session, interpolates: !call.flags.isOn("skip-interpolation"),
         explains: false)
@@ -20,7 +20,7 @@ enum StackConfig {
 
   private static func document(_ file: ComposeFile) -> JSON {
     func section(_ entries: Table<String, JSON>, _ record: ComposeRecord) -> JSON {
-      YAMLWriter.map(entries.map { .init($0.key, written($0.value, .record(record))) })
+      YAMLWriter.map(entries.map { .init($0.key, canonicalValue($0.value, .record(record))) })
     }
     var fields: [JSON.Field] = [
       .init("version", .string(file.version)), .init("services", section(file.services, ComposeSchema.service)),
@@ -32,25 +32,25 @@ enum StackConfig {
   }
 
   /// Returns a value as Docker prints it: keys in schema order, with empty values omitted.
-  private static func written(_ value: JSON, _ shape: ComposeShape) -> JSON {
+  private static func canonicalValue(_ value: JSON, _ shape: ComposeValueType) -> JSON {
     switch shape {
     case .text, .truth, .signed, .unsigned, .command, .test, .textOrTexts, .exposed, .hosts, .external: return value
     case .fraction: return .double(Double(Float(value.double ?? 0).description) ?? 0)
     case .duration: return .string(Duration.nanoseconds(value.int ?? 0).description)
     case .size: return .string(value.text)
     case .labels, .variables, .options, .ulimits: return YAMLWriter.map(value.fields ?? [])
-    case .ports: return written(value, .list(.record(ComposeSchema.port)))
-    case .mounts: return written(value, .list(.record(ComposeSchema.mount)))
-    case .references: return written(value, .list(.record(ComposeSchema.reference)))
-    case .build: return written(value, .record(ComposeSchema.build))
+    case .ports: return canonicalValue(value, .list(.record(ComposeSchema.port)))
+    case .mounts: return canonicalValue(value, .list(.record(ComposeSchema.mount)))
+    case .references: return canonicalValue(value, .list(.record(ComposeSchema.reference)))
+    case .build: return canonicalValue(value, .record(ComposeSchema.build))
     case .attachments:
       return YAMLWriter.map(
-        (value.fields ?? []).map { .init($0.key, written($0.value, .record(ComposeSchema.attachment))) })
-    case .list(let element): return .array((value.array ?? []).map { written($0, element) })
+        (value.fields ?? []).map { .init($0.key, canonicalValue($0.value, .record(ComposeSchema.attachment))) })
+    case .list(let element): return .array((value.array ?? []).map { canonicalValue($0, element) })
     case .record(let record):
       if value.isNull { return value }
       let fields = record.fields.compactMap { field -> JSON.Field? in
-        guard let held = value[field: field.key].map({ written($0, field.shape) }) else { return nil }
+        guard let held = value[field: field.key].map({ canonicalValue($0, field.shape) }) else { return nil }
         return held.isZero && field.keeping != .always ? nil : .init(field.key, held)
       }
       return .object(fields + inOrder(record.extensions(of: value)))
@@ -58,6 +58,6 @@ enum StackConfig {
   }
 
   private static func inOrder(_ fields: [JSON.Field]) -> [JSON.Field] {
-    YAMLWriter.inOrder(.object(fields)).fields ?? []
+    YAMLWriter.withSortedKeys(.object(fields)).fields ?? []
   }
 }

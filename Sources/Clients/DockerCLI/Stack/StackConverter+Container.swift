@@ -4,7 +4,7 @@ import SimBase
 /// Conversion of a service's container spec.
 extension StackConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
-  func container(_ service: JSON) throws(Failure) -> GoValue {
+  func container(_ service: JSON) throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
     func text(_ key: String, _ field: String) { spec[field] = .string(service[key].string ?? "") }
     func truth(_ key: String, _ field: String) { spec[field] = .bool(service[key].bool ?? false) }
@@ -31,7 +31,7 @@ extension StackConverter {
     }
     text("isolation", "Isolation")
     spec["Sysctls"] = .strings(service["sysctls"].textTable)
-    let capabilities = settledCapabilities(
+    let capabilities = effectiveCapabilities(
       add: service["cap_add"].texts, drop: service["cap_drop"].texts)
     spec["CapabilityAdd"] = optional(capabilities.add)
     spec["CapabilityDrop"] = optional(capabilities.drop)
@@ -39,7 +39,7 @@ extension StackConverter {
     spec["Secrets"] = list(try references(service["secrets"], kind: "secret", file.secrets), kind: "secret")
     var configs = try references(service["configs"], kind: "config", file.configs)
     if let key = service["credential_spec"]["config"].string {
-      configs.append(try ServiceSettings.runtimeConfig(try name(of: key, kind: "config", file.configs), in: session))
+      configs.append(try ServiceSpecParts.runtimeConfig(try name(of: key, kind: "config", file.configs), in: session))
     }
     spec["Configs"] = list(configs, kind: "config")
     return spec
@@ -50,18 +50,18 @@ extension StackConverter {
   }
 
   /// Converts a `credential_spec` into `swarm.Privileges`. A config is referred to by its ID.
-  func privileges(_ json: JSON, configs: [GoValue]) throws(Failure) -> GoValue {
+  func privileges(_ json: JSON, configs: [GoValue]) throws(CLIError) -> GoValue {
     var privileges = GoValue.zero("swarm.Privileges")
     let given = ["Config", "File", "Registry"].filter { !json.field($0).isNull }
     guard let last = given.last, var value = json.field(last).string else { return privileges }
     if given.count > 1 {
       let others = given.dropLast().map(\.goQuoted).joined(separator: ", ") + (given.count > 2 ? "," : "")
-      throw Failure("invalid credential spec: cannot specify both \(others) and \(last.goQuoted)")
+      throw CLIError("invalid credential spec: cannot specify both \(others) and \(last.goQuoted)")
     }
     if last == "Config" {
       guard let config = configs.first(where: { [value, namespace.scoped(value)].contains($0["ConfigName"].string) })
       else {
-        throw Failure("invalid credential spec: spec specifies config \(value), but no such config can be found")
+        throw CLIError("invalid credential spec: spec specifies config \(value), but no such config can be found")
       }
       value = config["ConfigID"].string ?? ""
     }
@@ -69,11 +69,11 @@ extension StackConverter {
     return privileges
   }
 
-  func healthcheck(_ json: JSON) throws(Failure) -> GoValue? {
+  func healthcheck(_ json: JSON) throws(CLIError) -> GoValue? {
     if json.isNull { return nil }
     var health = GoValue.zero("container.HealthConfig")
     if json["disable"].bool == true {
-      if !json["test"].isZero { throw Failure("test and disable can't be set at the same time") }
+      if !json["test"].isZero { throw CLIError("test and disable can't be set at the same time") }
       health["Test"] = .strings(["NONE"])
       return health
     }
@@ -102,7 +102,7 @@ extension StackConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> [GoValue] {
+  private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(CLIError) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""
@@ -113,17 +113,17 @@ extension StackConverter {
       value.mode = entry["mode"].int.map { UInt64(clamping: $0) } ?? 0o444
       values.append(value)
     }
-    return try ServiceSettings.resolve(values, kind: kind, in: session)
+    return try ServiceSpecParts.resolve(values, kind: kind, in: session)
   }
 
-  private func name(of key: String, kind: String, _ declared: Table<String, JSON>) throws(Failure) -> String {
-    guard let object = declared[key] else { throw Failure("undefined \(kind) \(key.goQuoted)") }
+  private func name(of key: String, kind: String, _ declared: Table<String, JSON>) throws(CLIError) -> String {
+    guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
     return namespace.name(of: object, key)
   }
 
   private func list(_ references: [GoValue], kind: String) -> GoValue {
-    let name = prettyWord(kind) + "Name"
-    return ServiceSettings.referenceList(
+    let name = capitalizedWord(kind) + "Name"
+    return ServiceSpecParts.referenceList(
       references.sorted { ($0[name].string ?? "") < ($1[name].string ?? "") }, kind: kind)
   }
 }

@@ -4,17 +4,17 @@ import SimBase
 /// Conversion of a service's mounts.
 extension StackConverter {
   /// For each mount type, the options that are incompatible with it, in the order in which Docker checks them.
-  private static let foreignOptions = [
+  private static let incompatibleOptions = [
     "volume": ["tmpfs", "bind"], "bind": ["volume", "tmpfs"], "tmpfs": ["bind", "volume"],
     "npipe": ["volume", "tmpfs"],
     "image": ["volume", "bind", "tmpfs"], "cluster": ["tmpfs", "bind", "volume"],
   ]
 
-  func mount(_ json: JSON) throws(Failure) -> GoValue {
+  func mount(_ json: JSON) throws(CLIError) -> GoValue {
     let type = json["type"].string ?? "volume"
     try check(json, as: type)
     var mount = GoValue.zero("mount.Mount")
-    for key in ["type", "source", "target", "consistency"] { mount[prettyWord(key)] = .string(json[key].string ?? "") }
+    for key in ["type", "source", "target", "consistency"] { mount[capitalizedWord(key)] = .string(json[key].string ?? "") }
     mount["ReadOnly"] = .bool(json["read_only"].bool ?? false)
     if !json["bind"].isNull { mount["BindOptions"]["Propagation"] = .string(json["bind"]["propagation"].string ?? "") }
     if !json["tmpfs"].isNull { mount["TmpfsOptions"]["SizeBytes"] = .int(json["tmpfs"]["size"].int ?? 0) }
@@ -23,20 +23,20 @@ extension StackConverter {
     else {
       return mount
     }
-    guard let declared = file.volumes[source] else { throw Failure("undefined volume \(source.goQuoted)") }
+    guard let declared = file.volumes[source] else { throw CLIError("undefined volume \(source.goQuoted)") }
     mount["Source"] = .string(namespace.name(of: declared, source))
     if type == "volume" { mount["VolumeOptions"] = volumeOptions(json["volume"], of: declared) }
     return mount
   }
 
-  private func check(_ json: JSON, as type: String) throws(Failure) {
-    guard let foreign = Self.foreignOptions[type] else {
-      throw Failure("volume type must be volume, bind, tmpfs, npipe, or cluster")
+  private func check(_ json: JSON, as type: String) throws(CLIError) {
+    guard let foreign = Self.incompatibleOptions[type] else {
+      throw CLIError("volume type must be volume, bind, tmpfs, npipe, or cluster")
     }
     if type != "volume", json["source"].isNull != (type == "tmpfs") {
-      throw Failure("invalid \(type) source, source \(type == "tmpfs" ? "must" : "cannot") be empty")
+      throw CLIError("invalid \(type) source, source \(type == "tmpfs" ? "must" : "cannot") be empty")
     }
-    for key in foreign where !json[key].isNull { throw Failure("\(key) options are incompatible with type \(type)") }
+    for key in foreign where !json[key].isNull { throw CLIError("\(key) options are incompatible with type \(type)") }
   }
 
   private func volumeOptions(_ json: JSON, of declared: JSON) -> GoValue {

@@ -11,7 +11,7 @@ struct StackConverter {
   let session: Session
 
   /// Returns the `swarm.ServiceSpec` for a service.
-  func service(_ name: String, _ service: JSON) throws(Failure) -> GoValue {
+  func serviceSpec(_ name: String, _ service: JSON) throws(CLIError) -> GoValue {
     let deploy = service["deploy"]
     var spec = GoValue.zero("swarm.ServiceSpec")
     var labels = namespace.labels(deploy["labels"])
@@ -44,13 +44,13 @@ struct StackConverter {
     return spec
   }
 
-  private func mode(_ deploy: JSON) throws(Failure) -> GoValue {
+  private func mode(_ deploy: JSON) throws(CLIError) -> GoValue {
     var mode = GoValue.zero("swarm.ServiceMode")
     let replicas = deploy["replicas"].int.map { GoValue.uint(UInt64(clamping: $0)) }
     let word = deploy["mode"].string ?? ""
     switch word {
     case "global", "global-job":
-      if replicas != nil { throw Failure("replicas can only be used with replicated or replicated-job mode") }
+      if replicas != nil { throw CLIError("replicas can only be used with replicated or replicated-job mode") }
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
         word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
     case "replicated-job":
@@ -62,16 +62,16 @@ struct StackConverter {
     case "", "replicated":
       mode["Replicated"] = .zero("swarm.ReplicatedService")
       if let replicas { mode["Replicated"]["Replicas"] = replicas }
-    default: throw Failure("Unknown mode: \(word)")
+    default: throw CLIError("Unknown mode: \(word)")
     }
     return mode
   }
 
   func duration(_ json: JSON) -> Duration? { json.int.map { .nanoseconds($0) } }
 
-  private func resources(_ json: JSON) throws(Failure) -> GoValue {
+  private func resources(_ json: JSON) throws(CLIError) -> GoValue {
     var resources = GoValue.zero("swarm.ResourceRequirements")
-    func amounts(_ json: JSON, _ type: String) throws(Failure) -> GoValue {
+    func amounts(_ json: JSON, _ type: String) throws(CLIError) -> GoValue {
       var value = GoValue.zero(type)
       do throws(FlagTrouble) {
         if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parsedCPUs(cpus)) }
@@ -96,7 +96,7 @@ struct StackConverter {
     return resources
   }
 
-  private func restartPolicy(_ service: JSON) throws(Failure) -> GoValue? {
+  private func restartPolicy(_ service: JSON) throws(CLIError) -> GoValue? {
     let json = service["deploy"]["restart_policy"]
     var policy = GoValue.zero("swarm.RestartPolicy")
     if !json.isNull {
@@ -114,7 +114,7 @@ struct StackConverter {
     case "on-failure":
       policy["Condition"] = "on-failure"
       policy["MaxAttempts"] = .uint(UInt64(clamping: plain["MaximumRetryCount"].integer ?? 0))
-    default: throw Failure("unknown restart policy: \(restart)")
+    default: throw CLIError("unknown restart policy: \(restart)")
     }
     return policy
   }
@@ -122,7 +122,7 @@ struct StackConverter {
   private func placement(_ json: JSON) -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
     placement["Constraints"] = .strings(json["constraints"].texts)
-    placement["Preferences"] = ServiceSettings.preferences(
+    placement["Preferences"] = ServiceSpecParts.preferences(
       (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
     return placement
@@ -140,14 +140,14 @@ struct StackConverter {
     return config
   }
 
-  private func networks(_ service: String, _ json: JSON) throws(Failure) -> GoValue {
+  private func networks(_ service: String, _ json: JSON) throws(CLIError) -> GoValue {
     var wanted = json.fields ?? []
     if wanted.isEmpty { wanted = [.init("default", .null)] }
     let type = GoType.structure(engineStructs["swarm.NetworkAttachmentConfig"])
     var attachments: [GoValue] = []
     for network in wanted {
       let declared = file.networks[network.key]
-      if declared == nil, network.key != "default" { throw Failure("undefined network \(network.key.goQuoted)") }
+      if declared == nil, network.key != "default" { throw CLIError("undefined network \(network.key.goQuoted)") }
       let target = namespace.name(of: declared, network.key)
       var aliases = network.value["aliases"].texts
       if Self.isUserDefined(network: target) { aliases.append(service) }

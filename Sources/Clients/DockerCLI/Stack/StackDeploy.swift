@@ -23,15 +23,15 @@ enum StackDeploy {
       SharedOptions.quietProgress,
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let namespace = try StackNamespace(call.arguments[0])
     let file = try ComposeFile(call.flags.list("compose-file"), in: session)
-    for warning in file.unheeded.warnings { session.warn(warning) }
+    for warning in file.unsupportedKeys.warnings { session.warn(warning) }
     try file.checkImages()
     let policy = call.flags.text("resolve-image")
     guard ["always", "changed", "never"].contains(policy) else {
-      throw Failure("Invalid option \(policy) for flag --resolve-image")
+      throw CLIError("Invalid option \(policy) for flag --resolve-image")
     }
     if !call.flags.isSet("detach") {
       session.warn(
@@ -40,31 +40,31 @@ enum StackDeploy {
     }
     let engine = session.engine()
     guard try engine.get("/info")["Swarm"]["ControlAvailable"].bool == true else {
-      throw Failure(
+      throw CLIError(
         "this node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to"
           + " swarm and try again")
     }
     if call.flags.isOn("prune") { try prune(namespace, file, session) }
     let deployment = StackDeployment(namespace: namespace, file: file, session: session, call: call)
     try deployment.checkExternalNetworks()
-    try deployment.makeNetworks()
-    try deployment.makeObjects("secret", file.secrets)
-    try deployment.makeObjects("config", file.configs)
-    let services = try deployment.makeServices()
+    try deployment.createNetworks()
+    try deployment.deploySecretsOrConfigs("secret", file.secrets)
+    try deployment.deploySecretsOrConfigs("config", file.configs)
+    let services = try deployment.deployServices()
     if call.flags.isOn("detach") { return }
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for id in services {
-      do throws(Failure) {
+      do throws(CLIError) {
         var progress = ServiceProgress(of: id, in: session, isQuiet: call.flags.isOn("quiet"))
         try progress.wait()
       } catch {
-        failures.note(Failure("\(id): \(error.message)"))
+        failures.record(CLIError("\(id): \(error.message)"))
       }
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
-  private static func prune(_ namespace: StackNamespace, _ file: ComposeFile, _ session: Session) throws(Failure) {
+  private static func prune(_ namespace: StackNamespace, _ file: ComposeFile, _ session: Session) throws(CLIError) {
     let services = try session.engine().get("/services", namespace.filters.query).array ?? []
     let gone = services.filter { !file.services.contains(namespace.descoped($0["Spec"]["Name"].string ?? "")) }
     _ = StackRemove.removeServices(gone, session)
@@ -91,29 +91,29 @@ private struct StackDeployment {
     return names.sorted()
   }
 
-  func checkExternalNetworks() throws(Failure) {
+  func checkExternalNetworks() throws(CLIError) {
     for name in usedNetworks {
       let full = namespace.name(of: file.networks[name], name)
       guard file.networks[name]?["external"].bool == true, StackConverter.isUserDefined(network: full) else { continue }
       let network: JSON
-      do throws(Failure) {
+      do throws(CLIError) {
         network = try engine.get("/networks/\(pathEscaped(full))")
       } catch {
         if !error.isNotFound { throw error }
-        throw Failure(
+        throw CLIError(
           "network \(full.goQuoted) is declared as external, but could not be found. You need to create a swarm-scoped"
             + " network before the stack is deployed")
       }
       let scope = network["Scope"].string ?? ""
       if scope != "swarm" {
-        throw Failure(
+        throw CLIError(
           "network \(full.goQuoted) is declared as external, but it is not in the right scope: \(scope.goQuoted)"
             + " instead of \"swarm\"")
       }
     }
   }
 
-  func makeNetworks() throws(Failure) {
+  func createNetworks() throws(CLIError) {
     var existing = (try engine.get("/networks", namespace.filters.query).array ?? []).map { $0["Name"].string }
     for name in usedNetworks {
       // An undeclared network is created anyway; the service that names it is rejected later.
@@ -123,10 +123,10 @@ private struct StackDeployment {
       if existing.contains(full) { continue }
       existing.append(full)
       session.print("Creating network \(full)")
-      do throws(Failure) {
+      do throws(CLIError) {
         try engine.post("/networks/create", body: network(json, named: full))
       } catch {
-        throw Failure("failed to create network \(full): \(error.message)")
+        throw CLIError("failed to create network \(full): \(error.message)")
       }
     }
   }
@@ -158,7 +158,7 @@ private struct StackDeployment {
   }
 
   /// Creates the stack's secrets or configs, or updates those that exist. All files are read first.
-  func makeObjects(_ kind: String, _ objects: Table<String, JSON>) throws(Failure) {
+  func deploySecretsOrConfigs(_ kind: String, _ objects: Table<String, JSON>) throws(CLIError) {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
       if json["external"].bool == true { continue }
@@ -175,38 +175,38 @@ private struct StackDeployment {
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
       specs.append((full, spec))
     }
-    for (name, spec) in specs { try send(kind, name, spec) }
+    for (name, spec) in specs { try createOrUpdate(kind, name, spec) }
   }
 
-  private func send(_ kind: String, _ name: String, _ spec: GoValue) throws(Failure) {
+  private func createOrUpdate(_ kind: String, _ name: String, _ spec: GoValue) throws(CLIError) {
     var known: JSON?
-    do throws(Failure) { known = try engine.get("/\(kind)s/\(pathEscaped(name))") } catch  where error.isNotFound {
+    do throws(CLIError) { known = try engine.get("/\(kind)s/\(pathEscaped(name))") } catch  where error.isNotFound {
       known = nil
     }
     if let known {
       let version = String(known["Version"]["Index"].int ?? 0)
-      do throws(Failure) {
+      do throws(CLIError) {
         try engine.post("/\(kind)s/\(known["ID"].string ?? "")/update", ["version": version], body: spec.json)
       } catch {
-        throw Failure("failed to update \(kind) \(name): \(error.message)")
+        throw CLIError("failed to update \(kind) \(name): \(error.message)")
       }
       return
     }
     session.print("Creating \(kind) \(name)")
-    do throws(Failure) {
+    do throws(CLIError) {
       try engine.post("/\(kind)s/create", body: spec.json)
     } catch {
-      throw Failure("failed to create \(kind) \(name): \(error.message)")
+      throw CLIError("failed to create \(kind) \(name): \(error.message)")
     }
   }
 
   /// Creates or updates the stack's services and returns their IDs.
-  func makeServices() throws(Failure) -> [String] {
+  func deployServices() throws(CLIError) -> [String] {
     let converter = StackConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
     for (name, service) in file.services {
-      do throws(Failure) { specs.append((name, try converter.service(name, service))) } catch {
-        throw Failure("service \(name): \(error.message)")
+      do throws(CLIError) { specs.append((name, try converter.serviceSpec(name, service))) } catch {
+        throw CLIError("service \(name): \(error.message)")
       }
     }
     let existing = try engine.get("/services", namespace.filters.query).array ?? []
@@ -224,10 +224,10 @@ private struct StackDeployment {
         let asksRegistry = call.flags.text("resolve-image") != "never"
         _ = ImageResolver.resolve(
           &spec["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
-        do throws(Failure) {
+        do throws(CLIError) {
           ids.append(try engine.post("/services/create", body: spec.json, headers: headers(login))["ID"].string ?? "")
         } catch {
-          throw Failure("failed to create service \(full): \(error.message)")
+          throw CLIError("failed to create service \(full): \(error.message)")
         }
       }
     }
@@ -236,7 +236,7 @@ private struct StackDeployment {
 
   private func headers(_ login: String?) -> [HTTPHeader] { login.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? [] }
 
-  private func update(_ old: JSON, with spec: GoValue, _ login: String?) throws(Failure) -> String {
+  private func update(_ old: JSON, with spec: GoValue, _ login: String?) throws(CLIError) -> String {
     var service = GoValue(old, as: "swarm.Service")
     let id = service["ID"].string ?? ""
     let name = spec["Name"].string ?? ""
@@ -255,12 +255,12 @@ private struct StackDeployment {
     service["Spec"]["TaskTemplate"]["ForceUpdate"] = forced
     let warning = ImageResolver.resolve(
       &service["Spec"]["TaskTemplate"], asksRegistry: asksRegistry, authorization: login, engine)
-    do throws(Failure) {
+    do throws(CLIError) {
       let answer = try ServiceUpdate.send(service, to: engine, headers: headers(login))
       for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
       if let warning { session.warn(warning) }
     } catch {
-      throw Failure("failed to update service \(name): \(error.message)")
+      throw CLIError("failed to update service \(name): \(error.message)")
     }
     return id
   }

@@ -21,8 +21,8 @@ struct StackNamespace {
   static let imageLabel = "com.docker.stack.image"
 
   /// Throws if the name consists only of whitespace and quotes.
-  init(_ name: String) throws(Failure) {
-    if name.trimmed().allSatisfy({ "'\" ".contains($0) }) { throw Failure("invalid stack name: \(name.goQuoted)") }
+  init(_ name: String) throws(CLIError) {
+    if name.trimmed().allSatisfy({ "'\" ".contains($0) }) { throw CLIError("invalid stack name: \(name.goQuoted)") }
     self.name = name
   }
 

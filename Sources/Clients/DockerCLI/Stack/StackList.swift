@@ -12,7 +12,7 @@ enum StackList {
   private static let listing = Listing(
     headers: [("Name", "NAME"), ("Services", "SERVICES")], table: "{{.Name}}\t{{.Services}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let filters = Filters(("label", StackNamespace.label))
     var counts = Table<String, Int>()
     for service in try call.session.engine().get("/services", filters.query).array ?? [] {

@@ -11,9 +11,9 @@ enum StackRemove {
     arity: .atLeast(1),
     options: [Option("detach", "d", .bool, default: "true", "Do not wait for stack removal")], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
-    var failures = Failures()
+    var failures = CLIErrorCollector()
     for name in call.arguments {
       let namespace = try StackNamespace(name)
       let query = namespace.filters.query
@@ -37,12 +37,12 @@ enum StackRemove {
         if !remove("network", id, network["Name"].string ?? "", call.session) { removedAll = false }
       }
       if !removedAll {
-        failures.note(Failure("failed to remove some resources from stack: \(name)"))
+        failures.record(CLIError("failed to remove some resources from stack: \(name)"))
       } else if !call.flags.isOn("detach") {
         try wait(for: namespace, call.session)
       }
     }
-    try failures.raise()
+    try failures.throwIfAny()
   }
 
   /// Removes services in name order. Returns whether all of them were removed.
@@ -58,7 +58,7 @@ enum StackRemove {
 
   private static func remove(_ kind: String, _ id: String, _ name: String, _ session: Session) -> Bool {
     session.print("Removing \(kind) \(name)")
-    do throws(Failure) {
+    do throws(CLIError) {
       try session.engine().delete("/\(kind)s/\(id)")
       return true
     } catch {
@@ -68,7 +68,7 @@ enum StackRemove {
   }
 
   /// Waits until the stack's tasks have ended.
-  private static func wait(for namespace: StackNamespace, _ session: Session) throws(Failure) {
+  private static func wait(for namespace: StackNamespace, _ session: Session) throws(CLIError) {
     let engine = session.engine()
     while !session.host.isInterrupted {
       let tasks = try engine.get("/tasks", namespace.filters.query).array ?? []

@@ -9,7 +9,7 @@ enum StackServices {
     use: "services [OPTIONS] STACK", short: "List the services in the stack", arity: .exactly(1),
     options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let namespace = try StackNamespace(call.arguments[0])
     var filters = call.flags.filters()
     filters.add("label", "\(StackNamespace.label)=\(namespace.name)")

@@ -9,104 +9,104 @@ import SimBase
 ///
 /// **Differs from Docker:** among errors of equal rank, the first in the file is reported, not a random one.
 /// Source: docker/cli `cli/compose/schema/schema.go`; xeipuuv/gojsonschema `validation.go`, `locales.go`.
-struct ComposeCheck {
+struct StackFileValidator {
   private let minor: Int
-  private var complaints: [(text: String, rank: Int)] = []
-  private var points = 0
+  private var errors: [(text: String, rank: Int)] = []
+  private var score = 0
 
   private static let root = "(root)"
 
   /// Validates a document of format `3.minor` and throws its highest-ranked error.
-  static func run(_ document: JSON, minor: Int) throws(Failure) {
-    var check = ComposeCheck(minor: minor)
-    check.hold(document, against: .file, at: root)
-    if let first = check.complaints.min(by: { $0.rank > $1.rank }) { throw Failure(first.text) }
+  static func run(_ document: JSON, minor: Int) throws(CLIError) {
+    var check = StackFileValidator(minor: minor)
+    check.validate(document, against: .file, at: root)
+    if let first = check.errors.min(by: { $0.rank > $1.rank }) { throw CLIError(first.text) }
   }
 
-  private mutating func hold(_ value: JSON, against rule: ComposeRule, at path: String) {
+  private mutating func validate(_ value: JSON, against rule: ComposeRule, at path: String) {
     if let last = rule.kinds.last, !rule.kinds.contains(where: value.isOf) {
       let others = rule.kinds.dropLast().map(\.rawValue).joined(separator: ", ")
-      return complain(path, "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isOfKind: true)
+      return recordError(path, "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isOfKind: true)
     }
     switch rule.demand {
     case .nothing: break
     case .since(let first, let later, let earlier):
-      return hold(value, against: minor >= first ? later : earlier, at: path)
-    case .duration: if Duration(go: value.string ?? "") == nil { complain(path, "Does not match format 'duration'") }
+      return validate(value, against: minor >= first ? later : earlier, at: path)
+    case .duration: if Duration(go: value.string ?? "") == nil { recordError(path, "Does not match format 'duration'") }
     case .ports:
       // A non-integer number passes here and is rejected when it is decoded.
       if let text = value.string ?? value.int.map({ String($0) }), (try? PortMapping(text)) == nil {
-        complain(path, "Does not match format 'ports'")
+        recordError(path, "Does not match format 'ports'")
       }
-    case .notNegative: if value.int ?? 0 < 0 { complain(path, "Must be greater than or equal to 0") }
+    case .notNegative: if value.int ?? 0 < 0 { recordError(path, "Must be greater than or equal to 0") }
     case .word(let words):
       if words.contains(value.string ?? "") { break }
       // gojsonschema's message repeats the path.
-      complain(path, "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
+      recordError(path, "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []
-      for (place, held) in elements.enumerated() { hold(held, against: element, at: "\(path).\(place)") }
-      if areDistinct { findRepeats(in: elements, at: path) }
-    case .fields(let record): hold(value.fields ?? [], against: record, at: path)
+      for (place, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(place)") }
+      if areDistinct { checkUniqueItems(in: elements, at: path) }
+    case .fields(let record): validate(value.fields ?? [], against: record, at: path)
     case .entries(let names, let entry, let refusesOthers):
       for field in value.fields ?? [] {
-        if names.include(field.key) {
-          hold(field.value, against: entry, at: "\(path).\(field.key)")
-          points += 1
+        if names.matches(field.key) {
+          validate(field.value, against: entry, at: "\(path).\(field.key)")
+          score += 1
         } else if refusesOthers {
-          refuse(field.key, at: path)
+          rejectUnknownProperty(field.key, at: path)
         }
       }
-    case .oneOf(let forms): hold(value, againstOneOf: forms, at: path)
+    case .oneOf(let forms): validate(value, againstOneOf: forms, at: path)
     }
-    points += value.isNull || value.bool != nil ? 3 : 4
+    score += value.isNull || value.bool != nil ? 3 : 4
   }
 
-  private mutating func hold(_ fields: [JSON.Field], against record: ComposeRecord, at path: String) {
+  private mutating func validate(_ fields: [JSON.Field], against record: ComposeRecord, at path: String) {
     for key in record.required {
-      if fields.contains(where: { $0.key == key }) { points += 1 } else { complain(path, "\(key) is required") }
+      if fields.contains(where: { $0.key == key }) { score += 1 } else { recordError(path, "\(key) is required") }
     }
     func known(_ key: String) -> ComposeField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
     for field in fields where known(field.key) == nil && minor < record.openSince {
-      if !field.key.hasPrefix("x-") || minor < record.extendsSince { refuse(field.key, at: path) }
+      if !field.key.hasPrefix("x-") || minor < record.extendsSince { rejectUnknownProperty(field.key, at: path) }
     }
     for field in fields {
       guard let known = known(field.key) else { continue }
       let place = path == Self.root ? field.key : "\(path).\(field.key)"
-      hold(field.value, against: known.rule ?? ComposeRule(for: known.shape), at: place)
+      validate(field.value, against: known.rule ?? ComposeRule(for: known.shape), at: place)
     }
   }
 
-  private mutating func hold(_ value: JSON, againstOneOf forms: [ComposeRule], at path: String) {
-    var trials: [ComposeCheck] = []
+  private mutating func validate(_ value: JSON, againstOneOf forms: [ComposeRule], at path: String) {
+    var trials: [StackFileValidator] = []
     for form in forms {
-      var trial = ComposeCheck(minor: minor)
-      trial.hold(value, against: form, at: path)
-      if trial.complaints.isEmpty { return }
+      var trial = StackFileValidator(minor: minor)
+      trial.validate(value, against: form, at: path)
+      if trial.errors.isEmpty { return }
       trials.append(trial)
     }
-    guard let closest = trials.min(by: { $0.points > $1.points }) else { return }
-    complaints += closest.complaints
-    points += closest.points - 2
+    guard let closest = trials.min(by: { $0.score > $1.score }) else { return }
+    errors += closest.errors
+    score += closest.score - 2
   }
 
-  private mutating func findRepeats(in elements: [JSON], at path: String) {
+  private mutating func checkUniqueItems(in elements: [JSON], at path: String) {
     var places = Table<String, Int>()
     for (place, element) in elements.enumerated() {
-      let text = YAMLWriter.inOrder(element).text
-      if let earlier = places[text] { complain(path, "array items[\(earlier),\(place)] must be unique") }
+      let text = YAMLWriter.withSortedKeys(element).text
+      if let earlier = places[text] { recordError(path, "array items[\(earlier),\(place)] must be unique") }
       places[text] = place
     }
   }
 
-  private mutating func refuse(_ key: String, at path: String) {
-    complain(path, "Additional property \(key) is not allowed")
+  private mutating func rejectUnknownProperty(_ key: String, at path: String) {
+    recordError(path, "Additional property \(key) is not allowed")
   }
 
-  private mutating func complain(_ path: String, _ words: String, isOfKind: Bool = false) {
+  private mutating func recordError(_ path: String, _ words: String, isOfKind: Bool = false) {
     let depth = path.count { $0 == "." }
-    complaints.append(("\(path) \(words)", 2 * depth + (isOfKind ? 1 : 0)))
-    points -= 2
+    errors.append(("\(path) \(words)", 2 * depth + (isOfKind ? 1 : 0)))
+    score -= 2
   }
 }
 

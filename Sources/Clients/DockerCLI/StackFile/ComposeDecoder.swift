@@ -9,31 +9,31 @@ struct ComposeDecoder {
   private let session: Session
   /// The scalars that YAML parsed as dates. A date is accepted only as a variable's or label's value.
   private let dates: [String]
-  private var complaints: [String] = []
+  private var errors: [String] = []
 
   init(session: Session, dates: [String]) { (self.session, self.dates) = (session, dates) }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
-  func entry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(Failure) -> JSON {
+  func decodeEntry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(CLIError) -> JSON {
     var decoder = self
     let result = decoder.decode(value, .record(record), at: place)
-    if decoder.complaints.isEmpty { return result }
-    throw Failure("decoding failed due to the following error(s):\n\n" + decoder.complaints.joined(separator: "\n"))
+    if decoder.errors.isEmpty { return result }
+    throw CLIError("decoding failed due to the following error(s):\n\n" + decoder.errors.joined(separator: "\n"))
   }
 
-  private mutating func decode(_ value: JSON, _ shape: ComposeShape, at place: String) -> JSON {
-    do throws(FlagTrouble) { return try longForm(value, shape, at: place) } catch { return refuse(error, at: place) }
+  private mutating func decode(_ value: JSON, _ shape: ComposeValueType, at place: String) -> JSON {
+    do throws(FlagTrouble) { return try longForm(value, shape, at: place) } catch { return recordDecodingError(error, at: place) }
   }
 
-  private mutating func longForm(_ value: JSON, _ shape: ComposeShape, at place: String) throws(FlagTrouble) -> JSON {
+  private mutating func longForm(_ value: JSON, _ shape: ComposeValueType, at place: String) throws(FlagTrouble) -> JSON {
     switch shape {
     case .truth, .fraction, .external: return value
     case .text:
       if goType(value) == "string" { return value }
-      return complain(
+      return recordError(
         "'\(place)' expected type 'string', got unconvertible type '\(goType(value))', value: '\(ComposeForms.scalar(value))'"
       )
-    case .unsigned where value.double ?? 0 < 0: return complain("cannot parse '\(place)', \(value.text) overflows uint")
+    case .unsigned where value.double ?? 0 < 0: return recordError("cannot parse '\(place)', \(value.text) overflows uint")
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let span = Duration(go: value.string ?? "") else {
@@ -74,7 +74,7 @@ struct ComposeDecoder {
 
   private mutating func fields(_ value: JSON, _ record: ComposeRecord, at place: String) -> JSON {
     guard value.fields != nil || value.isNull else {
-      return complain("'\(place)' expected a map, got '\(goType(value))'")
+      return recordError("'\(place)' expected a map, got '\(goType(value))'")
     }
     var result: [JSON.Field] = []
     for field in record.fields where field.keeping != .never && !value[field.key].isNull {
@@ -120,7 +120,7 @@ struct ComposeDecoder {
 
   private mutating func mount(_ entry: JSON, at place: String) -> JSON {
     guard let text = entry.string else { return fields(entry, ComposeSchema.mount, at: place) }
-    do throws(FlagTrouble) { return try ComposeVolume.longForm(of: text) } catch { return refuse(error, at: place) }
+    do throws(FlagTrouble) { return try ComposeVolume.longForm(of: text) } catch { return recordDecodingError(error, at: place) }
   }
 
   private mutating func attachment(_ entry: JSON, at place: String) -> JSON {
@@ -132,18 +132,18 @@ struct ComposeDecoder {
     case .int(0): .object([])
     case .int, .null: entry
     case .object: fields(entry, ComposeSchema.ulimit, at: place)
-    default: refuse(FlagTrouble("invalid type \(goType(entry)) for ulimits"), at: place)
+    default: recordDecodingError(FlagTrouble("invalid type \(goType(entry)) for ulimits"), at: place)
     }
   }
 
   // MARK: Errors
 
-  private mutating func refuse(_ trouble: FlagTrouble, at place: String) -> JSON {
-    complain("error decoding '\(place)': \(trouble.reason)")
+  private mutating func recordDecodingError(_ trouble: FlagTrouble, at place: String) -> JSON {
+    recordError("error decoding '\(place)': \(trouble.reason)")
   }
 
-  private mutating func complain(_ text: String) -> JSON {
-    complaints.append(text)
+  private mutating func recordError(_ text: String) -> JSON {
+    errors.append(text)
     return .null
   }
 

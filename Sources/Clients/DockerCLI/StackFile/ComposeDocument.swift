@@ -10,14 +10,14 @@ struct ComposeDocument {
   /// The scalars in the file that YAML parsed as dates.
   private(set) var dates: [String] = []
 
-  init(_ bytes: [UInt8]) throws(Failure) {
+  init(_ bytes: [UInt8]) throws(CLIError) {
     let node: YAMLNode?
-    do throws(YAMLTrouble) { node = try YAMLStream.first(in: bytes) } catch { throw Failure(error.message) }
+    do throws(YAMLTrouble) { node = try YAMLStream.first(in: bytes) } catch { throw CLIError(error.message) }
     guard let node, case .mapping(let pairs) = node.content,
       pairs.allSatisfy({ (try? $0.key.scalar()) == $0.key.text.map(YAMLScalar.text) })
-    else { throw Failure("top-level object must be a mapping") }
-    do throws(YAMLTrouble) { root = try JSON(node) } catch { throw Failure(error.message) }
-    try noteScalars(in: node)
+    else { throw CLIError("top-level object must be a mapping") }
+    do throws(YAMLTrouble) { root = try JSON(node) } catch { throw CLIError(error.message) }
+    try scanScalars(in: node)
   }
 
   /// The file format version. A missing version or `3` means the newest, 3.13.
@@ -27,15 +27,15 @@ struct ComposeDocument {
   }
 
   /// Records dates and rejects non-finite numbers, neither of which JSON can represent.
-  private mutating func noteScalars(in node: YAMLNode) throws(Failure) {
+  private mutating func scanScalars(in node: YAMLNode) throws(CLIError) {
     switch node.content {
-    case .sequence(let elements): for element in elements { try noteScalars(in: element) }
-    case .mapping(let pairs): for pair in pairs { try noteScalars(in: pair.value) }
+    case .sequence(let elements): for element in elements { try scanScalars(in: element) }
+    case .mapping(let pairs): for pair in pairs { try scanScalars(in: pair.value) }
     case .scalar:
       let scalar = try? node.scalar()
       if case .date(let text) = scalar { dates.append(text) }
       if case .double(let number) = scalar, !number.isFinite {
-        throw Failure("json: unsupported value: \(goFloat(number))")
+        throw CLIError("json: unsupported value: \(goFloat(number))")
       }
     }
   }

@@ -5,7 +5,7 @@ import SimBase
 /// absolute.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go` (`LoadService`, `LoadNetworks`, `LoadVolumes`, `loadFileObjectConfig`).
-struct ComposeEntries {
+struct StackEntryResolver {
   /// The directory against which relative paths are resolved.
   let folder: String
   /// The file's format is `3.minor`.
@@ -14,16 +14,16 @@ struct ComposeEntries {
   let session: Session
 
   /// Returns a service in long syntax, with its environment and bind mount paths resolved.
-  func service(_ written: JSON) throws(Failure) -> JSON {
-    var service = try decoder.entry(written, as: ComposeSchema.service)
+  func service(_ written: JSON) throws(CLIError) -> JSON {
+    var service = try decoder.decodeEntry(written, as: ComposeSchema.service)
     service[field: "environment"] = try environment(of: service)
     if let mounts = service[field: "volumes"] { service[field: "volumes"] = try mounts.mapElements(mount) }
     return service
   }
 
   /// Returns a network, volume, secret or config in long syntax, with its name and file path resolved.
-  func object(_ entry: JSON.Field, in section: ComposeFile.Section) throws(Failure) -> JSON {
-    var object = try decoder.entry(entry.value, as: section.record, at: "[\(entry.key)]")
+  func object(_ entry: JSON.Field, in section: ComposeFile.Section) throws(CLIError) -> JSON {
+    var object = try decoder.decodeEntry(entry.value, as: section.record, at: "[\(entry.key)]")
     let kind = section.kind
     if kind == "network" || kind == "volume", object["external"].isNull {
       // Docker drops the `x-` extensions of networks and volumes that are not external.
@@ -32,20 +32,20 @@ struct ComposeEntries {
       object[field: "name"] = .string(try name(ofExternal: object, kind, entry.key))
       object[field: "external"] = true
     } else if object["driver"].isNull {
-      object[field: "file"] = .string(whole(object["file"].string ?? ""))
+      object[field: "file"] = .string(absolutePath(object["file"].string ?? ""))
     } else if !object["file"].isNull {
-      throw Failure("\(kind) \(entry.key): \(kind).driver and \(kind).file conflict; only use \(kind).driver")
+      throw CLIError("\(kind) \(entry.key): \(kind).driver and \(kind).file conflict; only use \(kind).driver")
     }
     return object
   }
 
-  private func name(ofExternal object: JSON, _ kind: String, _ key: String) throws(Failure) -> String {
+  private func name(ofExternal object: JSON, _ kind: String, _ key: String) throws(CLIError) -> String {
     for own in ["driver", "driver_opts", "labels"] where kind == "volume" && !object[own].isZero {
-      throw Failure("conflicting parameters \"external\" and \(own.goQuoted) specified for volume \(key.goQuoted)")
+      throw CLIError("conflicting parameters \"external\" and \(own.goQuoted) specified for volume \(key.goQuoted)")
     }
     guard let old = object["external"]["name"].string, !old.isEmpty else { return object["name"].string ?? key }
     if !object["name"].isNull {
-      throw Failure("\(kind) \(key): \(kind).external.name and \(kind).name conflict; only use \(kind).name")
+      throw CLIError("\(kind) \(key): \(kind).external.name and \(kind).name conflict; only use \(kind).name")
     }
     // `external.name` is deprecated only from the format version that introduced `name`.
     if minor >= (kind == "volume" ? 4 : 5) {
@@ -55,10 +55,10 @@ struct ComposeEntries {
   }
 
   /// Merges `env_file` and then `environment`. A variable with no value or an empty one takes the caller's, if set.
-  private func environment(of service: JSON) throws(Failure) -> JSON {
+  private func environment(of service: JSON) throws(CLIError) -> JSON {
     var variables = Table<String, JSON>()
     for path in service["env_file"].texts {
-      for (name, value) in keyValues(try Environment.read(whole(path), in: session.host)) {
+      for (name, value) in keyValues(try Environment.read(absolutePath(path), in: session.host)) {
         variables[name] = .string(value)
       }
     }
@@ -69,10 +69,10 @@ struct ComposeEntries {
       })
   }
 
-  private func mount(_ written: JSON) throws(Failure) -> JSON {
+  private func mount(_ written: JSON) throws(CLIError) -> JSON {
     guard written["type"].string == "bind" else { return written }
     guard var source = written["source"].string else {
-      throw Failure("invalid mount config for type \"bind\": field Source must not be empty")
+      throw CLIError("invalid mount config for type \"bind\": field Source must not be empty")
     }
     if source.hasPrefix("~") {
       let home = session.host.environment("HOME")
@@ -80,9 +80,9 @@ struct ComposeEntries {
       source = (home ?? "~") + source.dropFirst()
     }
     var mount = written
-    mount[field: "source"] = .string(ComposeVolume.isWindowsPath(source) ? source : whole(source))
+    mount[field: "source"] = .string(ComposeVolume.isWindowsPath(source) ? source : absolutePath(source))
     return mount
   }
 
-  private func whole(_ path: String) -> String { path.hasPrefix("/") ? path : cleanPath(folder + "/" + path) }
+  private func absolutePath(_ path: String) -> String { path.hasPrefix("/") ? path : cleanPath(folder + "/" + path) }
 }

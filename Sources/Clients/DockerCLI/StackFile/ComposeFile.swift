@@ -21,7 +21,7 @@ struct ComposeFile {
   private(set) var configs = Table<String, JSON>()
   /// The `x-` entries of the first file.
   private(set) var extensions: [JSON.Field] = []
-  private(set) var unheeded = UnheededKeys()
+  private(set) var unsupportedKeys = UnsupportedStackKeys()
 
   static var sections: [Section] {
     [
@@ -32,8 +32,8 @@ struct ComposeFile {
 
   /// Reads and merges files; `-` is standard input. If `explains`, the error for a field that swarm services forbid
   /// includes advice.
-  init(_ paths: [String], in session: Session, interpolates: Bool = true, explains: Bool = true) throws(Failure) {
-    if paths.isEmpty { throw Failure("Specify a Compose file (with --compose-file)") }
+  init(_ paths: [String], in session: Session, interpolates: Bool = true, explains: Bool = true) throws(CLIError) {
+    if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
     var documents: [ComposeDocument] = []
     for path in paths {
       documents.append(try ComposeDocument(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
@@ -42,34 +42,34 @@ struct ComposeFile {
     let folder = cleanPath(session.host.absolute(paths[0]) + "/..")
     for (place, document) in documents.enumerated() {
       if document.version != version {
-        throw Failure("version mismatched between two composefiles : \(version) and \(document.version)")
+        throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
-      try unheeded.note(document.root, explains: explains)
+      try unsupportedKeys.recordKeys(document.root, explains: explains)
       let root = interpolates ? try ComposeInterpolation(host: session.host).apply(to: document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
-        throw Failure("unsupported Compose file version: \(version)")
+        throw CLIError("unsupported Compose file version: \(version)")
       }
-      try ComposeCheck.run(root, minor: minor)
+      try StackFileValidator.run(root, minor: minor)
       let decoder = ComposeDecoder(session: session, dates: document.dates)
-      try add(root, ComposeEntries(folder: folder, minor: minor, decoder: decoder, session: session))
+      try add(root, StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
       if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
 
   /// Throws if a service has no image or an invalid image reference.
-  func checkImages() throws(Failure) {
+  func checkImages() throws(CLIError) {
     for (name, service) in services {
       do throws(FlagTrouble) {
         guard let image = service["image"].string else { throw FlagTrouble("no image specified") }
         if !isImageID(image) { _ = try ImageReference(flag: image) }
       } catch {
-        throw Failure("invalid image reference for service \(name): \(error.reason)")
+        throw CLIError("invalid image reference for service \(name): \(error.reason)")
       }
     }
   }
 
   /// Merges a file's services over the earlier ones. Other objects replace any earlier object of the same name.
-  private mutating func add(_ root: JSON, _ entries: ComposeEntries) throws(Failure) {
+  private mutating func add(_ root: JSON, _ entries: StackEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
       let service = try entries.service(entry.value)
       services[entry.key] = services[entry.key].map { ComposeMerge.services($0, service) } ?? service

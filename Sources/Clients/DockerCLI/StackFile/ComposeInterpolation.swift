@@ -12,16 +12,16 @@ struct ComposeInterpolation {
   let host: any CLIHost
 
   /// Returns the document with the variables in its values substituted.
-  func apply(to document: JSON) throws(Failure) -> JSON { try value(document, at: []) }
+  func apply(to document: JSON) throws(CLIError) -> JSON { try value(document, at: []) }
 
-  private func value(_ json: JSON, at path: [String]) throws(Failure) -> JSON {
+  private func value(_ json: JSON, at path: [String]) throws(CLIError) -> JSON {
     switch json {
     case .string(let text):
       let replaced: String
       do throws(FlagTrouble) {
         replaced = try substitute(text)
       } catch {
-        throw Failure(
+        throw CLIError(
           "invalid interpolation format for \(path.joined(separator: ".")): \(error.reason.goQuoted);"
             + " you may need to escape any $ with another $")
       }
@@ -62,14 +62,14 @@ struct ComposeInterpolation {
   }()
 
   /// Casts an interpolated string to the type that the schema expects at `path`.
-  private func cast(_ text: String, at path: [String]) throws(Failure) -> JSON {
+  private func cast(_ text: String, at path: [String]) throws(CLIError) -> JSON {
     // A dot in a name counts as a path separator, so nothing is cast in a service whose name has one.
     let path = path.flatMap { $0.pieces(separatedBy: ".") }
     let entry = Self.kinds.first { pattern, _ in
       pattern.count == path.count && zip(pattern, path).allSatisfy { $0 == "*" || $0 == $1 }
     }
-    func refuse(_ reason: String) -> Failure {
-      Failure("error while interpolating \(path.joined(separator: ".")): failed to cast to expected type: \(reason)")
+    func refuse(_ reason: String) -> CLIError {
+      CLIError("error while interpolating \(path.joined(separator: ".")): failed to cast to expected type: \(reason)")
     }
     switch entry?.kind {
     case .integer:
@@ -101,7 +101,7 @@ struct ComposeInterpolation {
       rest = rest[dollar...].dropFirst()
       if rest.first == "$" {
         result.append(rest.removeFirst())
-      } else if let expression = Self.takeExpression(from: &rest) {
+      } else if let expression = Self.parseExpression(from: &rest) {
         trouble = nil
         do throws(FlagTrouble) { result += try value(of: expression) } catch { trouble = error }
       } else {
@@ -113,14 +113,14 @@ struct ComposeInterpolation {
   }
 
   /// The operators in the order in which they are searched for: the dash in `${A:?no-go}` makes `go` a default.
-  private static let marks = [":-", "-", ":?", "?"]
+  private static let operators = [":-", "-", ":?", "?"]
 
   /// Consumes the expression after a `$` and returns it without braces, or nil if it is not a variable.
-  private static func takeExpression(from rest: inout Substring) -> Substring? {
+  private static func parseExpression(from rest: inout Substring) -> Substring? {
     let isBraced = rest.first == "{"
     let body = rest.dropFirst(isBraced ? 1 : 0)
     let name = body.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) }
-    let expression = marks.contains { body[name.endIndex...].hasPrefix($0) } ? body.prefix { $0 != "}" } : name
+    let expression = operators.contains { body[name.endIndex...].hasPrefix($0) } ? body.prefix { $0 != "}" } : name
     let after = body[expression.endIndex...]
     guard name.first?.isNumber == false, !isBraced || after.first == "}" else { return nil }
     rest = after.dropFirst(isBraced ? 1 : 0)
@@ -128,7 +128,7 @@ struct ComposeInterpolation {
   }
 
   private func value(of expression: Substring) throws(FlagTrouble) -> String {
-    for mark in Self.marks {
+    for mark in Self.operators {
       guard let place = expression.firstRange(of: mark) else { continue }
       let (name, argument) = (String(expression[..<place.lowerBound]), String(expression[place.upperBound...]))
       if let value = host.environment(name), !value.isEmpty || !mark.hasPrefix(":") { return value }

@@ -17,7 +17,7 @@ enum ComposeMerge {
   }
 
   private static func records(_ old: JSON, _ new: JSON, _ record: ComposeRecord) -> JSON {
-    var result = extended(old, .object(record.extensions(of: new)))
+    var result = mergedExtensions(old, .object(record.extensions(of: new)))
     for field in record.fields {
       result[field: field.key] =
         old[field: field.key].map { merged($0, new[field.key], field.shape) } ?? new[field: field.key]
@@ -25,7 +25,7 @@ enum ComposeMerge {
     return result
   }
 
-  private static func merged(_ old: JSON, _ new: JSON, _ shape: ComposeShape) -> JSON {
+  private static func merged(_ old: JSON, _ new: JSON, _ shape: ComposeValueType) -> JSON {
     let both = (old.array ?? []) + (new.array ?? [])
     switch shape {
     case .text, .truth, .signed, .fraction, .duration, .size, .command, .external: return new.isZero ? old : new
@@ -60,8 +60,8 @@ enum ComposeMerge {
   }
 
   /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
-  private static func extended(_ old: JSON, _ new: JSON) -> JSON {
-    if old.fields != nil, new.fields != nil { return joined(old, new, extended) }
+  private static func mergedExtensions(_ old: JSON, _ new: JSON) -> JSON {
+    if old.fields != nil, new.fields != nil { return joined(old, new, mergedExtensions) }
     if let elements = old.array, let others = new.array { return .array(elements + others) }
     return new
   }

@@ -4,7 +4,7 @@ struct ComposeRule: Sendable {
   enum Kind: String { case string, integer, number, boolean, null, list, mapping }
 
   /// A constraint on a value in addition to its type.
-  indirect enum Demand: Sendable {
+  indirect enum ValueConstraint: Sendable {
     case nothing
     case duration
     case ports
@@ -13,20 +13,20 @@ struct ComposeRule: Sendable {
     case elements(ComposeRule, areDistinct: Bool)
     case fields(ComposeRecord)
     /// Entries whose keys match must satisfy the rule; other entries are rejected or ignored.
-    case entries(Names, ComposeRule, refusesOthers: Bool)
+    case entries(KeyPattern, ComposeRule, refusesOthers: Bool)
     case oneOf([ComposeRule])
     /// One rule from the given minor format version onward, and another for earlier versions.
     case since(Int, ComposeRule, before: ComposeRule)
   }
 
   /// The pattern that the keys of a mapping must match.
-  enum Names {
+  enum KeyPattern {
     case any
     /// Letters, digits and `._-`.
     case plain
     case smallLetters
 
-    func include(_ name: String) -> Bool {
+    func matches(_ name: String) -> Bool {
       switch self {
       case .any: !name.isEmpty
       case .plain: !name.isEmpty && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
@@ -37,14 +37,14 @@ struct ComposeRule: Sendable {
 
   /// The allowed types; empty allows any.
   private(set) var kinds: [Kind]
-  let demand: Demand
+  let demand: ValueConstraint
 
-  init(_ kinds: Kind..., demand: Demand = .nothing) { (self.kinds, self.demand) = (kinds, demand) }
+  init(_ kinds: Kind..., demand: ValueConstraint = .nothing) { (self.kinds, self.demand) = (kinds, demand) }
 
   init(_ record: ComposeRecord) { self.init(.mapping, demand: .fields(record)) }
 
   /// Creates the default rule for a value type.
-  init(for shape: ComposeShape) {
+  init(for shape: ComposeValueType) {
     self =
       switch shape {
       case .text, .size: .text
@@ -102,7 +102,7 @@ struct ComposeRule: Sendable {
 
   func since(_ minor: Int, before: ComposeRule) -> ComposeRule { Self(demand: .since(minor, self, before: before)) }
 
-  static func mapping(_ names: Names, _ entry: ComposeRule, refusesOthers: Bool = false) -> ComposeRule {
+  static func mapping(_ names: KeyPattern, _ entry: ComposeRule, refusesOthers: Bool = false) -> ComposeRule {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))
   }
 

@@ -138,7 +138,7 @@ enum ComposeSchema {
     Key("scope"), Key("sharing"),
     Key("mount_volume", open(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
     Key("block_volume", open(), kept: .always))
-  private static let places = ComposeShape.list(open(Key("segments", .labels)))
+  private static let places = ComposeValueType.list(open(Key("segments", .labels)))
 
   // MARK: Helpers
 
@@ -149,6 +149,6 @@ enum ComposeSchema {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }
 
-  private static func closed(_ fields: Key...) -> ComposeShape { .record(ComposeRecord(fields)) }
-  private static func open(_ fields: Key...) -> ComposeShape { .record(ComposeRecord(openSince: 0, fields)) }
+  private static func closed(_ fields: Key...) -> ComposeValueType { .record(ComposeRecord(fields)) }
+  private static func open(_ fields: Key...) -> ComposeValueType { .record(ComposeRecord(openSince: 0, fields)) }
 }

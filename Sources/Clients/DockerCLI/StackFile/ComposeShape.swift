@@ -2,7 +2,7 @@ import EngineTypes
 
 /// The type of a value in a stack file. `ComposeRule` validates each type, `ComposeDecoder` converts it to long syntax,
 /// `ComposeMerge` merges it, and `StackConfig` prints it.
-indirect enum ComposeShape: Sendable {
+indirect enum ComposeValueType: Sendable {
   case text
   case truth
   case signed
@@ -37,7 +37,7 @@ indirect enum ComposeShape: Sendable {
   case build
   /// `true`, or the old `{name: …}`.
   case external
-  case list(ComposeShape)
+  case list(ComposeValueType)
   case record(ComposeRecord)
 }
 
@@ -65,7 +65,7 @@ struct ComposeRecord: Sendable {
 /// A field of a `ComposeRecord`.
 struct ComposeField: Sendable {
   /// Whether the field's value is kept after decoding.
-  enum Keeping {
+  enum Retention {
     /// Zero, false and empty values count as absent.
     case unlessZero
     /// Zero values are meaningful, as in `replicas: 0`.
@@ -75,8 +75,8 @@ struct ComposeField: Sendable {
   }
 
   let key: String
-  let shape: ComposeShape
-  let keeping: Keeping
+  let shape: ComposeValueType
+  let keeping: Retention
   /// The minor format version that introduced the field.
   let since: Int
   /// A validation rule that overrides the default rule of the field's type.
@@ -85,11 +85,11 @@ struct ComposeField: Sendable {
   let title: String
 
   init(
-    _ key: String, _ shape: ComposeShape = .text, kept keeping: Keeping = .unlessZero, since: Int = 0,
+    _ key: String, _ shape: ComposeValueType = .text, kept keeping: Retention = .unlessZero, since: Int = 0,
     rule: ComposeRule? = nil, title: String? = nil
   ) {
     (self.key, self.shape, self.keeping, self.since, self.rule) = (key, shape, keeping, since, rule)
-    self.title = title ?? (key.contains("_") || key.contains("-") ? key : prettyWord(key))
+    self.title = title ?? (key.contains("_") || key.contains("-") ? key : capitalizedWord(key))
   }
 }
 

@@ -20,7 +20,7 @@ extension JSON {
   }
 
   /// Returns an object with each value transformed. Other JSON values are returned unchanged.
-  package func mapValues(_ change: (String, JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
+  package func mapValues(_ change: (String, JSON) throws(CLIError) -> JSON) throws(CLIError) -> JSON {
     guard let fields else { return self }
     var result: [Field] = []
     for field in fields { result.append(Field(field.key, try change(field.key, field.value))) }
@@ -28,7 +28,7 @@ extension JSON {
   }
 
   /// Returns an array with each element transformed. Other JSON values are returned unchanged.
-  package func mapElements(_ change: (JSON) throws(Failure) -> JSON) throws(Failure) -> JSON {
+  package func mapElements(_ change: (JSON) throws(CLIError) -> JSON) throws(CLIError) -> JSON {
     guard let array else { return self }
     var result: [JSON] = []
     for element in array { result.append(try change(element)) }

@@ -12,7 +12,7 @@ package struct StackDescription: Sendable {
   package let configs: Table<String, JSON>
 
   /// Loads the files as `docker stack deploy` does, and throws the same errors.
-  package init(_ name: String, files: [String], in host: any CLIHost) throws(Failure) {
+  package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
     let namespace = try StackNamespace(name)
     let file = try ComposeFile(files, in: Session(host: host, globals: GlobalOptions()))
     try file.checkImages()

@@ -4,7 +4,7 @@ import SimBase
 /// Tracks the Compose service keys that stacks do not support. Some are rejected; the rest are ignored with a warning.
 ///
 /// Source: docker/cli `cli/compose/types/types.go`, `cli/command/stack/loader/loader.go`.
-struct UnheededKeys {
+struct UnsupportedStackKeys {
   /// The keys of all services so far.
   private var keys = Set<String>()
 
@@ -32,10 +32,10 @@ struct UnheededKeys {
   ]
 
   /// Records the service keys of a file. Throws for a forbidden key, with advice if `explains`.
-  mutating func note(_ document: JSON, explains: Bool) throws(Failure) {
+  mutating func recordKeys(_ document: JSON, explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
     guard let found = explained(by: Self.forbidden) else { return }
-    throw Failure(
+    throw CLIError(
       explains
         ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
   }

@@ -7,7 +7,7 @@ import YAML
 extension YAMLWriter {
   /// Formats a string on one line: unquoted if possible, else in single quotes, else in double quotes.
   static func quoted(_ text: String) -> String {
-    guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isOldTruth(text), !isSexagesimal(text),
+    guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isYAML11Boolean(text), !isSexagesimal(text),
       text.unicodeScalars.allSatisfy(isPrintable)
     else { return "\"" + text.unicodeScalars.map(escaped).joined() + "\"" }
     let spaced = text + " "
@@ -35,8 +35,8 @@ extension YAMLWriter {
     return ["\(key) |\(depth)\(ending)"] + body.map { $0.isEmpty ? "" : margin + $0 }
   }
 
-  private static func isOldTruth(_ text: String) -> Bool {
-    ["y", "n", "yes", "no", "on", "off"].contains { [$0, $0.uppercased(), prettyWord($0)].contains(text) }
+  private static func isYAML11Boolean(_ text: String) -> Bool {
+    ["y", "n", "yes", "no", "on", "off"].contains { [$0, $0.uppercased(), capitalizedWord($0)].contains(text) }
   }
 
   /// Returns whether YAML 1.1 would read `text` as a base-60 number, such as `22:22`.

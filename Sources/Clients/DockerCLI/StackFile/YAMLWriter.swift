@@ -48,9 +48,9 @@ package enum YAMLWriter {
   // MARK: The order of keys
 
   /// Returns the value with the keys of all its mappings sorted as go-yaml sorts map keys.
-  static func inOrder(_ json: JSON) -> JSON {
-    if let fields = json.fields { return map(fields.map { .init($0.key, inOrder($0.value)) }) }
-    return json.array.map { .array($0.map(inOrder)) } ?? json
+  static func withSortedKeys(_ json: JSON) -> JSON {
+    if let fields = json.fields { return map(fields.map { .init($0.key, withSortedKeys($0.value)) }) }
+    return json.array.map { .array($0.map(withSortedKeys)) } ?? json
   }
 
   /// Returns a mapping of the fields, sorted as go-yaml sorts map keys.

@@ -30,23 +30,23 @@ enum SwarmCA {
       Option("quiet", "q", .bool, "Suppress progress output"), SwarmOptions.certExpiry, SwarmOptions.externalCA,
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let flags = call.flags
     var cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
     guard flags.isOn("rotate") else {
       for name in ["ca-cert", "ca-key", "cert-expiry", "external-ca"] where flags.isSet(name) {
-        throw Failure("`--\(name)` flag requires the `--rotate` flag to update the CA")
+        throw CLIError("`--\(name)` flag requires the `--rotate` flag to update the CA")
       }
       return try show(cluster, in: call.session)
     }
     if flags.isSet("external-ca"), !flags.isSet("ca-cert") {
-      throw Failure(
+      throw CLIError(
         "rotating to an external CA requires the `--ca-cert` flag to specify the external CA's cert - "
           + "to add an external CA with the current root CA certificate, use the `update` command instead")
     }
     if flags.isSet("ca-cert"), !flags.isSet("ca-key"), !flags.isSet("external-ca") {
-      throw Failure("the --ca-cert flag requires that a --ca-key flag and/or --external-ca flag be provided as well")
+      throw CLIError("the --ca-cert flag requires that a --ca-key flag and/or --external-ca flag be provided as well")
     }
     let certificate = flags.isSet("ca-cert") ? try contents(flags.text("ca-cert"), in: call.session) : ""
     let key = flags.isSet("ca-key") ? try contents(flags.text("ca-key"), in: call.session) : ""
@@ -64,17 +64,17 @@ enum SwarmCA {
     try show(GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
   }
 
-  private static func show(_ cluster: GoValue, in session: Session) throws(Failure) {
+  private static func show(_ cluster: GoValue, in session: Session) throws(CLIError) {
     let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
-    if root.isEmpty { throw Failure("No CA information available") }
+    if root.isEmpty { throw CLIError("No CA information available") }
     session.print(root.trimmed())
   }
 
-  private static func contents(_ path: String, in session: Session) throws(Failure) -> String {
+  private static func contents(_ path: String, in session: Session) throws(CLIError) -> String {
     String(decoding: try session.host.contents(of: path), as: UTF8.self)
   }
 
-  private static func waitForRotation(in session: Session, isQuiet: Bool) throws(Failure) {
+  private static func waitForRotation(in session: Session, isQuiet: Bool) throws(CLIError) {
     let engine = session.engine()
     var progress = ProgressPrinter(session: session, isQuiet: isQuiet)
     let (digest, tls, ca) = ("desired root digest", "  rotated TLS certificates", "  rotated CA certificates")

@@ -24,7 +24,7 @@ enum SwarmInit {
       Option("default-addr-pool-mask-length", nil, .uint32, default: "24", "default address pool subnet mask length"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let flags = call.flags
     let engine = call.session.engine()
     let pools = flags.list("default-addr-pool").flatMap { $0.split(separator: ",").map(String.init) }
@@ -41,16 +41,16 @@ enum SwarmInit {
     SwarmOptions.apply(flags, to: &request["Spec"], in: call.session.host)
     request["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(flags.isOn("autolock"))
     let node: String
-    do throws(Failure) {
+    do throws(CLIError) {
       node = try engine.post("/swarm/init", body: request.json).string ?? ""
     } catch {
       let isAboutAddress =
         error.message.includes("could not choose an IP address to advertise")
         || error.message.includes("could not find the system's IP address")
-      throw isAboutAddress ? Failure(error.message + " - specify one with --advertise-addr") : error
+      throw isAboutAddress ? CLIError(error.message + " - specify one with --advertise-addr") : error
     }
     call.session.print("Swarm initialized: current node (\(node)) is now a manager.\n")
-    try JoinCommand.print(node: node, roles: [.worker], in: call.session)
+    try JoinInstructions.print(node: node, roles: [.worker], in: call.session)
     call.session.print(
       "To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.")
     if flags.isOn("autolock") {

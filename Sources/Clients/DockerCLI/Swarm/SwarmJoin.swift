@@ -12,7 +12,7 @@ enum SwarmJoin {
       Option("token", nil, "Token for entry into the swarm"), SwarmOptions.availability,
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let request: JSON = [
       "ListenAddr": .string(SwarmOptions.listenAddress(call.flags)),

@@ -11,9 +11,9 @@ enum SwarmJoinToken {
       Option("rotate", nil, .bool, "Rotate join token"), Option("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
-    guard let role = JoinCommand.Role(rawValue: call.arguments[0]) else {
-      throw Failure("unknown role \(call.arguments[0])")
+  private static func run(_ call: Invocation) throws(CLIError) {
+    guard let role = JoinInstructions.Role(rawValue: call.arguments[0]) else {
+      throw CLIError("unknown role \(call.arguments[0])")
     }
     let engine = call.session.engine()
     let isQuiet = call.flags.isOn("quiet")
@@ -31,16 +31,16 @@ enum SwarmJoinToken {
     let cluster = try engine.get("/swarm")
     if isQuiet { return call.session.print(cluster["JoinTokens"][role == .worker ? "Worker" : "Manager"].string ?? "") }
     let node = try engine.get("/info")["Swarm"]["NodeID"].string ?? ""
-    try JoinCommand.print(node: node, roles: [role], in: call.session)
+    try JoinInstructions.print(node: node, roles: [role], in: call.session)
   }
 }
 
 /// Prints the `docker swarm join` instructions.
-enum JoinCommand {
+enum JoinInstructions {
   enum Role: String { case worker, manager }
 
   /// Prints the join command for each role. `node` is the ID of the manager whose address it shows.
-  static func print(node: String, roles: [Role], in session: Session) throws(Failure) {
+  static func print(node: String, roles: [Role], in session: Session) throws(CLIError) {
     let engine = session.engine()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string
     let cluster = try engine.get("/swarm")

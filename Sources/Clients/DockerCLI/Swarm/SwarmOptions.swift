@@ -55,11 +55,11 @@ enum SwarmOptions {
   }
 
   /// Returns the validated, lower-cased `--availability`, or an empty string if it is not set.
-  static func availability(_ flags: Flags) throws(Failure) -> String {
+  static func availability(_ flags: Flags) throws(CLIError) -> String {
     guard let given = flags.given("availability") else { return "" }
     let word = given.lowercased()
     if ["active", "pause", "drain"].contains(word) { return word }
-    throw Failure("invalid availability \(given.goQuoted), only active, pause and drain are supported")
+    throw CLIError("invalid availability \(given.goQuoted), only active, pause and drain are supported")
   }
 
   /// Returns `--listen-addr` as `host:port`, defaulting to all interfaces and port 2377.

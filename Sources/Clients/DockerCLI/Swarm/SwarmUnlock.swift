@@ -7,12 +7,12 @@ import SimBase
 enum SwarmUnlock {
   static let command = Command(use: "unlock", short: "Unlock swarm", need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     switch try engine.get("/info")["Swarm"]["LocalNodeState"].string {
-    case "inactive": throw Failure("Error: This node is not part of a swarm")
+    case "inactive": throw CLIError("Error: This node is not part of a swarm")
     case "locked": break
-    default: throw Failure("Error: swarm is not locked")
+    default: throw CLIError("Error: swarm is not locked")
     }
     if call.session.host.isTerminal(.input) { call.session.write("Enter unlock key: ") }
     let key = call.session.readLine().trimmed()

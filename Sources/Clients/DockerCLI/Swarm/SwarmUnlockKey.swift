@@ -11,24 +11,24 @@ enum SwarmUnlockKey {
       Option("rotate", nil, .bool, "Rotate unlock key"), Option("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let isQuiet = call.flags.isOn("quiet")
     if call.flags.isOn("rotate") {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       guard cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue else {
-        throw Failure("cannot rotate because autolock is not turned on")
+        throw CLIError("cannot rotate because autolock is not turned on")
       }
       try SwarmUpdate.send(cluster, to: engine, rotatingUnlockKey: true)
       if !isQuiet { call.session.print("Successfully rotated manager unlock key.") }
     }
     let key: String
-    do throws(Failure) {
+    do throws(CLIError) {
       key = try engine.get("/swarm/unlockkey")["UnlockKey"].string ?? ""
     } catch {
-      throw Failure("could not fetch unlock key: \(error.message)")
+      throw CLIError("could not fetch unlock key: \(error.message)")
     }
-    if key.isEmpty { throw Failure("no unlock key is set") }
+    if key.isEmpty { throw CLIError("no unlock key is set") }
     if isQuiet { call.session.print(key) } else { UnlockKeyText.print(key, in: call.session) }
   }
 }

@@ -10,7 +10,7 @@ enum SwarmUpdate {
     options: SwarmOptions.spec + [Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")],
     need: .manager, run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     if call.flags.names.isEmpty {
       return call.session.write(call.session.help(on: call.command, path: call.path))
     }
@@ -30,7 +30,7 @@ enum SwarmUpdate {
   }
 
   /// Updates the cluster's spec, passing the version at which it was read.
-  static func send(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false) throws(Failure) {
+  static func send(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false) throws(CLIError) {
     try engine.post(
       "/swarm/update",
       [

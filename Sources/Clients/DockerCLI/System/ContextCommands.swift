@@ -17,7 +17,7 @@ extension CommandTree {
 enum ContextCommands {
   static let show = Command(
     use: "show", short: "Print the name of the current context",
-    run: { (call: Invocation) throws(Failure) in call.session.print(call.session.contextName) })
+    run: { (call: Invocation) throws(CLIError) in call.session.print(call.session.contextName) })
 
   static let list = Command(
     use: "ls [OPTIONS]", short: "List contexts", aliases: ["docker context ls", "docker context list"],
@@ -31,7 +31,7 @@ enum ContextCommands {
 
   static let create = Command(
     use: "create [OPTIONS] CONTEXT", short: "Create a context",
-    long: describing("Create a context", verb: "create"),
+    long: longHelp("Create a context", verb: "create"),
     arity: .exactly(1),
     options: [
       Option("description", nil, "Description of the context"),
@@ -51,7 +51,7 @@ enum ContextCommands {
     arity: .any, options: [Inspector.formatOption], run: runInspect)
 
   /// Returns the long help of a command that takes a `--docker` endpoint.
-  static func describing(_ short: String, verb: String) -> String {
+  static func longHelp(_ short: String, verb: String) -> String {
     """
     \(short)
 
@@ -74,7 +74,7 @@ enum ContextCommands {
 
   private static let defaultDescription = "Current DOCKER_HOST based configuration"
 
-  private static func runList(_ call: Invocation) throws(Failure) {
+  private static func runList(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let store = ContextStore(session: session)
     let current = session.contextName
@@ -109,14 +109,14 @@ enum ContextCommands {
       ])
   }
 
-  private static func runUse(_ call: Invocation) throws(Failure) {
+  private static func runUse(_ call: Invocation) throws(CLIError) {
     let session = call.session
     // This is the only command that reports a wrong argument count in cobra's own wording.
     guard call.arguments.count == 1, let name = call.arguments.first else {
-      throw Failure("accepts 1 arg(s), received \(call.arguments.count)")
+      throw CLIError("accepts 1 arg(s), received \(call.arguments.count)")
     }
-    if name != "default" { _ = try existing(name, session) }
-    try ContextStore(session: session).choose(name)
+    if name != "default" { _ = try existingContext(name, session) }
+    try ContextStore(session: session).setCurrentContext(name)
     session.print(name)
     session.warn("Current context is now \(name.goQuoted)")
     if name != "default", session.host.environment("DOCKER_HOST")?.isEmpty == false {
@@ -127,22 +127,22 @@ enum ContextCommands {
   }
 
   /// Returns a context's metadata. Throws if the context does not exist.
-  static func existing(_ name: String, _ session: Session) throws(Failure) -> JSON {
+  static func existingContext(_ name: String, _ session: Session) throws(CLIError) -> JSON {
     let store = ContextStore(session: session)
     if let record = store.record(of: name) { return record }
-    throw Failure(
+    throw CLIError(
       "context \(name.goQuoted): context not found: open \(store.path(of: name)): no such file or directory")
   }
 
-  private static func runCreate(_ call: Invocation) throws(Failure) {
+  private static func runCreate(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
-    try checkNew(name, session)
+    try checkNameIsAvailable(name, session)
     var copy = record(of: name, host: host(of: call))
     if call.flags.isSet("docker") {
-      if call.flags.isSet("from") { throw Failure("cannot use --docker flag when --from is set") }
+      if call.flags.isSet("from") { throw CLIError("cannot use --docker flag when --from is set") }
     } else if case let source = call.flags.given("from") ?? session.contextName, source != "default" {
-      copy = try existing(source, session)
+      copy = try existingContext(source, session)
     } else {
       copy[field: "Metadata"] = ["Description": .string(defaultDescription)]
     }
@@ -152,12 +152,12 @@ enum ContextCommands {
   }
 
   /// Throws if `name` is not a valid context name.
-  static func checkName(_ name: String) throws(Failure) {
-    if name == "default" { throw Failure("\"default\" is a reserved context name") }
+  static func checkName(_ name: String) throws(CLIError) {
+    if name == "default" { throw CLIError("\"default\" is a reserved context name") }
     func isWord(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
     guard name.count > 1, let first = name.first, isWord(first), name.allSatisfy({ isWord($0) || "_.+-".contains($0) })
     else {
-      throw Failure(
+      throw CLIError(
         "context name \(name.goQuoted) is invalid, names are validated against regexp"
           + " \"^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$\""
       )
@@ -165,10 +165,10 @@ enum ContextCommands {
   }
 
   /// Throws if `name` is not a valid context name or is already in use.
-  static func checkNew(_ name: String, _ session: Session) throws(Failure) {
+  static func checkNameIsAvailable(_ name: String, _ session: Session) throws(CLIError) {
     try checkName(name)
     if ContextStore(session: session).record(of: name) != nil {
-      throw Failure("context \(name.goQuoted) already exists")
+      throw CLIError("context \(name.goQuoted) already exists")
     }
   }
 
@@ -187,7 +187,7 @@ enum ContextCommands {
 
   /// Writes a context's `meta.json`, replacing its description if one is given. Other fields are preserved, because the
   /// user's real Docker CLI may have written them.
-  static func write(_ record: JSON, as name: String, description: String = "", in session: Session) throws(Failure) {
+  static func write(_ record: JSON, as name: String, description: String = "", in session: Session) throws(CLIError) {
     var (record, metadata) = (record, JSON.object(record["Metadata"].fields ?? []))
     if !description.isEmpty { metadata[field: "Description"] = .string(description) }
     record[field: "Name"] = .string(name)
@@ -195,33 +195,33 @@ enum ContextCommands {
     do throws(FileTrouble) {
       try session.host.replaceFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
     } catch {
-      throw Failure(error.reason)
+      throw CLIError(error.reason)
     }
   }
 
-  private static func runRemove(_ call: Invocation) throws(Failure) {
+  private static func runRemove(_ call: Invocation) throws(CLIError) {
     let store = ContextStore(session: call.session)
-    try call.eachArgument { (name: String) throws(Failure) in
-      if name == "default" { throw Failure("context \"default\" cannot be removed") }
+    try call.forEachArgument { (name: String) throws(CLIError) in
+      if name == "default" { throw CLIError("context \"default\" cannot be removed") }
       let isForced = call.flags.isOn("force")
       if name == call.session.contextName, !isForced {
-        throw Failure("context \(name.goQuoted) is in use, set -f flag to force remove")
+        throw CLIError("context \(name.goQuoted) is in use, set -f flag to force remove")
       }
-      if !isForced, store.record(of: name) == nil { throw Failure("context \(name.goQuoted) does not exist") }
+      if !isForced, store.record(of: name) == nil { throw CLIError("context \(name.goQuoted) does not exist") }
       try store.remove(name)
       call.session.print(name)
     }
   }
 
-  private static func runInspect(_ call: Invocation) throws(Failure) {
+  private static func runInspect(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let names = call.arguments.isEmpty ? [session.contextName] : call.arguments
-    try Inspector.run(names, format: call.flags.text("format"), in: session) { (name: String) throws(Failure) in
+    try Inspector.run(names, format: call.flags.text("format"), in: session) { (name: String) throws(CLIError) in
       let isDefault = name == "default"
       let record: JSON =
         isDefault
         ? ["Endpoints": ["docker": ["Host": .string(session.defaultAddress), "SkipTLSVerify": false]]]
-        : try existing(name, session)
+        : try existingContext(name, session)
       let folder = isDefault ? "<IN MEMORY>" : session.configFolder + "/contexts"
       let id = SHA256.hex(name)
       let document: JSON = [
@@ -232,7 +232,7 @@ enum ContextCommands {
           "TLSPath": .string(isDefault ? folder : "\(folder)/tls/\(id)"),
         ],
       ]
-      return Inspector.Element(typed: Document.value(document, named: "context.contextWithTLSListing"), raw: nil)
+      return Inspector.Element(typed: InspectDocument.value(document, named: "context.contextWithTLSListing"), raw: nil)
     }
   }
 }

@@ -9,7 +9,7 @@ struct ContextStore {
   let session: Session
 
   /// The current context from `DOCKER_CONTEXT` or `config.json`; nil for the default context.
-  var chosen: String? {
+  var currentContext: String? {
     if let name = session.host.environment("DOCKER_CONTEXT"), !name.isEmpty { return name == "default" ? nil : name }
     guard let name = session.settings["currentContext"].string, !name.isEmpty, name != "default" else { return nil }
     return name
@@ -33,20 +33,20 @@ struct ContextStore {
   }
 
   /// Sets the current context in `config.json`.
-  func choose(_ name: String) throws(Failure) {
+  func setCurrentContext(_ name: String) throws(CLIError) {
     var settings = JSON.object(session.settings.fields ?? [])
     settings[field: "currentContext"] = name == "default" ? nil : .string(name)
-    do throws(FileTrouble) { try session.save(settings: settings) } catch { throw Failure(error.reason) }
+    do throws(FileTrouble) { try session.save(settings: settings) } catch { throw CLIError(error.reason) }
   }
 
   /// Removes a context and its certificates. The user's real Docker CLI reads these files too, so no reference to the
   /// context may remain, including in `config.json`.
-  func remove(_ name: String) throws(Failure) {
-    if session.settings["currentContext"].string == name { try choose("default") }
+  func remove(_ name: String) throws(CLIError) {
+    if session.settings["currentContext"].string == name { try setCurrentContext("default") }
     for kind in ["meta", "tls"] {
       let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))"
       do throws(FileTrouble) { try session.host.remove(path) } catch {
-        throw Failure("failed to remove context \(name): remove \(path): \(error.reason)")
+        throw CLIError("failed to remove context \(name): remove \(path): \(error.reason)")
       }
     }
   }

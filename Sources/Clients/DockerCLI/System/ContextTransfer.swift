@@ -8,7 +8,7 @@ import SimBase
 enum ContextTransfer {
   static let update = Command(
     use: "update [OPTIONS] CONTEXT", short: "Update a context",
-    long: ContextCommands.describing("Update a context", verb: "update"), arity: .exactly(1),
+    long: ContextCommands.longHelp("Update a context", verb: "update"), arity: .exactly(1),
     options: [
       Option("description", nil, "Description of the context"),
       Option("docker", nil, .pairs, shows: "[]", "set the docker endpoint"),
@@ -21,11 +21,11 @@ enum ContextTransfer {
   static let `import` = Command(
     use: "import CONTEXT FILE|-", short: "Import a context from a tar or zip file", arity: .exactly(2), run: runImport)
 
-  private static func runUpdate(_ call: Invocation) throws(Failure) {
+  private static func runUpdate(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     try ContextCommands.checkName(name)
-    var record = try ContextCommands.existing(name, session)
+    var record = try ContextCommands.existingContext(name, session)
     if call.flags.isSet("docker") {
       let endpoints = ContextCommands.record(of: name, host: ContextCommands.host(of: call))["Endpoints"]
       record[field: "Endpoints"]?[field: "docker"] = endpoints["docker"]
@@ -35,7 +35,7 @@ enum ContextTransfer {
     session.warn("Successfully updated context \(name.goQuoted)")
   }
 
-  private static func runExport(_ call: Invocation) throws(Failure) {
+  private static func runExport(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let name = call.arguments[0]
     if name != "default" { try ContextCommands.checkName(name) }
@@ -43,37 +43,37 @@ enum ContextTransfer {
     let record =
       name == "default"
       ? ContextCommands.record(of: "default", host: session.defaultAddress)
-      : try ContextCommands.existing(name, session)
+      : try ContextCommands.existingContext(name, session)
     var archive = TarArchive()
     archive.add(.init(path: "meta.json", kind: .file(Array(record.text.utf8)), mode: 0o644))
     archive.add(.init(path: "tls", kind: .directory, mode: 0o700))
     if target == "-" {
       if session.host.isTerminal(.output) {
-        throw Failure("cowardly refusing to export to a terminal, specify a file path")
+        throw CLIError("cowardly refusing to export to a terminal, specify a file path")
       }
       return session.host.write(archive.bytes, to: .output)
     }
     let path = session.host.absolute(target)
-    if session.host.fileExists(path) { throw Failure("open \(target): file exists") }
+    if session.host.fileExists(path) { throw CLIError("open \(target): file exists") }
     do throws(FileTrouble) {
       try session.host.replaceFile(path, archive.bytes)
     } catch {
-      throw Failure("open \(target): \(error.reason)")
+      throw CLIError("open \(target): \(error.reason)")
     }
     session.warn("Written file \(target.goQuoted)")
   }
 
-  private static func runImport(_ call: Invocation) throws(Failure) {
+  private static func runImport(_ call: Invocation) throws(CLIError) {
     let session = call.session
     let (name, source) = (call.arguments[0], call.arguments[1])
-    try ContextCommands.checkNew(name, session)
+    try ContextCommands.checkNameIsAvailable(name, session)
     let bytes = source == "-" ? session.readAllInput() : try session.host.contents(of: source)
-    guard let archive = TarArchive(bytes) else { throw Failure("unexpected context file") }
+    guard let archive = TarArchive(bytes) else { throw CLIError("unexpected context file") }
     var record: JSON?
     for item in archive.items where item.path == "/meta.json" {
       if case .file(let text) = item.kind { record = try? JSON.parse(text) }
     }
-    guard let record, record.fields != nil else { throw Failure("invalid context: no metadata found") }
+    guard let record, record.fields != nil else { throw CLIError("invalid context: no metadata found") }
     try ContextCommands.write(record, as: name, in: session)
     session.print(name)
     session.warn("Successfully imported context \(name.goQuoted)")

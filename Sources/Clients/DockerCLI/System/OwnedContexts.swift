@@ -12,16 +12,16 @@ package struct OwnedContexts {
   }
 
   /// Creates a context, or updates the owner's context of that name.
-  package func save(_ name: String, host: String, description: String, isCurrent: Bool) throws(Failure) {
-    if store.record(of: name).map(isOwned) != true { try ContextCommands.checkNew(name, store.session) }
+  package func save(_ name: String, host: String, description: String, isCurrent: Bool) throws(CLIError) {
+    if store.record(of: name).map(isOwned) != true { try ContextCommands.checkNameIsAvailable(name, store.session) }
     var record = ContextCommands.record(of: name, host: host)
     record[field: "Metadata"] = .object([JSON.Field(Self.ownerField, .string(owner))])
     try ContextCommands.write(record, as: name, description: description, in: store.session)
-    if isCurrent { try store.choose(name) }
+    if isCurrent { try store.setCurrentContext(name) }
   }
 
   /// Removes all of the owner's contexts. If one is current, Docker reverts to its default context.
-  package func removeAll() throws(Failure) {
+  package func removeAll() throws(CLIError) {
     for name in store.records.filter(isOwned).compactMap({ $0["Name"].string }) { try store.remove(name) }
   }
 

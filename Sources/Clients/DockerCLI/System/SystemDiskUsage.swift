@@ -18,12 +18,12 @@ enum SystemDiskUsage {
     ],
     table: "{{.Type}}\t{{.TotalCount}}\t{{.Active}}\t{{.Size}}\t{{.Reclaimable}}")
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let usage = try call.session.engine().get("/system/df")
     let format = call.flags.text("format")
     if call.flags.isOn("verbose") {
       let isJSON = format == "json" || format == "{{json .}}"
-      return try isJSON ? document(usage, call.session) : verbose(usage, call.session)
+      return try isJSON ? printJSON(usage, call.session) : printVerbose(usage, call.session)
     }
     let rows = [images(usage), containers(usage), volumes(usage), buildCache(usage)]
     call.session.write(try listing.text(rows, format: format, quiet: false))
@@ -88,16 +88,16 @@ enum SystemDiskUsage {
   }
 
   /// Prints the verbose usage as one JSON object, without truncation.
-  private static func document(_ usage: JSON, _ session: Session) throws(Failure) {
+  private static func printJSON(_ usage: JSON, _ session: Session) throws(CLIError) {
     let now = session.now
-    func list(_ name: String, _ rows: [TableRow]) throws(Failure) -> String {
+    func list(_ name: String, _ rows: [TableRow]) throws(CLIError) -> String {
       let listing = Listing(headers: [], table: "")
       let lines = try listing.text(rows, format: "json", quiet: false).split(separator: "\n")
       return "\"\(name)\":[\(lines.joined(separator: ","))]"
     }
     let images = (usage["Images"].array ?? []).flatMap { rows($0, isTruncated: false, now) }
     let containers = (usage["Containers"].array ?? []).map {
-      ContainerList.row($0, isTruncated: false, now: now).replacing("Size", from: "(")
+      ContainerList.row($0, isTruncated: false, now: now).truncating("Size", from: "(")
     }
     let lists = [
       try list("Images", images), try list("Containers", containers),
@@ -119,11 +119,11 @@ enum SystemDiskUsage {
     }
   }
 
-  private static func verbose(_ usage: JSON, _ session: Session) throws(Failure) {
+  private static func printVerbose(_ usage: JSON, _ session: Session) throws(CLIError) {
     let now = session.now
     func section(
       _ title: String, _ listing: Listing, _ table: String, _ rows: [TableRow]
-    ) throws(Failure) -> String {
+    ) throws(CLIError) -> String {
       var listing = listing
       listing.table = table
       return "\(title)\n\n" + (try listing.text(rows, format: "", quiet: false))
@@ -146,7 +146,7 @@ enum SystemDiskUsage {
       try section(
         "Containers space usage:", ContainerList.listing,
         "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
-        containers.map { $0.replacing("Size", from: "(") }),
+        containers.map { $0.truncating("Size", from: "(") }),
       try section(
         "Local Volumes space usage:", VolumeList.listing, "{{.Name}}\t{{.Links}}\t{{.Size}}",
         (usage["Volumes"].array ?? []).map(VolumeList.row)),
@@ -160,7 +160,7 @@ enum SystemDiskUsage {
 
 extension TableRow {
   /// Returns the row with a field truncated at `mark`: `0B (virtual 2MB)` becomes `0B`.
-  fileprivate func replacing(_ name: String, from mark: Character) -> TableRow {
+  fileprivate func truncating(_ name: String, from mark: Character) -> TableRow {
     var row = self
     for place in row.fields.indices where row.fields[place].name == name {
       let text = row.fields[place].value.string ?? ""

@@ -14,12 +14,12 @@ enum SystemEvents {
       Option("format", nil, Inspector.formatOption.usage),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var query = call.flags.filters().query
     for name in ["since", "until"] {
       guard let text = call.flags.given(name), !text.isEmpty else { continue }
       guard let date = try? engineDate(text, now: call.session.now, of: name) else {
-        throw Failure("failed to parse value as time or duration: \(text.goQuoted)")
+        throw CLIError("failed to parse value as time or duration: \(text.goQuoted)")
       }
       query[name] = date
     }
@@ -32,7 +32,7 @@ enum SystemEvents {
         _ = try parsed.run(on: .pointer(type, type.zero))
         template = parsed
       } catch {
-        throw Failure("Error parsing format: \(error.message)", status: 64)
+        throw CLIError("Error parsing format: \(error.message)", status: 64)
       }
     }
     let stream = try call.session.engine().open("GET", "/events", query)
@@ -48,12 +48,12 @@ enum SystemEvents {
     }
   }
 
-  private static func text(_ event: JSON, _ template: Template?) throws(Failure) -> String {
+  private static func text(_ event: JSON, _ template: Template?) throws(CLIError) -> String {
     if let template {
       do throws(TemplateError) {
         return try template.run(on: GoValue(event, as: "events.Message"))
       } catch {
-        throw Failure(error.message)
+        throw CLIError(error.message)
       }
     }
     let nanoseconds = event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000

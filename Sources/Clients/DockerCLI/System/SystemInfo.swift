@@ -9,13 +9,13 @@ enum SystemInfo {
     use: "info [OPTIONS]", short: "Display system-wide information",
     aliases: ["docker system info", "docker info"], options: [Inspector.formatOption], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let format = call.flags.text("format")
     var info = JSON.object([])
-    var trouble: Failure?
-    do throws(Failure) { info = try call.session.engine().get("/info") } catch { trouble = error }
+    var trouble: CLIError?
+    do throws(CLIError) { info = try call.session.engine().get("/info") } catch { trouble = error }
     if !format.isEmpty { return try print(info, format, trouble, call.session) }
-    var text = InfoText(info: info)
+    var text = ServerInfoFormatter(info: info)
     call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
     if !call.session.plugins.isEmpty { call.session.write(" Plugins:\n") }
@@ -29,8 +29,8 @@ enum SystemInfo {
   }
 
   private static func print(
-    _ info: JSON, _ format: String, _ trouble: Failure?, _ session: Session
-  ) throws(Failure) {
+    _ info: JSON, _ format: String, _ trouble: CLIError?, _ session: Session
+  ) throws(CLIError) {
     var fields = info.fields ?? []
     if let trouble { fields.append(.init("ServerErrors", [.string(trouble.message)])) }
     let client: JSON = [
@@ -46,18 +46,18 @@ enum SystemInfo {
     do throws(TemplateError) {
       template = try Template(format)
     } catch {
-      throw Failure("template parsing error: \(error.message)", status: 64)
+      throw CLIError("template parsing error: \(error.message)", status: 64)
     }
     var text = ""
-    var failure: Failure?
+    var failure: CLIError?
     do throws(TemplateError) {
-      var info = Document.value(.object(fields), named: "system.dockerInfo")
+      var info = InspectDocument.value(.object(fields), named: "system.dockerInfo")
       if let swarm = fields.first(where: { $0.key == "Swarm" }) {
         info["Swarm"] = GoValue(swarm.value, as: "swarm.Info")
       }
       text = try template.run(on: info)
     } catch {
-      failure = Failure(error.message)
+      failure = CLIError(error.message)
     }
     session.print(text)
     if let failure { throw failure }
@@ -65,16 +65,16 @@ enum SystemInfo {
 }
 
 /// Builds the `Server` section of `docker info`.
-private struct InfoText {
+private struct ServerInfoFormatter {
   let info: JSON
   private var out = ""
 
   init(info: JSON) { self.info = info }
 
-  private mutating func line(_ text: String) { out += text + "\n" }
-  private mutating func field(_ title: String, _ key: String) { line(" \(title): \(plain(info[key]))") }
+  private mutating func appendLine(_ text: String) { out += text + "\n" }
+  private mutating func appendField(_ title: String, _ key: String) { appendLine(" \(title): \(scalarText(info[key]))") }
 
-  private func plain(_ value: JSON) -> String {
+  private func scalarText(_ value: JSON) -> String {
     switch value {
     case .string(let text): text
     case .bool(let truth): String(truth)
@@ -83,162 +83,162 @@ private struct InfoText {
     }
   }
 
-  private func words(_ value: JSON) -> [String] { (value.array ?? []).compactMap(\.string) }
+  private func strings(_ value: JSON) -> [String] { (value.array ?? []).compactMap(\.string) }
 
   mutating func server() -> String {
-    field("Containers", "Containers")
-    line("  Running: \(plain(info["ContainersRunning"]))")
-    line("  Paused: \(plain(info["ContainersPaused"]))")
-    line("  Stopped: \(plain(info["ContainersStopped"]))")
-    field("Images", "Images")
-    field("Server Version", "ServerVersion")
-    field("Storage Driver", "Driver")
-    for pair in info["DriverStatus"].array ?? [] { line("  \(plain(pair[0])): \(plain(pair[1]))") }
-    field("Logging Driver", "LoggingDriver")
-    field("Cgroup Driver", "CgroupDriver")
-    field("Cgroup Version", "CgroupVersion")
-    line(" Plugins:")
+    appendField("Containers", "Containers")
+    appendLine("  Running: \(scalarText(info["ContainersRunning"]))")
+    appendLine("  Paused: \(scalarText(info["ContainersPaused"]))")
+    appendLine("  Stopped: \(scalarText(info["ContainersStopped"]))")
+    appendField("Images", "Images")
+    appendField("Server Version", "ServerVersion")
+    appendField("Storage Driver", "Driver")
+    for pair in info["DriverStatus"].array ?? [] { appendLine("  \(scalarText(pair[0])): \(scalarText(pair[1]))") }
+    appendField("Logging Driver", "LoggingDriver")
+    appendField("Cgroup Driver", "CgroupDriver")
+    appendField("Cgroup Version", "CgroupVersion")
+    appendLine(" Plugins:")
     let plugins = info["Plugins"]
-    line("  Volume: \(words(plugins["Volume"]).joined(separator: " "))")
-    line("  Network: \(words(plugins["Network"]).joined(separator: " "))")
-    if !words(plugins["Authorization"]).isEmpty {
-      line("  Authorization: \(words(plugins["Authorization"]).joined(separator: " "))")
+    appendLine("  Volume: \(strings(plugins["Volume"]).joined(separator: " "))")
+    appendLine("  Network: \(strings(plugins["Network"]).joined(separator: " "))")
+    if !strings(plugins["Authorization"]).isEmpty {
+      appendLine("  Authorization: \(strings(plugins["Authorization"]).joined(separator: " "))")
     }
-    line("  Log: \(words(plugins["Log"]).joined(separator: " "))")
-    let folders = words(info["CDISpecDirs"])
+    appendLine("  Log: \(strings(plugins["Log"]).joined(separator: " "))")
+    let folders = strings(info["CDISpecDirs"])
     if !folders.isEmpty {
-      line(" CDI spec directories:")
-      for folder in folders { line("  \(folder)") }
+      appendLine(" CDI spec directories:")
+      for folder in folders { appendLine("  \(folder)") }
     }
-    swarm()
-    runtimes()
-    machine()
+    appendSwarm()
+    appendRuntimes()
+    appendHostDetails()
     return out
   }
 
-  private mutating func swarm() {
+  private mutating func appendSwarm() {
     let swarm = info["Swarm"]
     let state = swarm["LocalNodeState"].string ?? ""
-    line(" Swarm: \(state)")
+    appendLine(" Swarm: \(state)")
     if state == "inactive" || state == "locked" { return }
-    line("  NodeID: \(plain(swarm["NodeID"]))")
-    if let error = swarm["Error"].string, !error.isEmpty { line("  Error: \(error)") }
+    appendLine("  NodeID: \(scalarText(swarm["NodeID"]))")
+    if let error = swarm["Error"].string, !error.isEmpty { appendLine("  Error: \(error)") }
     let isManager = swarm["ControlAvailable"].bool ?? false
-    line("  Is Manager: \(isManager)")
-    if isManager, !swarm["Cluster"].isNull, (swarm["Error"].string ?? "").isEmpty { cluster(swarm) }
-    line("  Node Address: \(plain(swarm["NodeAddr"]))")
+    appendLine("  Is Manager: \(isManager)")
+    if isManager, !swarm["Cluster"].isNull, (swarm["Error"].string ?? "").isEmpty { appendCluster(swarm) }
+    appendLine("  Node Address: \(scalarText(swarm["NodeAddr"]))")
     let managers = (swarm["RemoteManagers"].array ?? []).compactMap { $0["Addr"].string }.sorted()
     if !managers.isEmpty {
-      line("  Manager Addresses:")
-      for address in managers { line("   \(address)") }
+      appendLine("  Manager Addresses:")
+      for address in managers { appendLine("   \(address)") }
     }
   }
 
-  private mutating func cluster(_ swarm: JSON) {
+  private mutating func appendCluster(_ swarm: JSON) {
     let cluster = swarm["Cluster"]
     let spec = cluster["Spec"]
-    line("  ClusterID: \(plain(cluster["ID"]))")
-    line("  Managers: \(plain(swarm["Managers"]))")
-    line("  Nodes: \(plain(swarm["Nodes"]))")
-    let pools = words(cluster["DefaultAddrPool"])
+    appendLine("  ClusterID: \(scalarText(cluster["ID"]))")
+    appendLine("  Managers: \(scalarText(swarm["Managers"]))")
+    appendLine("  Nodes: \(scalarText(swarm["Nodes"]))")
+    let pools = strings(cluster["DefaultAddrPool"])
     if !pools.isEmpty {
-      line("  Default Address Pool: " + pools.map { $0 + "  " }.joined())
-      line("  SubnetSize: \(plain(cluster["SubnetSize"]))")
+      appendLine("  Default Address Pool: " + pools.map { $0 + "  " }.joined())
+      appendLine("  SubnetSize: \(scalarText(cluster["SubnetSize"]))")
     }
-    line("  Data Path Port: \(cluster["DataPathPort"].int ?? 0)")
-    line("  Orchestration:")
-    line("   Task History Retention Limit: \(spec["Orchestration"]["TaskHistoryRetentionLimit"].int ?? 0)")
-    line("  Raft:")
+    appendLine("  Data Path Port: \(cluster["DataPathPort"].int ?? 0)")
+    appendLine("  Orchestration:")
+    appendLine("   Task History Retention Limit: \(spec["Orchestration"]["TaskHistoryRetentionLimit"].int ?? 0)")
+    appendLine("  Raft:")
     let raft = spec["Raft"]
-    line("   Snapshot Interval: \(raft["SnapshotInterval"].int ?? 0)")
-    if let kept = raft["KeepOldSnapshots"].int { line("   Number of Old Snapshots to Retain: \(kept)") }
-    line("   Heartbeat Tick: \(raft["HeartbeatTick"].int ?? 0)")
-    line("   Election Tick: \(raft["ElectionTick"].int ?? 0)")
-    line("  Dispatcher:")
-    line("   Heartbeat Period: \(Duration.nanoseconds(spec["Dispatcher"]["HeartbeatPeriod"].int ?? 0).humanText)")
+    appendLine("   Snapshot Interval: \(raft["SnapshotInterval"].int ?? 0)")
+    if let kept = raft["KeepOldSnapshots"].int { appendLine("   Number of Old Snapshots to Retain: \(kept)") }
+    appendLine("   Heartbeat Tick: \(raft["HeartbeatTick"].int ?? 0)")
+    appendLine("   Election Tick: \(raft["ElectionTick"].int ?? 0)")
+    appendLine("  Dispatcher:")
+    appendLine("   Heartbeat Period: \(Duration.nanoseconds(spec["Dispatcher"]["HeartbeatPeriod"].int ?? 0).humanText)")
     let authority = spec["CAConfig"]
-    line("  CA Configuration:")
-    line("   Expiry Duration: \(Duration.nanoseconds(authority["NodeCertExpiry"].int ?? 0).humanText)")
-    line("   Force Rotate: \(authority["ForceRotate"].int ?? 0)")
+    appendLine("  CA Configuration:")
+    appendLine("   Expiry Duration: \(Duration.nanoseconds(authority["NodeCertExpiry"].int ?? 0).humanText)")
+    appendLine("   Force Rotate: \(authority["ForceRotate"].int ?? 0)")
     if let certificate = authority["SigningCACert"].string, !certificate.isEmpty {
-      line("   Signing CA Certificate: \n\(certificate.trimmed())\n")
+      appendLine("   Signing CA Certificate: \n\(certificate.trimmed())\n")
     }
     let externals = authority["ExternalCAs"].array ?? []
     if !externals.isEmpty {
-      line("   External CAs:")
-      for external in externals { line("     \(plain(external["Protocol"])): \(plain(external["URL"]))") }
+      appendLine("   External CAs:")
+      for external in externals { appendLine("     \(scalarText(external["Protocol"])): \(scalarText(external["URL"]))") }
     }
-    line("  Autolock Managers: \(spec["EncryptionConfig"]["AutoLockManagers"].bool ?? false)")
-    line("  Root Rotation In Progress: \(cluster["RootRotationInProgress"].bool ?? false)")
+    appendLine("  Autolock Managers: \(spec["EncryptionConfig"]["AutoLockManagers"].bool ?? false)")
+    appendLine("  Root Rotation In Progress: \(cluster["RootRotationInProgress"].bool ?? false)")
   }
 
-  private mutating func runtimes() {
+  private mutating func appendRuntimes() {
     let names = (info["Runtimes"].fields ?? []).map(\.key)
     if !names.isEmpty {
-      line(" Runtimes: " + names.sorted().joined(separator: " "))
-      field("Default Runtime", "DefaultRuntime")
+      appendLine(" Runtimes: " + names.sorted().joined(separator: " "))
+      appendField("Default Runtime", "DefaultRuntime")
     }
     guard info["OSType"].string == "linux" else { return }
-    field("Init Binary", "InitBinary")
+    appendField("Init Binary", "InitBinary")
     for (title, key) in [("containerd", "ContainerdCommit"), ("runc", "RuncCommit"), ("init", "InitCommit")] {
-      line(" \(title) version: \(plain(info[key]["ID"]))")
+      appendLine(" \(title) version: \(scalarText(info[key]["ID"]))")
     }
-    let options = words(info["SecurityOptions"])
+    let options = strings(info["SecurityOptions"])
     if options.isEmpty { return }
-    line(" Security Options:")
+    appendLine(" Security Options:")
     for option in options {
       for pair in option.split(separator: ",").map(String.init) {
         guard let (key, value) = pair.cut("=") else { continue }
-        if key == "name" { line("  \(value)") } else { line("   \(key == "profile" ? "Profile" : key): \(value)") }
+        if key == "name" { appendLine("  \(value)") } else { appendLine("   \(key == "profile" ? "Profile" : key): \(value)") }
       }
     }
   }
 
-  private mutating func machine() {
-    field("Kernel Version", "KernelVersion")
-    field("Operating System", "OperatingSystem")
-    field("OSType", "OSType")
-    field("Architecture", "Architecture")
-    field("CPUs", "NCPU")
-    line(" Total Memory: \(bytesSize(Double(info["MemTotal"].int ?? 0)))")
-    field("Name", "Name")
-    field("ID", "ID")
-    field("Docker Root Dir", "DockerRootDir")
-    field("Debug Mode", "Debug")
+  private mutating func appendHostDetails() {
+    appendField("Kernel Version", "KernelVersion")
+    appendField("Operating System", "OperatingSystem")
+    appendField("OSType", "OSType")
+    appendField("Architecture", "Architecture")
+    appendField("CPUs", "NCPU")
+    appendLine(" Total Memory: \(bytesSize(Double(info["MemTotal"].int ?? 0)))")
+    appendField("Name", "Name")
+    appendField("ID", "ID")
+    appendField("Docker Root Dir", "DockerRootDir")
+    appendField("Debug Mode", "Debug")
     if info["Debug"].bool == true {
-      line("  File Descriptors: \(info["NFd"].int ?? 0)")
-      line("  Goroutines: \(info["NGoroutines"].int ?? 0)")
-      line("  System Time: \(plain(info["SystemTime"]))")
-      line("  EventsListeners: \(info["NEventsListener"].int ?? 0)")
+      appendLine("  File Descriptors: \(info["NFd"].int ?? 0)")
+      appendLine("  Goroutines: \(info["NGoroutines"].int ?? 0)")
+      appendLine("  System Time: \(scalarText(info["SystemTime"]))")
+      appendLine("  EventsListeners: \(info["NEventsListener"].int ?? 0)")
     }
     for (title, key) in [("HTTP Proxy", "HttpProxy"), ("HTTPS Proxy", "HttpsProxy"), ("No Proxy", "NoProxy")]
-    where info[key].string?.isEmpty == false { field(title, key) }
-    let labels = words(info["Labels"])
+    where info[key].string?.isEmpty == false { appendField(title, key) }
+    let labels = strings(info["Labels"])
     if !labels.isEmpty {
-      line(" Labels:")
-      for label in labels { line("  \(label)") }
+      appendLine(" Labels:")
+      for label in labels { appendLine("  \(label)") }
     }
-    field("Experimental", "ExperimentalBuild")
-    registries()
-    field("Live Restore Enabled", "LiveRestoreEnabled")
-    if info["ProductLicense"].string?.isEmpty == false { field("Product License", "ProductLicense") }
+    appendField("Experimental", "ExperimentalBuild")
+    appendRegistries()
+    appendField("Live Restore Enabled", "LiveRestoreEnabled")
+    if info["ProductLicense"].string?.isEmpty == false { appendField("Product License", "ProductLicense") }
     let pools = info["DefaultAddressPools"].array ?? []
-    if !pools.isEmpty { line(" Default Address Pools:") }
-    for pool in pools { line("   Base: \(pool["Base"].string ?? ""), Size: \(pool["Size"].int ?? 0)") }
+    if !pools.isEmpty { appendLine(" Default Address Pools:") }
+    for pool in pools { appendLine("   Base: \(pool["Base"].string ?? ""), Size: \(pool["Size"].int ?? 0)") }
   }
 
-  private mutating func registries() {
+  private mutating func appendRegistries() {
     let registry = info["RegistryConfig"]
     let insecure = (registry["IndexConfigs"].fields ?? []).filter { $0.value["Secure"].bool == false }.map(\.key)
-    let ranges = words(registry["InsecureRegistryCIDRs"])
+    let ranges = strings(registry["InsecureRegistryCIDRs"])
     if !insecure.isEmpty || !ranges.isEmpty {
-      line(" Insecure Registries:")
-      for name in insecure + ranges { line("  \(name)") }
+      appendLine(" Insecure Registries:")
+      for name in insecure + ranges { appendLine("  \(name)") }
     }
-    let mirrors = words(registry["Mirrors"])
+    let mirrors = strings(registry["Mirrors"])
     if !mirrors.isEmpty {
-      line(" Registry Mirrors:")
-      for mirror in mirrors { line("  \(mirror)") }
+      appendLine(" Registry Mirrors:")
+      for mirror in mirrors { appendLine("  \(mirror)") }
     }
   }
 }

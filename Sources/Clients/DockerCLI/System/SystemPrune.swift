@@ -13,18 +13,18 @@ enum SystemPrune {
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<key>=<value>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let filters = call.flags.filters()
     let (takesAll, takesVolumes) = (call.flags.isOn("all"), call.flags.isOn("volumes"))
     if takesVolumes, filters.contains("until") {
-      throw Failure("ERROR: The \"until\" filter is not supported with \"--volumes\"")
+      throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }
     if !call.flags.isOn("force"), !call.session.confirms(warning(takesAll, takesVolumes, filters)) { return }
     var space: Int64 = 0
-    func prune(_ kind: String, _ title: String, _ key: String, _ query: Query) throws(Failure) {
+    func prune(_ kind: String, _ title: String, _ key: String, _ query: Query) throws(CLIError) {
       let answer = try engine.post("/\(kind)/prune", query)
-      call.session.write(Pruned.list(title, answer[key]))
+      call.session.write(PruneReport.list(title, answer[key]))
       space += answer["SpaceReclaimed"].int ?? 0
     }
     try prune("containers", "Deleted Containers:", "ContainersDeleted", filters.query)
@@ -36,7 +36,7 @@ enum SystemPrune {
     var query: Query = ["filters": filters.isEmpty ? "" : filters.text]
     if takesAll { query["all"] = "1" }
     try prune("build", "Deleted build cache objects:", "CachesDeleted", query)
-    call.session.print(Pruned.total(space))
+    call.session.print(PruneReport.total(space))
   }
 
   private static func warning(_ takesAll: Bool, _ takesVolumes: Bool, _ filters: Filters) -> String {

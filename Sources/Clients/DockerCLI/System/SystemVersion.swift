@@ -12,11 +12,11 @@ enum SystemVersion {
   private static let commit = "ecc6942"
   private static let built = "Wed Nov  5 14:43:33 2025"
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var server: JSON?
-    var trouble: Failure?
-    do throws(Failure) { server = try engine.get("/version") } catch { trouble = error }
+    var trouble: CLIError?
+    do throws(CLIError) { server = try engine.get("/version") } catch { trouble = error }
     let format = call.flags.text("format")
     if format.isEmpty {
       call.session.write(TabWriter(minimum: 20, padding: 1).aligned(clientText(call.session)))
@@ -25,8 +25,8 @@ enum SystemVersion {
       let document = JSON.object([
         .init("Client", client(call.session)), .init("Server", server.map(withReadableDates) ?? .null),
       ])
-      do throws(Failure) {
-        call.session.write(try text(format, Document.value(document, named: "system.versionInfo"), document))
+      do throws(CLIError) {
+        call.session.write(try text(format, InspectDocument.value(document, named: "system.versionInfo"), document))
       } catch {
         call.session.print("")
         throw error
@@ -35,13 +35,13 @@ enum SystemVersion {
     if let trouble { throw trouble }
   }
 
-  private static func text(_ format: String, _ value: GoValue, _ document: JSON) throws(Failure) -> String {
+  private static func text(_ format: String, _ value: GoValue, _ document: JSON) throws(CLIError) -> String {
     if format == "json" { return document.text + "\n" }
     let template: Template
     do throws(TemplateError) { template = try Template(format, name: "version") } catch {
-      throw Failure("template parsing error: \(error.message)", status: 64)
+      throw CLIError("template parsing error: \(error.message)", status: 64)
     }
-    do throws(TemplateError) { return try template.run(on: value) + "\n" } catch { throw Failure(error.message) }
+    do throws(TemplateError) { return try template.run(on: value) + "\n" } catch { throw CLIError(error.message) }
   }
 
   private static func client(_ session: Session) -> JSON {

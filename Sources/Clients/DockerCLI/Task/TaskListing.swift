@@ -37,13 +37,13 @@ struct TaskListing {
   }
 
   /// Prints the tasks: by name, newest first.
-  func print(_ tasks: [JSON]) throws(Failure) {
+  func print(_ tasks: [JSON]) throws(CLIError) {
     var named: [(name: String, task: JSON)] = []
     for task in tasks { named.append((try name(of: task), task)) }
     named = named.sorted { a, b in
       if a.name != b.name { return naturallyPrecedes(a.name, b.name) }
-      return (date(a.task["CreatedAt"].string ?? "") ?? .distantPast)
-        > (date(b.task["CreatedAt"].string ?? "") ?? .distantPast)
+      return (parseGoTime(a.task["CreatedAt"].string ?? "") ?? .distantPast)
+        > (parseGoTime(b.task["CreatedAt"].string ?? "") ?? .distantPast)
     }
     // The `\_` history prefix appears only in table formats.
     let drawsTree = format.isEmpty || format.hasPrefix("table")
@@ -60,16 +60,16 @@ struct TaskListing {
   }
 
   /// Returns a task's name: `web.1`, or `agent.<node>` for a task without a slot.
-  private func name(of task: JSON) throws(Failure) -> String {
+  private func name(of task: JSON) throws(CLIError) -> String {
     let service = try resolver.service(task["ServiceID"].string ?? "")
     let slot = task["Slot"].int ?? 0
     return "\(service).\(slot != 0 ? String(slot) : task["NodeID"].string ?? "")"
   }
 
-  private func row(_ task: JSON, name: String) throws(Failure) -> TableRow {
+  private func row(_ task: JSON, name: String) throws(CLIError) -> TableRow {
     let id = task["ID"].string ?? ""
     let status = task["Status"]
-    let age = humanAge(date(status["Timestamp"].string ?? ""), now: session.now).lowercased()
+    let age = humanAge(parseGoTime(status["Timestamp"].string ?? ""), now: session.now).lowercased()
     var error = status["Err"].string ?? ""
     if isTruncated { error = ellipsis(error, 30) }
     let ports = (status["PortStatus"]["Ports"].array ?? []).map { port in
@@ -81,8 +81,8 @@ struct TaskListing {
         ("ID", .string(isTruncated ? truncatedID(id) : id)), ("Name", .string(name)),
         ("Image", .string(image(task["Spec"]["ContainerSpec"]["Image"].string ?? ""))),
         ("Node", .string(try resolver.node(task["NodeID"].string ?? ""))),
-        ("DesiredState", .string(prettyWord(task["DesiredState"].string ?? ""))),
-        ("CurrentState", .string("\(prettyWord(status["State"].string ?? "")) \(age) ago")),
+        ("DesiredState", .string(capitalizedWord(task["DesiredState"].string ?? ""))),
+        ("CurrentState", .string("\(capitalizedWord(status["State"].string ?? "")) \(age) ago")),
         ("Error", .string(error.isEmpty ? "" : "\"\(error)\"")), ("Ports", .string(ports.joined(separator: ","))),
       ])
   }
@@ -112,25 +112,25 @@ final class NameResolver {
   }
 
   /// Returns a service's name, or its ID if the name cannot be found.
-  func service(_ id: String) throws(Failure) -> String {
-    try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
+  func service(_ id: String) throws(CLIError) -> String {
+    try resolve(id) { (engine: DaemonClient) throws(CLIError) -> String in
       try engine.get("/services/\(pathEscaped(id))", ["insertDefaults": "false"])["Spec"]["Name"].string ?? ""
     }
   }
 
   /// Returns a node's name or hostname, or its ID if neither can be found.
-  func node(_ id: String) throws(Failure) -> String {
-    try resolve(id) { (engine: DaemonClient) throws(Failure) -> String in
+  func node(_ id: String) throws(CLIError) -> String {
+    try resolve(id) { (engine: DaemonClient) throws(CLIError) -> String in
       let node = try engine.get("/nodes/\(pathEscaped(id))")
       return node["Spec"]["Name"].string ?? node["Description"]["Hostname"].string ?? ""
     }
   }
 
-  private func resolve(_ id: String, _ ask: (DaemonClient) throws(Failure) -> String) throws(Failure) -> String {
+  private func resolve(_ id: String, _ ask: (DaemonClient) throws(CLIError) -> String) throws(CLIError) -> String {
     if isOff || id.isEmpty { return id }
     if let known = names[id] { return known }
     var name = id
-    do throws(Failure) {
+    do throws(CLIError) {
       let answer = try ask(engine)
       if !answer.isEmpty { name = answer }
     } catch {

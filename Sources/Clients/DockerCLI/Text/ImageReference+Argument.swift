@@ -8,7 +8,7 @@ extension ImageReference {
   }
 
   /// Parses an image reference given as a command's argument.
-  package init(argument text: String) throws(Failure) {
+  package init(argument text: String) throws(CLIError) {
     do throws(FlagTrouble) { try self.init(flag: text) } catch { throw error.failure }
   }
 }

@@ -27,11 +27,11 @@ private func scaled(_ value: Double, _ base: Double, _ units: [String], _ digits
     rest /= base
     unit += 1
   }
-  return goGeneral(rest, digits) + units[unit]
+  return formatSignificantDigits(rest, digits) + units[unit]
 }
 
 /// Formats a number like Go's `%.Ng`: `digits` significant digits, no trailing zeros, and an exponent if needed.
-package func goGeneral(_ value: Double, _ digits: Int) -> String {
+package func formatSignificantDigits(_ value: Double, _ digits: Int) -> String {
   if value == 0 { return "0" }
   let sign = value < 0 ? "-" : ""
   var exponent = 0

@@ -27,7 +27,7 @@ package func truncatedID(_ id: String) -> String {
 }
 
 /// Capitalizes the first letter and lower-cases the rest, as `inspect --pretty` does.
-package func prettyWord(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst().lowercased() }
+package func capitalizedWord(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst().lowercased() }
 
 /// Formats a date as `inspect --pretty` does: `2026-11-21 03:05:54.384870186 +0000 utc`.
 package func prettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }

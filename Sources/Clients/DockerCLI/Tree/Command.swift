@@ -10,7 +10,7 @@ package struct Command: Sendable {
     case any
   }
 
-  package typealias Run = @Sendable (Invocation) throws(Failure) -> Void
+  package typealias Run = @Sendable (Invocation) throws(CLIError) -> Void
 
   /// The usage line, starting with the command's name: `create [OPTIONS] IMAGE [COMMAND] [ARG...]`.
   package var use: String
@@ -31,14 +31,14 @@ package struct Command: Sendable {
   /// Whether the command requires an engine with experimental features, which no simulated engine has.
   package var needsExperimentalEngine = false
   /// The swarm role that the engine must have for the help to show the command.
-  package var need: SwarmStanding.Need?
+  package var need: EngineSwarmStatus.Requirement?
   package var children: [Command] = []
   package var run: Run?
 
   package init(
     use: String, short: String, long: String? = nil, aliases: [String] = [], otherNames: [String] = [],
     arity: Arity = .none, options: [Option] = [], endsFlagsAtArgument: Bool = false, isHidden: Bool = false,
-    isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: SwarmStanding.Need? = nil,
+    isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.Requirement? = nil,
     children: [Command] = [], run: Run? = nil
   ) {
     (self.use, self.short, self.long, self.aliases, self.otherNames) = (use, short, long, aliases, otherNames)
@@ -62,7 +62,7 @@ package struct Command: Sendable {
       let word = words[place]
       let own = options.first { "--" + $0.name == word.cut("=")?.before ?? word }
       guard own != nil || ["--help", "-h", "--help=true"].contains(word) else { return nil }
-      place += own?.word.isEmpty == false && !word.contains("=") ? 2 : 1
+      place += own?.typeName.isEmpty == false && !word.contains("=") ? 2 : 1
     }
     guard place < words.count, var child = child(words[place]) else { return nil }
     child.options += options
@@ -70,7 +70,7 @@ package struct Command: Sendable {
   }
 
   /// Returns whether the help shows the command for an engine with this swarm status, which is nil if unknown.
-  package func isShown(to standing: SwarmStanding?) -> Bool {
+  package func isShown(to standing: EngineSwarmStatus?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
@@ -101,7 +101,7 @@ package struct Invocation {
 extension Command {
   /// Creates a command group with the given subcommands.
   package static func group(
-    _ name: String, _ short: String, otherNames: [String] = [], needs need: SwarmStanding.Need? = nil,
+    _ name: String, _ short: String, otherNames: [String] = [], needs need: EngineSwarmStatus.Requirement? = nil,
     _ children: [Command]
   ) -> Command {
     Command(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)

@@ -31,9 +31,9 @@ package struct CommandParser {
         break
       }
       if word.hasPrefix("--") {
-        if let asked = try long(String(word.dropFirst(2)), &rest, &flags) { help = asked ? .byName : nil }
+        if let asked = try parseLongFlag(String(word.dropFirst(2)), &rest, &flags) { help = asked ? .byName : nil }
       } else if word.hasPrefix("-"), word.count > 1 {
-        if try cluster(word.dropFirst(), &rest, &flags) { help = .byShorthand }
+        if try parseShortFlags(word.dropFirst(), &rest, &flags) { help = .byShorthand }
       } else {
         arguments.append(word)
         if endsAtArgument {
@@ -50,7 +50,7 @@ package struct CommandParser {
   private enum Help { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func long(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagTrouble) -> Bool?
+  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagTrouble) -> Bool?
   {
     if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagTrouble("bad flag syntax: --\(text)") }
     let (name, value) = text.cut("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)
@@ -77,7 +77,7 @@ package struct CommandParser {
   }
 
   /// Parses `-f value`, `-fvalue`, `-f=value` or `-qf value`. Returns true if `-h` requests help.
-  private func cluster(
+  private func parseShortFlags(
     _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout Flags
   ) throws(FlagTrouble) -> Bool {
     var letters = cluster
@@ -124,7 +124,7 @@ extension Command.Arity {
   /// Returns the error for a wrong argument count and the first word of its `--help` hint, or nil if it is valid.
   ///
   /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
-  package func complaint(_ count: Int) -> (text: String, hint: String)? {
+  package func countError(_ count: Int) -> (text: String, hint: String)? {
     func arguments(_ n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {
     case .none: return count == 0 ? nil : ("accepts no arguments", "Run")

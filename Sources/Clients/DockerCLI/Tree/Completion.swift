@@ -15,7 +15,7 @@ package enum Completion: Equatable {
     while let word = rest.popFirst() {
       if word.hasPrefix("-") {
         let option = command.options.first { word == "--" + $0.name || word == $0.short.map { "-\($0)" } }
-        guard let option, !option.word.isEmpty, rest.popFirst() == nil else { continue }
+        guard let option, !option.typeName.isEmpty, rest.popFirst() == nil else { continue }
         // The names of `--network`, `--secret-add` and `--compose-file` give the type of their value.
         let parts = option.name.split(separator: "-").filter { $0 != "add" && $0 != "rm" }
         self = .names(of: parts.last?.uppercased() ?? "")

@@ -1,5 +1,5 @@
 /// An error that ends a CLI command, with its message for standard error and its exit status.
-package struct Failure: Error, Sendable, Equatable {
+package struct CLIError: Error, Sendable, Equatable {
   /// The message to print; nothing is printed if it is empty.
   package var message: String
   /// The exit status.
@@ -23,18 +23,18 @@ package struct FlagTrouble: Error, Sendable, Equatable {
   package init(_ reason: String) { self.reason = reason }
 
   /// The reason as an error that ends the command, without the `invalid argument` prefix.
-  package var failure: Failure { Failure(reason) }
+  package var failure: CLIError { CLIError(reason) }
 }
 
 /// Collects the errors of a command that acts on several objects, to report them together, one per line.
-package struct Failures {
-  private(set) var all: [Failure] = []
+package struct CLIErrorCollector {
+  private(set) var all: [CLIError] = []
 
-  package mutating func note(_ failure: Failure) { all.append(failure) }
+  package mutating func record(_ failure: CLIError) { all.append(failure) }
 
   /// Throws the recorded errors as one, with the first error's exit status. Does nothing if there are none.
-  package func raise() throws(Failure) {
+  package func throwIfAny() throws(CLIError) {
     guard let first = all.first else { return }
-    throw Failure(all.map(\.message).joined(separator: "\n"), status: first.status)
+    throw CLIError(all.map(\.message).joined(separator: "\n"), status: first.status)
   }
 }

@@ -8,7 +8,7 @@ package struct HelpText {
   package let path: String
   package let command: Command
   /// The engine's swarm status, or nil if it is unknown.
-  package var standing: SwarmStanding?
+  package var standing: EngineSwarmStatus?
   /// The column at which flag descriptions wrap.
   package var width = 79
 
@@ -48,7 +48,7 @@ package struct HelpText {
   package static func list(_ options: [Option], width: Int) -> String {
     let sorted = options.sorted { $0.name < $1.name }
     let heads = sorted.map { option in
-      let word = option.word.isEmpty ? "" : " " + option.word
+      let word = option.typeName.isEmpty ? "" : " " + option.typeName
       return (option.short.map { "  -\($0), --" } ?? "      --") + option.name + word
     }
     let column = (heads.map(\.count).max() ?? 0) + 3

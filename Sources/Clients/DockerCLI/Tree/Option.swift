@@ -37,7 +37,7 @@ package struct Option: Sendable {
   /// The name of the flag that this flag is an alias for.
   package var target: String?
   /// The swarm role that the engine must have for the help to show the flag.
-  package var need: SwarmStanding.Need?
+  package var need: EngineSwarmStatus.Requirement?
   /// The deprecation notice to print whenever the flag is given.
   package var deprecation: String?
 
@@ -62,7 +62,7 @@ package struct Option: Sendable {
   }
 
   /// Returns the flag as an alias whose values are stored under the flag `name`.
-  package func standing(for name: String) -> Option {
+  package func asAlias(for name: String) -> Option {
     var option = self
     option.target = name
     return option
@@ -76,20 +76,20 @@ package struct Option: Sendable {
   }
 
   /// Returns the flag, shown in the help only if the engine has the required swarm role.
-  package func needing(_ need: SwarmStanding.Need) -> Option {
+  package func needing(_ need: EngineSwarmStatus.Requirement) -> Option {
     var option = self
     option.need = need
     return option
   }
 
   /// Returns whether the help shows the flag for an engine with this swarm status, which is nil if unknown.
-  package func isShown(to standing: SwarmStanding?) -> Bool {
+  package func isShown(to standing: EngineSwarmStatus?) -> Bool {
     guard !isHidden, let need, let standing else { return !isHidden }
     return standing.meets(need)
   }
 
   /// The name of the value's type in the help; empty for a boolean flag.
-  package var word: String {
+  package var typeName: String {
     switch kind {
     case .bool: ""
     case .string: "string"

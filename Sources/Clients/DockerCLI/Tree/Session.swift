@@ -36,7 +36,7 @@ package final class Session {
   }
 
   /// Parses the arguments and runs a built-in `docker` command, so that tools such as Compose can reuse it.
-  package func run(_ command: Command, path: String, _ words: [String]) throws(Failure) {
+  package func run(_ command: Command, path: String, _ words: [String]) throws(CLIError) {
     let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
     let outcome: CommandParser.Outcome
     do throws(FlagTrouble) { outcome = try parser.parse(words) } catch { throw error.failure }
@@ -82,7 +82,7 @@ package final class Session {
   }
 
   /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
-  private var writtenAddress: String? {
+  private var configuredAddress: String? {
     if let address = globals.host { return address }
     let name = contextName
     if name != "default" { return ContextStore(session: self).endpoint(of: name) }
@@ -91,38 +91,38 @@ package final class Session {
 
   /// The engine's address. Nil means the default Unix socket; with TLS the default is a TCP address.
   package var engineAddress: String? {
-    if let written = writtenAddress, !written.trimmed().isEmpty { return try? EngineAddress.parsed(written) }
-    return speaksTLS ? EngineAddress.standardTLS : nil
+    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddress.parsed(written) }
+    return usesTLS ? EngineAddress.standardTLS : nil
   }
 
   /// Whether flags or environment variables enable TLS. They apply only to the default context.
-  private var speaksTLS: Bool { globals.tls != nil && contextName == "default" }
+  private var usesTLS: Bool { globals.tls != nil && contextName == "default" }
 
   /// The width of the help text, in columns.
   package var helpWidth: Int { host.isTerminal(.input) ? (host.terminalSize?.columns ?? 80) - 1 : 79 }
 
   /// Returns a command's `--help` text, omitting what the engine does not support.
   package func help(on command: Command, path: String) -> String {
-    HelpText(path: path, command: command, standing: engine().standing, width: helpWidth).text
+    HelpText(path: path, command: command, standing: engine().swarmStatus, width: helpWidth).text
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
-  package func checkEndpoint() throws(Failure) {
+  package func checkEndpoint() throws(CLIError) {
     do throws(FlagTrouble) {
-      if let written = writtenAddress { _ = try EngineAddress.parsed(written) }
+      if let written = configuredAddress { _ = try EngineAddress.parsed(written) }
     } catch {
-      throw Failure("Failed to initialize: \(error.reason)")
+      throw CLIError("Failed to initialize: \(error.reason)")
     }
-    guard speaksTLS, let tls = globals.tls else { return }
+    guard usesTLS, let tls = globals.tls else { return }
     credentials = try tls.credentials(in: host)
-    do throws(EngineUnreachable) { _ = try client() } catch { throw Failure("Failed to initialize: \(error.reason)") }
+    do throws(EngineUnreachable) { _ = try client() } catch { throw CLIError("Failed to initialize: \(error.reason)") }
   }
 
   /// The name of the context in use.
   package var contextName: String {
     if let name = globals.context, !name.isEmpty { return name }
     if globals.host != nil || host.environment("DOCKER_HOST")?.isEmpty == false { return "default" }
-    return ContextStore(session: self).chosen ?? "default"
+    return ContextStore(session: self).currentContext ?? "default"
   }
 
   /// The name of the context in use if that context does not exist; otherwise nil.

@@ -62,7 +62,7 @@ package struct Listing {
   }
 
   /// Returns the formatted listing. `format` is the value of `--format`; empty means the default table.
-  package func text(_ rows: [TableRow], format: String, quiet isQuiet: Bool) throws(Failure) -> String {
+  package func text(_ rows: [TableRow], format: String, quiet isQuiet: Bool) throws(CLIError) -> String {
     var layout = format.isEmpty ? "table" : format
     switch layout {
     case "table": layout = isQuiet ? quiet : "table " + table
@@ -83,7 +83,7 @@ package struct Listing {
       header.isHeader = true
       return TabWriter().aligned(template.header(on: .object(header)) + "\n" + body)
     } catch {
-      throw Failure("template parsing error: \(error.message)")
+      throw CLIError("template parsing error: \(error.message)")
     }
   }
 }

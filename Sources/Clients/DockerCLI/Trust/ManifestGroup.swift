@@ -31,14 +31,14 @@ enum ManifestCommands {
   private static let insecure = Option(
     "insecure", nil, .bool, "Allow communication with an insecure registry")
 
-  static let inspect = make(
+  static let inspect = makeCommand(
     "inspect [OPTIONS] [MANIFEST_LIST] MANIFEST", "Display an image manifest, or manifest list", .between(1, 2),
     [insecure, Option("verbose", "v", .bool, "Output additional info including layers and platform")])
-  static let create = make(
+  static let create = makeCommand(
     "create MANIFEST_LIST MANIFEST [MANIFEST...]",
     "Create a local manifest list for annotating and pushing to a registry", .atLeast(2),
     [Option("amend", "a", .bool, "Amend an existing manifest list"), insecure])
-  static let annotate = make(
+  static let annotate = makeCommand(
     "annotate [OPTIONS] MANIFEST_LIST MANIFEST", "Add additional information to a local image manifest", .exactly(2),
     [
       Option("arch", nil, "Set architecture"), Option("os", nil, "Set operating system"),
@@ -46,22 +46,22 @@ enum ManifestCommands {
       Option("os-version", nil, "Set operating system version"),
       Option("variant", nil, "Set architecture variant"),
     ])
-  static let push = make(
+  static let push = makeCommand(
     "push [OPTIONS] MANIFEST_LIST", "Push a manifest list to a repository", .exactly(1),
     [
       Option("insecure", nil, .bool, "Allow push to an insecure registry"),
       Option("purge", "p", .bool, "Remove the local manifest list after push"),
     ])
-  static let remove = make(
+  static let remove = makeCommand(
     "rm MANIFEST_LIST [MANIFEST_LIST...]", "Delete one or more manifest lists from local storage", .atLeast(1), [])
 
-  private static func make(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option]) -> Command {
+  private static func makeCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option]) -> Command {
     Command(
       use: use, short: short, arity: arity, options: options, isExperimental: true,
-      run: { (call: Invocation) throws(Failure) in
+      run: { (call: Invocation) throws(CLIError) in
         var reference = try ImageReference(argument: call.arguments.last ?? "")
         reference = reference.withDefaultTag
-        throw Failure("no such manifest: \(reference.canonical)")
+        throw CLIError("no such manifest: \(reference.canonical)")
       })
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/cli `opts/env.go`, `pkg/kvfile/kvfile.go`, `opts/parse.go`.
 package enum Environment {
   /// Returns the variables from the files and then the flags, in order. A name without a value inherits the caller's.
-  package static func variables(files: [String], flags: [String], in host: any CLIHost) throws(Failure) -> [String] {
+  package static func variables(files: [String], flags: [String], in host: any CLIHost) throws(CLIError) -> [String] {
     var result: [String] = []
     for path in files { result += try read(path, in: host) }
     for text in flags {
@@ -20,8 +20,8 @@ package enum Environment {
   }
 
   /// Reads a file of `K=V` lines and `#` comments. A bare `K` takes the caller's value if `inherits` (not for labels).
-  package static func read(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(Failure) -> [String] {
-    func refusal(_ reason: String) -> Failure { Failure("invalid env file (\(path)): \(reason)") }
+  package static func read(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError) -> [String] {
+    func refusal(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
     if host.isFolder(host.absolute(path)) { throw refusal("read \(path): is a directory") }
     let bytes = try host.contents(of: path)
     let saved = SavedText(bytes)
@@ -59,7 +59,7 @@ package func normalizedCapabilities(_ names: [String]) -> [String] {
 }
 
 /// Returns the effective capabilities: `ALL` replaces the rest of its list, and an added capability is not dropped.
-package func settledCapabilities(add: [String], drop: [String]) -> (add: [String], drop: [String]) {
+package func effectiveCapabilities(add: [String], drop: [String]) -> (add: [String], drop: [String]) {
   var (adds, drops) = (normalizedCapabilities(add), normalizedCapabilities(drop))
   if drops.contains("ALL") { drops = ["ALL"] }
   if adds.contains("ALL") {

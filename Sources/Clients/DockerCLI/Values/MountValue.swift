@@ -29,7 +29,7 @@ enum MountValue {
     for family in ["volume", "bind", "tmpfs", "image"] where family != type && families.contains(family) {
       throw FlagTrouble("cannot mix '\(family)-*' options with mount type '\(type)'")
     }
-    try settleReadOnly(&mount)
+    try validateBindRecursive(&mount)
     return mount
   }
 
@@ -44,10 +44,10 @@ enum MountValue {
       let isRelative = value.hasPrefix("." + "/") || value == "." || value.hasPrefix("..")
       mount["Source"] = .string(isRelative ? cleanPath(host.absolute(value)) : value)
     case "target", "dst", "destination": mount["Target"] = .string(value)
-    case "readonly", "ro": mount["ReadOnly"] = .bool(try truth(value, key))
+    case "readonly", "ro": mount["ReadOnly"] = .bool(try parseBool(value, key))
     case "consistency": mount["Consistency"] = .string(value.lowercased())
     case "bind-propagation": mount["BindOptions"]["Propagation"] = .string(value.lowercased())
-    case "bind-nonrecursive": mount["BindOptions"]["NonRecursive"] = .bool(try truth(value, key))
+    case "bind-nonrecursive": mount["BindOptions"]["NonRecursive"] = .bool(try parseBool(value, key))
     case "bind-recursive":
       switch value {
       case "enabled": break
@@ -59,7 +59,7 @@ enum MountValue {
           "invalid value for \(key): \(value) (must be \"enabled\", \"disabled\", \"writable\", or \"readonly\")")
       }
     case "volume-subpath": mount["VolumeOptions"]["Subpath"] = .string(value)
-    case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try truth(value, key, of: "volume-nocopy"))
+    case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key, of: "volume-nocopy"))
     case "volume-label":
       var labels = mount["VolumeOptions"]["Labels"].textMap
       let (name, text) = value.cut("=") ?? (value, "")
@@ -82,14 +82,14 @@ enum MountValue {
     }
   }
 
-  private static func truth(_ text: String, _ key: String, of name: String = "") throws(FlagTrouble) -> Bool {
+  private static func parseBool(_ text: String, _ key: String, of name: String = "") throws(FlagTrouble) -> Bool {
     guard let truth = try? goBool(text) else {
       throw FlagTrouble("invalid value for \(name.isEmpty ? key : name): \(text)")
     }
     return truth
   }
 
-  private static func settleReadOnly(_ mount: inout GoValue) throws(FlagTrouble) {
+  private static func validateBindRecursive(_ mount: inout GoValue) throws(FlagTrouble) {
     let bind = mount["BindOptions"]
     guard bind.isTrue else { return }
     if bind["ReadOnlyNonRecursive"].isTrue || bind["ReadOnlyForceRecursive"].isTrue, !mount["ReadOnly"].isTrue {

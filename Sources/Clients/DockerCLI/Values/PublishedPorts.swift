@@ -14,7 +14,7 @@ enum PublishedPorts {
       let after = text[text.index(after: place)...].first
       return isWord(before) && isWord(after)
     }
-    return isLong == true ? [try long(text)] : try short(text)
+    return isLong == true ? [try parseLongSyntax(text)] : try parseShortSyntax(text)
   }
 
   static func config(target: UInt64, published: UInt64, transport: String, mode: String) -> GoValue {
@@ -30,7 +30,7 @@ enum PublishedPorts {
     character.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") } ?? false
   }
 
-  private static func long(_ text: String) throws(FlagTrouble) -> GoValue {
+  private static func parseLongSyntax(_ text: String) throws(FlagTrouble) -> GoValue {
     var (target, published): (UInt64, UInt64) = (0, 0)
     var (transport, mode) = ("tcp", "ingress")
     for field in try csvFields(text) {
@@ -67,7 +67,7 @@ enum PublishedPorts {
   }
 
   /// Parses `[ip:][published[-range]:]target[-range][/protocol]`.
-  private static func short(_ text: String) throws(FlagTrouble) -> [GoValue] {
+  private static func parseShortSyntax(_ text: String) throws(FlagTrouble) -> [GoValue] {
     let mapping = try PortMapping(text)
     if !mapping.address.isEmpty { throw FlagTrouble("hostip is not supported") }
     return mapping.pairs.map { target, published in

@@ -31,10 +31,10 @@ enum VolumeCreate {
     Option("topology-preferred", nil, .list, "A topology that the Cluster Volume would be preferred in"),
   ]
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let flags = call.flags
     if flags.isSet("name"), !call.arguments.isEmpty {
-      throw Failure("conflicting options: cannot specify a volume-name through both --name and as a positional arg")
+      throw CLIError("conflicting options: cannot specify a volume-name through both --name and as a positional arg")
     }
     var request: [JSON.Field] = [.init("Driver", .string(flags.text("driver")))]
     func texts(_ key: String, _ map: Table<String, String>) {

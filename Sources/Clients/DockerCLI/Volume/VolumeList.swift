@@ -25,7 +25,7 @@ package enum VolumeList {
 
   private static let clusterTable = "table {{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Status}}"
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     let volumes = try call.session.engine().get("/volumes", call.flags.filters().query)["Volumes"].array ?? []
     let isCluster = call.flags.isOn("cluster")
     let shown = isCluster ? volumes.filter { !$0["ClusterVolume"].isNull } : volumes

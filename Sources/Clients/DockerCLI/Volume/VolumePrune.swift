@@ -11,12 +11,12 @@ enum VolumePrune {
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<label>\")"),
     ], run: run)
 
-  private static func run(_ call: Invocation) throws(Failure) {
+  private static func run(_ call: Invocation) throws(CLIError) {
     var filters = call.flags.filters()
     let takesAll = call.flags.isOn("all")
     if takesAll {
       if filters.contains("all") {
-        throw Failure("conflicting options: cannot specify both --all and --filter all=1")
+        throw CLIError("conflicting options: cannot specify both --all and --filter all=1")
       }
       filters.add("all", "true")
     }
@@ -25,7 +25,7 @@ enum VolumePrune {
       + "Are you sure you want to continue?"
     if !call.flags.isOn("force"), !call.session.confirms(question) { return }
     let answer = try call.session.engine().post("/volumes/prune", filters.query)
-    call.session.write(Pruned.list("Deleted Volumes:", answer["VolumesDeleted"]))
-    call.session.print(Pruned.total(answer["SpaceReclaimed"].int ?? 0))
+    call.session.write(PruneReport.list("Deleted Volumes:", answer["VolumesDeleted"]))
+    call.session.print(PruneReport.total(answer["SpaceReclaimed"].int ?? 0))
   }
 }

@@ -12,10 +12,10 @@ enum VolumeUpdate {
       ).needing(.manager)
     ],
     need: .manager,
-    run: { (call: Invocation) throws(Failure) in
+    run: { (call: Invocation) throws(CLIError) in
       let name = call.arguments[0]
       let volume = try call.session.engine().get("/volumes/\(pathEscaped(name))")["ClusterVolume"]
-      if volume.isNull { throw Failure("can only update cluster volumes") }
+      if volume.isNull { throw CLIError("can only update cluster volumes") }
       var spec = volume["Spec"].fields ?? []
       if call.flags.isSet("availability") {
         spec.removeAll { $0.key == "Availability" }

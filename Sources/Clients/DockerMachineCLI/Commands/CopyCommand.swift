@@ -21,35 +21,35 @@ enum CopyCommand {
         usage: "Disables the progress meter as well as warning and diagnostic messages from ssh"),
     ], run: run)
 
-  private static func run(_ call: MachineCall) throws(Failure) {
-    if call.arguments.count != 2 { throw call.misused("Improper number of arguments") }
-    let source = try place(call.arguments[0], call)
-    let target = try place(call.arguments[1], call)
-    do throws(Failure) {
+  private static func run(_ call: MachineInvocation) throws(CLIError) {
+    if call.arguments.count != 2 { throw call.usageError("Improper number of arguments") }
+    let source = try parseLocation(call.arguments[0], call)
+    let target = try parseLocation(call.arguments[1], call)
+    do throws(CLIError) {
       var archive = try source.pack()
-      guard let first = archive.items.first else { throw Failure("\(source.path): No such file or directory") }
-      if first.isDirectory, !call.flags.isOn("recursive") { throw Failure("\(source.path): not a regular file") }
-      let (folder, name) = try target.landing(of: source.name, isFolder: first.isDirectory)
+      guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
+      if first.isDirectory, !call.flags.isOn("recursive") { throw CLIError("\(source.path): not a regular file") }
+      let (folder, name) = try target.destination(of: source.name, isFolder: first.isDirectory)
       archive = archive.renamed(to: name)
       try target.unpack(archive, in: folder)
     } catch {
       // The error is printed as scp's own; docker-machine only adds the exit status.
       call.session.complain("scp: \(error.message)")
-      throw Failure("exit status 1")
+      throw CLIError("exit status 1")
     }
   }
 
-  private static func place(_ text: String, _ call: MachineCall) throws(Failure) -> CopyPlace {
+  private static func parseLocation(_ text: String, _ call: MachineInvocation) throws(CLIError) -> SCPLocation {
     guard let (owner, path) = text.cut(":") else { return .here(call.session.host, path: text) }
     let name = owner.cut("@")?.after ?? owner
     if name == "localhost" { return .here(call.session.host, path: path) }
     let machine: Machine
-    do throws(Failure) { machine = try call.inventory.machine(name) } catch {
-      throw Failure("Error loading host: Error loading host: \(error.message)")
+    do throws(CLIError) { machine = try call.inventory.machine(name) } catch {
+      throw CLIError("Error loading host: Error loading host: \(error.message)")
     }
-    if !machine.isRunning { throw Failure("Host is not running") }
+    if !machine.isRunning { throw CLIError("Host is not running") }
     let home = MachineHome(machine: machine, inventory: call.inventory)
-    try home.make()
+    try home.createIfMissing()
     return .there(home, path: MachineHome.absolute(path))
   }
 }

@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// The source or destination of `docker-machine scp`: a local path or a path in a machine.
-enum CopyPlace {
+enum SCPLocation {
   case here(any CLIHost, path: String)
   case there(MachineHome, path: String)
 
@@ -22,7 +22,7 @@ enum CopyPlace {
   }
 
   /// Returns whether the path is a directory, or nil if it does not exist.
-  private func isFolder() throws(Failure) -> Bool? {
+  private func isFolder() throws(CLIError) -> Bool? {
     switch self {
     case .here(let host, let path):
       let path = cleanPath(host.absolute(path))
@@ -37,8 +37,8 @@ enum CopyPlace {
   }
 
   /// Returns a tar archive of the file or directory at the path, with the root item first.
-  func pack() throws(Failure) -> TarArchive {
-    if try isFolder() == nil { throw Failure("\(path): No such file or directory") }
+  func pack() throws(CLIError) -> TarArchive {
+    if try isFolder() == nil { throw CLIError("\(path): No such file or directory") }
     switch self {
     case .here(let host, let path):
       var archive = TarArchive()
@@ -47,38 +47,38 @@ enum CopyPlace {
     case .there(let home, let path):
       let bytes = try home.inventory.engine.download(
         "\(try home.inventory.path(of: home.machine))/archive", ["path": cleanPath(path)])
-      guard let archive = TarArchive(bytes) else { throw Failure("\(path): lost connection") }
+      guard let archive = TarArchive(bytes) else { throw CLIError("\(path): lost connection") }
       return archive
     }
   }
 
   /// Returns the directory and name that a file or directory gets when it is copied to this path.
-  func landing(of name: String, isFolder isCopyFolder: Bool) throws(Failure) -> (folder: String, name: String) {
+  func destination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String) {
     var whole = path
     if case .here(let host, _) = self { whole = host.absolute(path) }
     let bare = cleanPath(whole)
     let there = try isFolder()
     if there == true { return (bare, name) }
-    if there == false, isCopyFolder { throw Failure("\(path): Not a directory") }
-    if there == nil, !isCopyFolder, path.hasSuffix("/") { throw Failure("\(path): Is a directory") }
+    if there == false, isCopyFolder { throw CLIError("\(path): Not a directory") }
+    if there == nil, !isCopyFolder, path.hasSuffix("/") { throw CLIError("\(path): Is a directory") }
     return (parentFolder(bare), bare.split(separator: "/").last.map(String.init) ?? name)
   }
 
   /// Extracts an archive into a directory at this location.
-  func unpack(_ archive: TarArchive, in folder: String) throws(Failure) {
+  func unpack(_ archive: TarArchive, in folder: String) throws(CLIError) {
     switch self {
     case .here(let host, let path):
-      if !host.isFolder(folder) { throw Failure("\(path): No such file or directory") }
+      if !host.isFolder(folder) { throw CLIError("\(path): No such file or directory") }
       for item in archive.items {
-        try ContainerCopy.put(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
+        try ContainerCopy.extract(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host)
       }
     case .there(let home, let path):
-      do throws(Failure) {
+      do throws(CLIError) {
         try home.inventory.engine.put(
           "\(try home.inventory.path(of: home.machine))/archive", ["path": folder, "noOverwriteDirNonDir": "true"],
           bytes: archive.bytes)
       } catch {
-        if error.isNotFound { throw Failure("\(path): No such file or directory") }
+        if error.isNotFound { throw CLIError("\(path): No such file or directory") }
         throw error
       }
     }

@@ -14,17 +14,17 @@ enum CreateCommand {
     flags: CreateFlags.shared, takesWordsAsTheyAre: true, run: run)
 
   /// Finds `--driver` first, because the other flags depend on it, then parses them and creates the machine.
-  private static func run(_ call: MachineCall) throws(Failure) {
+  private static func run(_ call: MachineInvocation) throws(CLIError) {
     let name = driverName(in: call.arguments) ?? call.session.host.environment("MACHINE_DRIVER") ?? ""
     guard let driver = Driver.named(name.isEmpty ? "virtualbox" : name) else {
-      throw Failure(
+      throw CLIError(
         "Driver \(name.goQuoted) not found. Do you have the plugin binary \"docker-machine-driver-\(name)\" accessible"
           + " in your PATH?")
     }
     var command = call.command
     command.flags = CreateFlags.all(for: driver)
     command.takesWordsAsTheyAre = false
-    command.run = { (call) throws(Failure) in try create(call, driver) }
+    command.run = { (call) throws(CLIError) in try create(call, driver) }
     try MachineCommandLine.run(command, call.arguments, in: call.session)
   }
 
@@ -36,62 +36,62 @@ enum CreateCommand {
     return nil
   }
 
-  private static func create(_ call: MachineCall, _ driver: Driver) throws(Failure) {
+  private static func create(_ call: MachineInvocation, _ driver: Driver) throws(CLIError) {
     let (session, store) = (call.session, call.session.store)
     let name = try checkedName(call)
-    if try call.inventory.find(name) != nil { throw Failure("Docker machine \(name.goQuoted) already exists") }
-    for need in driver.needs where need.flags.contains(where: { call.flags.text($0).isEmpty }) {
-      throw Failure("Error setting machine configuration from flags provided: \(need.complaint)")
+    if try call.inventory.find(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
+    for need in driver.requiredFlags where need.flags.contains(where: { call.flags.text($0).isEmpty }) {
+      throw CLIError("Error setting machine configuration from flags provided: \(need.complaint)")
     }
     if !store.hasAuthority {
-      session.say("Creating CA: \(store.certificates)/ca.pem")
-      session.say("Creating client certificate: \(store.certificates)/cert.pem")
+      session.log("Creating CA: \(store.certificates)/ca.pem")
+      session.log("Creating client certificate: \(store.certificates)/cert.pem")
     }
-    session.say("Running pre-create checks...")
+    session.log("Running pre-create checks...")
     let key = call.flags.text("generic-ssh-key")
     if !key.isEmpty, !session.host.fileExists(session.host.absolute(key)) {
-      throw Failure("Error with pre-create check: \("SSH key does not exist: \(key.goQuoted)".goQuoted)", status: 3)
+      throw CLIError("Error with pre-create check: \("SSH key does not exist: \(key.goQuoted)".goQuoted)", status: 3)
     }
-    session.say(driver.checks, of: name)
-    session.say("Creating machine...")
+    session.log(driver.preCreateMessages, of: name)
+    session.log("Creating machine...")
     if driver.name == "none" {
-      try store.save(stranger(name, call.flags))
+      try store.save(externalMachine(name, call.flags))
     } else {
-      try build(name, driver, call)
+      try createAndProvision(name, driver, call)
     }
-    session.say(
+    session.log(
       "To see how to connect your Docker Client to the Docker Engine running on this virtual machine, run:"
         + " \(session.program) env \(name)")
   }
 
-  private static func checkedName(_ call: MachineCall) throws(Failure) -> String {
+  private static func checkedName(_ call: MachineInvocation) throws(CLIError) -> String {
     if call.arguments.count > 1 {
       let extra = call.arguments.dropFirst().joined(separator: " ")
-      throw Failure("Invalid command line. Found extra arguments [\(extra)]")
+      throw CLIError("Invalid command line. Found extra arguments [\(extra)]")
     }
     guard let name = call.arguments.first, !name.isEmpty else {
-      throw call.misused("Error: No machine name specified")
+      throw call.usageError("Error: No machine name specified")
     }
-    if !Machine.isName(name) {
-      throw Failure(
+    if !Machine.isValidName(name) {
+      throw CLIError(
         "Error creating machine: Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -")
     }
     let discovery = call.flags.text("swarm-discovery")
     if !discovery.isEmpty, !discovery.includes("://") {
-      throw Failure(
+      throw CLIError(
         "Error parsing swarm discovery: Swarm Discovery URL was in the wrong format: \(discovery)")
     }
     return name
   }
 
   /// Returns a machine for an external engine (driver `none`), of which only the URL is recorded.
-  private static func stranger(_ name: String, _ flags: MachineFlags) -> Machine {
+  private static func externalMachine(_ name: String, _ flags: MachineFlags) -> Machine {
     let url = flags.text("url")
     let place = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""
     return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
   }
 
-  private static func build(_ name: String, _ driver: Driver, _ call: MachineCall) throws(Failure) {
+  private static func createAndProvision(_ name: String, _ driver: Driver, _ call: MachineInvocation) throws(CLIError) {
     let (session, inventory) = (call.session, call.inventory)
     func lines(_ texts: [String]) -> [String] {
       driver.lines(texts, about: name, flags: call.flags, store: session.store)
@@ -100,29 +100,29 @@ enum CreateCommand {
       let hasKey = !call.flags.text("generic-ssh-key").isEmpty
       let text =
         hasKey ? "Importing SSH key..." : "No SSH key specified. Assuming an existing key at the default location."
-      session.say([text], of: name)
+      session.log([text], of: name)
     }
-    session.say(lines(driver.making), of: name)
+    session.log(lines(driver.createMessages), of: name)
     let maker = MachineMaker(name: name, driver: driver, flags: call.flags, inventory: inventory)
-    do throws(Failure) {
-      if let notice = try maker.make() { session.say([notice], of: name) }
+    do throws(CLIError) {
+      if let notice = try maker.make() { session.log([notice], of: name) }
     } catch {
-      throw Failure("Error creating machine: Error in driver during machine creation: \(error.message)")
+      throw CLIError("Error creating machine: Error in driver during machine creation: \(error.message)")
     }
-    session.say(lines(driver.starting), of: name)
-    session.say("Waiting for machine to be running, this may take a few minutes...")
-    session.say("Detecting operating system of created instance...")
-    do throws(Failure) {
+    session.log(lines(driver.startMessages), of: name)
+    session.log("Waiting for machine to be running, this may take a few minutes...")
+    session.log("Detecting operating system of created instance...")
+    do throws(CLIError) {
       let machine = try inventory.machine(name)
       try ProvisionCommands.provision(machine, in: call, announcing: driver)
       try session.store.save(try inventory.keys(of: machine), in: session.store.certificates)
     } catch {
-      throw Failure("Error creating machine: Error running provisioning: \(error.message)")
+      throw CLIError("Error creating machine: Error running provisioning: \(error.message)")
     }
     if call.flags.isOn("swarm") || call.flags.isOn("swarm-master") {
-      session.say("The lab has no standalone Swarm: make a swarm of the machines with `docker swarm init`.")
+      session.log("The lab has no standalone Swarm: make a swarm of the machines with `docker swarm init`.")
     }
-    session.say("Checking connection to Docker...")
-    session.say("Docker is up and running!")
+    session.log("Checking connection to Docker...")
+    session.log("Docker is up and running!")
   }
 }

@@ -12,12 +12,12 @@ enum EnvCommand {
   static let config = MachineCommand(
     name: "config", usage: "Print the connection config for machine", description: MachineCommand.oneName,
     flags: [swarm]
-  ) { (call) throws(Failure) in
+  ) { (call) throws(CLIError) in
     call.session.messages = .error
     let machine = try call.target()
     let url: String
-    do throws(Failure) { url = try door(of: machine, in: call) } catch {
-      throw Failure("Error running connection boilerplate: \(error.message)")
+    do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
+      throw CLIError("Error running connection boilerplate: \(error.message)")
     }
     let folder = call.session.store.folder(of: machine.name)
     func path(_ file: String) -> String { (folder + "/" + file).goQuoted }
@@ -39,25 +39,25 @@ enum EnvCommand {
       MachineFlag(.bool, "unset", "u", usage: "Unset variables instead of setting them"),
       MachineFlag(.bool, "no-proxy", usage: "Add machine IP to NO_PROXY environment variable"),
     ]
-  ) { (call) throws(Failure) in
+  ) { (call) throws(CLIError) in
     call.session.messages = .error
     var lines: [String] = []
     let syntax: ShellSyntax
     if call.flags.isOn("unset") {
-      if !call.arguments.isEmpty { throw Failure("Error: Expected no machine name when the -u flag is present") }
+      if !call.arguments.isEmpty { throw CLIError("Error: Expected no machine name when the -u flag is present") }
       syntax = try shell(of: call)
-      lines = wayBack(call, syntax)
+      lines = unsetCommands(call, syntax)
     } else {
       let machine = try call.onlyTarget()
       let url: String
-      do throws(Failure) { url = try door(of: machine, in: call) } catch {
-        throw Failure("Error checking TLS connection: \(error.message)")
+      do throws(CLIError) { url = try engineURL(of: machine, in: call) } catch {
+        throw CLIError("Error checking TLS connection: \(error.message)")
       }
       syntax = try shell(of: call)
       let values = ["1", url, call.session.store.folder(of: machine.name), machine.name]
       lines = zip(names, values).map { syntax.set($0, $1) }
       if call.flags.isOn("no-proxy") {
-        var (name, value) = proxies(in: call)
+        var (name, value) = noProxyVariable(in: call)
         if !value.includes(machine.address) { value += (value.isEmpty ? "" : ",") + machine.address }
         lines.append(syntax.set(name, value))
       }
@@ -69,30 +69,30 @@ enum EnvCommand {
 
   /// Returns the lines for `env --unset`. In a lab's shell they point `DOCKER_HOST` at the lab's laptop, because
   /// unsetting it would select the user's real Docker.
-  private static func wayBack(_ call: MachineCall, _ syntax: ShellSyntax) -> [String] {
-    let names = names + (call.flags.isOn("no-proxy") ? [proxies(in: call).name] : [])
+  private static func unsetCommands(_ call: MachineInvocation, _ syntax: ShellSyntax) -> [String] {
+    let names = names + (call.flags.isOn("no-proxy") ? [noProxyVariable(in: call).name] : [])
     guard call.session.host.environment("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
       return names.map(syntax.unset)
     }
-    return [syntax.closed(syntax.set("DOCKER_HOST", laptop))] + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
+    return [syntax.terminated(syntax.set("DOCKER_HOST", laptop))] + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.
-  private static func door(of machine: Machine, in call: MachineCall) throws(Failure) -> String {
-    if !machine.isRunning { throw Failure("Host is not running") }
+  private static func engineURL(of machine: Machine, in call: MachineInvocation) throws(CLIError) -> String {
+    if !machine.isRunning { throw CLIError("Host is not running") }
     if call.flags.isOn("swarm") {
       if !machine.flags.isOn("swarm-master") {
-        throw Failure(
+        throw CLIError(
           "\(machine.name.goQuoted) is not a swarm master. The --swarm flag is intended for use with swarm masters")
       }
-      throw Failure("Connection to Swarm cannot be checked but the certs are valid. Maybe swarm is not started")
+      throw CLIError("Connection to Swarm cannot be checked but the certs are valid. Maybe swarm is not started")
     }
     if machine.container == nil { return machine.url }
-    do throws(Failure) {
-      try call.inventory.record(machine)
+    do throws(CLIError) {
+      try call.inventory.saveConnectionFiles(machine)
     } catch {
       let place = machine.url.firstRange(of: "://").map { String(machine.url[$0.upperBound...]) } ?? machine.url
-      throw Failure(
+      throw CLIError(
         """
         Error checking and/or regenerating the certs: There was an error validating certificates for host \
         \(place.goQuoted): \(error.message)
@@ -105,18 +105,18 @@ enum EnvCommand {
   }
 
   /// Returns the syntax of the shell from `--shell`, or else from `$SHELL`.
-  private static func shell(of call: MachineCall) throws(Failure) -> ShellSyntax {
+  private static func shell(of call: MachineInvocation) throws(CLIError) -> ShellSyntax {
     let wanted = call.flags.text("shell")
     if !wanted.isEmpty { return ShellSyntax(wanted) }
     if let own = call.session.host.environment("SHELL")?.split(separator: "/").last { return ShellSyntax(String(own)) }
     call.session.write(
       "The default lines below are for a sh/bash shell, you can specify the shell you're using, with the --shell flag."
         + "\n\n")
-    throw Failure("Error: Unknown shell")
+    throw CLIError("Error: Unknown shell")
   }
 
   /// Returns the name (`no_proxy` or `NO_PROXY`) and current value of the proxy exclusion variable.
-  private static func proxies(in call: MachineCall) -> (name: String, value: String) {
+  private static func noProxyVariable(in call: MachineInvocation) -> (name: String, value: String) {
     if let value = call.session.host.environment("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
     return ("NO_PROXY", call.session.host.environment("NO_PROXY") ?? "")
   }

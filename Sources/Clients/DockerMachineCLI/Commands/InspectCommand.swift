@@ -9,8 +9,8 @@ enum InspectCommand {
   static let command = MachineCommand(
     name: "inspect", usage: "Inspect information about a machine", description: MachineCommand.oneName,
     flags: [MachineFlag(.text, "format", "f", usage: "Format the output using the given go template.")]
-  ) { (call) throws(Failure) in
-    if call.arguments.count > 1 { throw call.misused("Error: Expected one machine name as an argument") }
+  ) { (call) throws(CLIError) in
+    if call.arguments.count > 1 { throw call.usageError("Error: Expected one machine name as an argument") }
     let document = MachineDocument(machine: try call.target(), store: call.session.store).json
     let format = call.flags.text("format")
     if format.isEmpty { return call.session.print(indentedJSON(Array(document.text.utf8))) }
@@ -18,12 +18,12 @@ enum InspectCommand {
     do throws(TemplateError) {
       template = try Template(format, functions: InspectFunctions())
     } catch {
-      throw Failure("template parsing error: \(error.message)")
+      throw CLIError("template parsing error: \(error.message)")
     }
     do throws(TemplateError) {
       call.session.print(try template.run(on: GoValue(untyped: document)))
     } catch {
-      throw Failure(error.message)
+      throw CLIError(error.message)
     }
   }
 }

@@ -18,10 +18,10 @@ enum ListCommand {
     "table {{ .Name }}\t{{ .Active }}\t{{ .DriverName}}\t{{ .State }}\t{{ .URL }}\t{{ .Swarm }}\t{{ .DockerVersion }}\t"
     + "{{ .Error}}"
 
-  private static func run(_ call: MachineCall) throws(Failure) {
+  private static func run(_ call: MachineInvocation) throws(CLIError) {
     let filters = try MachineFilters(call.flags.list("filter"))
     let all = try call.inventory.all()
-    let machines = try filters.kept(of: all)
+    let machines = try filters.matchingMachines(of: all)
     if call.flags.isOn("quiet") {
       for machine in machines { call.session.print(machine.name) }
       return
@@ -42,7 +42,7 @@ enum ListCommand {
         output += try template.run(on: row.value)
       }
     } catch {
-      throw Failure(error.message)
+      throw CLIError(error.message)
     }
   }
 }

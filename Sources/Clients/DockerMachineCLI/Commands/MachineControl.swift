@@ -7,16 +7,16 @@ import SimBase
 enum MachineControl {
   static let start = MachineCommand(
     name: "start", usage: "Start a machine", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in try start(machine, in: call) }
-    call.session.say("Started \(mayHaveMoved)")
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try start(machine, in: call) }
+    call.session.log("Started \(mayHaveMoved)")
   }
 
   static let stop = MachineCommand(
     name: "stop", usage: "Stop a machine", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in
-      try halt(machine, "stop", ("Stopping", "stopped"), in: call) { (machine) throws(Failure) in
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+      try halt(machine, "stop", ("Stopping", "stopped"), in: call) { (machine) throws(CLIError) in
         try call.inventory.stop(machine)
       }
     }
@@ -24,9 +24,9 @@ enum MachineControl {
 
   static let kill = MachineCommand(
     name: "kill", usage: "Kill a machine", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in
-      try halt(machine, "kill", ("Killing", "killed"), in: call) { (machine) throws(Failure) in
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+      try halt(machine, "kill", ("Killing", "killed"), in: call) { (machine) throws(CLIError) in
         try call.inventory.kill(machine)
       }
     }
@@ -34,60 +34,60 @@ enum MachineControl {
 
   static let restart = MachineCommand(
     name: "restart", usage: "Restart a machine", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in
-      call.session.say("Restarting \(machine.name.goQuoted)...")
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+      call.session.log("Restarting \(machine.name.goQuoted)...")
       if machine.isRunning {
         // The generic driver can restart a machine over SSH, so only the driver `none` refuses.
-        if machine.driver == "none" { try refuse(machine, "restart") }
-        call.session.say(stopping(machine), of: machine.name)
+        if machine.driver == "none" { try checkDriverSupports(machine, "restart") }
+        call.session.log(stopMessages(machine), of: machine.name)
         try call.inventory.restart(machine)
-        sayStarting(machine, in: call)
+        printStartMessages(machine, in: call)
       } else {
         try start(machine, in: call)
       }
       try ProvisionCommands.waitForEngine(of: machine, in: call)
     }
-    call.session.say("Restarted \(mayHaveMoved)")
+    call.session.log("Restarted \(mayHaveMoved)")
   }
 
   private static let mayHaveMoved =
     "machines may have new IP addresses. You may need to re-run the `docker-machine env` command."
 
   /// Starts a machine and waits for its engine.
-  static func start(_ machine: Machine, in call: MachineCall) throws(Failure) {
-    call.session.say("Starting \(machine.name.goQuoted)...")
-    if machine.isRunning { throw Failure("Machine \(machine.name.goQuoted) is already running.") }
-    try refuse(machine, "start")
+  static func start(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
+    call.session.log("Starting \(machine.name.goQuoted)...")
+    if machine.isRunning { throw CLIError("Machine \(machine.name.goQuoted) is already running.") }
+    try checkDriverSupports(machine, "start")
     try call.inventory.start(machine)
-    sayStarting(machine, in: call)
-    call.session.say("Machine \(machine.name.goQuoted) was started.")
+    printStartMessages(machine, in: call)
+    call.session.log("Machine \(machine.name.goQuoted) was started.")
     try ProvisionCommands.waitForEngine(of: machine, in: call)
   }
 
   /// Prints the driver's messages for starting a machine.
-  static func sayStarting(_ machine: Machine, in call: MachineCall) {
+  static func printStartMessages(_ machine: Machine, in call: MachineInvocation) {
     let driver = Driver.of(machine)
-    let lines = driver.lines(driver.starting, about: machine.name, flags: machine.flags, store: call.session.store)
-    call.session.say(lines, of: machine.name)
+    let lines = driver.lines(driver.startMessages, about: machine.name, flags: machine.flags, store: call.session.store)
+    call.session.log(lines, of: machine.name)
   }
 
-  private static func stopping(_ machine: Machine) -> [String] { Driver.of(machine).stopping }
+  private static func stopMessages(_ machine: Machine) -> [String] { Driver.of(machine).stopMessages }
 
   private static func halt(
-    _ machine: Machine, _ verb: String, _ words: (now: String, done: String), in call: MachineCall,
-    by action: (Machine) throws(Failure) -> Void
-  ) throws(Failure) {
-    call.session.say("\(words.now) \(machine.name.goQuoted)...")
-    if machine.state == .stopped { throw Failure("Machine \(machine.name.goQuoted) is already stopped.") }
-    try refuse(machine, verb)
-    call.session.say(stopping(machine), of: machine.name)
+    _ machine: Machine, _ verb: String, _ words: (now: String, done: String), in call: MachineInvocation,
+    by action: (Machine) throws(CLIError) -> Void
+  ) throws(CLIError) {
+    call.session.log("\(words.now) \(machine.name.goQuoted)...")
+    if machine.state == .stopped { throw CLIError("Machine \(machine.name.goQuoted) is already stopped.") }
+    try checkDriverSupports(machine, verb)
+    call.session.log(stopMessages(machine), of: machine.name)
     try action(machine)
-    call.session.say("Machine \(machine.name.goQuoted) was \(words.done).")
+    call.session.log("Machine \(machine.name.goQuoted) was \(words.done).")
   }
 
   /// Throws if the machine's driver does not support the power operation `verb`.
-  private static func refuse(_ machine: Machine, _ verb: String) throws(Failure) {
-    if let refusal = Driver.of(machine).refusal { throw Failure(refusal(verb)) }
+  private static func checkDriverSupports(_ machine: Machine, _ verb: String) throws(CLIError) {
+    if let refusal = Driver.of(machine).unsupportedMessage { throw CLIError(refusal(verb)) }
   }
 }

@@ -1,49 +1,49 @@
 import DockerCLI
 
 /// The commands that print a single value: `active`, `ip`, `status`, `url` and `version`.
-enum MachineFacts {
+enum MachineQueryCommands {
   static let active = MachineCommand(
     name: "active", usage: "Print which machine is active",
     flags: [MachineFlag(.int, "timeout", "t", standard: "10", usage: "Timeout in seconds, default to 10s")]
-  ) { (call) throws(Failure) in
-    if !call.arguments.isEmpty { throw Failure("Error: Too many arguments given") }
+  ) { (call) throws(CLIError) in
+    if !call.arguments.isEmpty { throw CLIError("Error: Too many arguments given") }
     let host = call.session.host.environment("DOCKER_HOST") ?? ""
     guard let machine = try call.inventory.all().first(where: { $0.isActive(at: host) }) else {
-      throw Failure("No active host found")
+      throw CLIError("No active host found")
     }
     call.session.print(machine.name)
   }
 
   static let address = MachineCommand(
     name: "ip", usage: "Get the IP address of a machine", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in
-      if !machine.isRunning { throw Failure("Error getting IP address: Host is not running") }
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
+      if !machine.isRunning { throw CLIError("Error getting IP address: Host is not running") }
       call.session.print(machine.address)
     }
   }
 
   static let status = MachineCommand(
     name: "status", usage: "Get the status of a machine", description: MachineCommand.oneName
-  ) { (call) throws(Failure) in call.session.print(try call.onlyTarget().state.rawValue) }
+  ) { (call) throws(CLIError) in call.session.print(try call.onlyTarget().state.rawValue) }
 
   static let url = MachineCommand(
     name: "url", usage: "Get the URL of a machine", description: MachineCommand.oneName
-  ) { (call) throws(Failure) in
+  ) { (call) throws(CLIError) in
     let machine = try call.onlyTarget()
-    if !machine.isRunning { throw Failure("Host is not running") }
+    if !machine.isRunning { throw CLIError("Host is not running") }
     call.session.print(machine.url)
   }
 
   static let version = MachineCommand(
     name: "version", usage: "Show the Docker Machine version or a machine docker version"
-  ) { (call) throws(Failure) in
+  ) { (call) throws(CLIError) in
     if call.arguments.isEmpty {
       let name = call.session.program.split(separator: "/").last ?? ""
       return call.session.print("\(name) version \(MachineHelp.version)")
     }
     let machine = try call.onlyTarget()
-    if !machine.isRunning { throw Failure("Host is not running") }
+    if !machine.isRunning { throw CLIError("Host is not running") }
     call.session.print(try call.inventory.version(of: machine))
   }
 }

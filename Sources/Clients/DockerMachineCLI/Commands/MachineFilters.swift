@@ -7,18 +7,18 @@ import SimBase
 struct MachineFilters {
   private var wanted = Table<String, [String]>()
 
-  init(_ texts: [String]) throws(Failure) {
+  init(_ texts: [String]) throws(CLIError) {
     for text in texts {
-      guard let (key, value) = text.cut("=") else { throw Failure("Unsupported filter syntax") }
+      guard let (key, value) = text.cut("=") else { throw CLIError("Unsupported filter syntax") }
       guard ["swarm", "driver", "state", "name", "label"].contains(key.lowercased()) else {
-        throw Failure("Unsupported filter key '\(key.lowercased())'")
+        throw CLIError("Unsupported filter key '\(key.lowercased())'")
       }
       wanted[key.lowercased(), default: []].append(value)
     }
   }
 
   /// Returns the machines that match the filters.
-  func kept(of machines: [Machine]) throws(Failure) -> [Machine] {
+  func matchingMachines(of machines: [Machine]) throws(CLIError) -> [Machine] {
     var kept: [Machine] = []
     for machine in machines {
       var fits = true
@@ -34,7 +34,7 @@ struct MachineFilters {
 
   private func matches(
     _ machine: Machine, _ key: String, _ value: String, among all: [Machine]
-  ) throws(Failure) -> Bool {
+  ) throws(CLIError) -> Bool {
     func isSame(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
     switch key {
     case "driver": return isSame(machine.driver)
@@ -50,7 +50,7 @@ struct MachineFilters {
         $0.flags.isOn("swarm-master") && $0.flags.text("swarm-discovery") == discovery && isSame($0.name)
       }
     default:
-      guard let pattern = try? Regex(value) else { throw Failure("error parsing regexp: \(value.goQuoted)") }
+      guard let pattern = try? Regex(value) else { throw CLIError("error parsing regexp: \(value.goQuoted)") }
       return machine.name.contains(pattern)
     }
   }

@@ -9,16 +9,16 @@ struct MachineMaker {
   let name: String
   let driver: Driver
   let flags: MachineFlags
-  let inventory: Inventory
+  let inventory: MachineInventory
 
   /// Creates and starts the machine. Returns a notice for the user if it did not get the requested address.
-  func make() throws(Failure) -> String? {
+  func make() throws(CLIError) -> String? {
     var addresses = try MachineAddresses(in: inventory)
     let wish = IPv4Address(flags.text("generic-ip-address"))
     var wanted = wish.flatMap { addresses.isFree($0) ? $0 : nil }
     while let address = wanted ?? addresses.next {
       let id = try create(at: address)
-      do throws(Failure) {
+      do throws(CLIError) {
         try inventory.engine.post("/containers/\(id)/start")
         if flags.text("generic-ip-address").isEmpty || address == wish { return nil }
         return "The lab has no free machine at \(flags.text("generic-ip-address")): this one is at \(address)."
@@ -26,18 +26,18 @@ struct MachineMaker {
         try inventory.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])
         // A concurrent `create` took the address first.
         guard error.message.includes("Address already in use") else { throw error }
-        addresses.take(address)
+        addresses.markUsed(address)
         wanted = nil
       }
     }
-    throw Failure("no address is free in the network \(Machine.network)")
+    throw CLIError("no address is free in the network \(Machine.network)")
   }
 
-  private func create(at address: IPv4Address) throws(Failure) -> String {
-    func post() throws(Failure) -> String {
+  private func create(at address: IPv4Address) throws(CLIError) -> String {
+    func post() throws(CLIError) -> String {
       try inventory.engine.post("/containers/create", ["name": name], body: body(at: address))["Id"].string ?? ""
     }
-    do throws(Failure) {
+    do throws(CLIError) {
       return try post()
     } catch {
       guard error.isNotFound, error.message.includes("No such image") else { throw error }
@@ -48,7 +48,7 @@ struct MachineMaker {
 
   private func body(at address: IPv4Address) -> JSON {
     func texts(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
-    let kept = flags.given.filter { Driver.isHarmless($0.key) }
+    let kept = flags.given.filter { Driver.isSafeToStore($0.key) }
     let given = JSON.object(kept.map { JSON.Field($0.key, texts($0.value)) })
     return [
       "Image": .string("\(Self.image.name):\(Self.image.tag)"), "Hostname": .string(name), "Cmd": texts(engineFlags),

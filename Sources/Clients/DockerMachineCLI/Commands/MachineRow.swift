@@ -11,12 +11,12 @@ struct MachineRow {
   let value: GoValue
 
   /// Builds a machine's row, querying its engine for the version. `host` is the value of `DOCKER_HOST`.
-  init(_ machine: Machine, among all: [Machine], host: String, in inventory: Inventory) {
+  init(_ machine: Machine, among all: [Machine], host: String, in inventory: MachineInventory) {
     let begin = inventory.engine.now
     var version = "Unknown"
     var trouble = ""
     if machine.isRunning {
-      do throws(Failure) { version = "v" + (try inventory.version(of: machine)) } catch { trouble = error.message }
+      do throws(CLIError) { version = "v" + (try inventory.version(of: machine)) } catch { trouble = error.message }
     }
     let document = MachineDocument(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(at: host)

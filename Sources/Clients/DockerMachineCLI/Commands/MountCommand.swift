@@ -8,9 +8,9 @@ enum MountCommand {
     name: "mount", usage: "Mount or unmount a directory from a machine with SSHFS.",
     description: "Arguments are [machine:][path] [mountpoint]",
     flags: [MachineFlag(.bool, "unmount", "u", usage: "Unmount instead of mount")]
-  ) { (call) throws(Failure) in
-    if !(1...2).contains(call.arguments.count) { throw call.misused("Improper number of arguments") }
-    throw Failure(
+  ) { (call) throws(CLIError) in
+    if !(1...2).contains(call.arguments.count) { throw call.usageError("Improper number of arguments") }
+    throw CLIError(
       "A machine of the lab has no SSH server, which mounting with SSHFS needs."
         + " Copy the files: docker-machine scp -r \(call.arguments[0]) .")
   }

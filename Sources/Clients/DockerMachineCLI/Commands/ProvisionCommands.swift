@@ -8,8 +8,8 @@ import SimBase
 /// Source: docker/machine v0.16.2 `libmachine/provision/utils.go` (`ConfigureAuth`), `libmachine/host/host.go`.
 enum ProvisionCommands {
   static let provision = MachineCommand(name: "provision", usage: "Re-provision existing machines") {
-    (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in try provision(machine, in: call) }
+    (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try provision(machine, in: call) }
   }
 
   static let regenerate = MachineCommand(
@@ -19,16 +19,16 @@ enum ProvisionCommands {
       MachineFlag(.bool, "force", "f", usage: "Force rebuild and do not prompt"),
       MachineFlag(.bool, "client-certs", usage: "Also regenerate client certificates and CA."),
     ]
-  ) { (call) throws(Failure) in
+  ) { (call) throws(CLIError) in
     let session = call.session
     if !call.flags.isOn("force") {
       let question = "Regenerate TLS machine certs?  Warning: this is irreversible."
       if try !session.confirms(question) { return }
     }
-    session.say("Regenerating TLS certificates")
-    try call.each(try call.targets()) { (machine) throws(Failure) in
+    session.log("Regenerating TLS certificates")
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in
       if call.flags.isOn("client-certs") {
-        session.say("Regenerating local certificates")
+        session.log("Regenerating local certificates")
         try session.store.save(try call.inventory.keys(of: machine), in: session.store.certificates)
       }
       try provision(machine, in: call)
@@ -37,53 +37,53 @@ enum ProvisionCommands {
 
   static let upgrade = MachineCommand(
     name: "upgrade", usage: "Upgrade a machine to the latest version of Docker", description: MachineCommand.someNames
-  ) { (call) throws(Failure) in
-    try call.each(try call.targets()) { (machine) throws(Failure) in try upgrade(machine, in: call) }
+  ) { (call) throws(CLIError) in
+    try call.mapCollectingErrors(try call.targets()) { (machine) throws(CLIError) in try upgrade(machine, in: call) }
   }
 
   /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
   static func provision(
-    _ machine: Machine, in call: MachineCall, announcing driver: Driver? = nil
-  ) throws(Failure) {
+    _ machine: Machine, in call: MachineInvocation, announcing driver: Driver? = nil
+  ) throws(CLIError) {
     let session = call.session
-    if driver == nil, !machine.isRunning { throw Failure("Host is not running") }
+    if driver == nil, !machine.isRunning { throw CLIError("Host is not running") }
     try waitForEngine(of: machine, in: call)
     if let driver {
-      session.say("Provisioning with \(driver.system)...")
-      if !driver.hasImage { session.say("Installing Docker...") }
+      session.log("Provisioning with \(driver.system)...")
+      if !driver.hasImage { session.log("Installing Docker...") }
     }
-    session.say("Copying certs to the local machine directory...")
-    try call.inventory.record(try call.inventory.machine(machine.name))
-    session.say("Copying certs to the remote machine...")
-    session.say("Setting Docker configuration on the remote daemon...")
+    session.log("Copying certs to the local machine directory...")
+    try call.inventory.saveConnectionFiles(try call.inventory.machine(machine.name))
+    session.log("Copying certs to the remote machine...")
+    session.log("Setting Docker configuration on the remote daemon...")
   }
 
   /// Prints docker-machine's waiting messages and waits until the machine's engine responds.
-  static func waitForEngine(of machine: Machine, in call: MachineCall) throws(Failure) {
-    call.session.say("Waiting for SSH to be available...")
-    call.session.say("Detecting the provisioner...")
+  static func waitForEngine(of machine: Machine, in call: MachineInvocation) throws(CLIError) {
+    call.session.log("Waiting for SSH to be available...")
+    call.session.log("Detecting the provisioner...")
     try call.inventory.waitForEngine(of: machine)
   }
 
-  private static func upgrade(_ machine: Machine, in call: MachineCall) throws(Failure) {
+  private static func upgrade(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
     let (session, driver) = (call.session, Driver.of(machine))
     if !machine.isRunning {
-      session.say("Starting machine so machine can be upgraded...")
+      session.log("Starting machine so machine can be upgraded...")
       try MachineControl.start(machine, in: call)
     }
     try waitForEngine(of: machine, in: call)
-    session.say("Upgrading docker...")
+    session.log("Upgrading docker...")
     if driver.hasImage {
-      session.say("Stopping machine to do the upgrade...")
+      session.log("Stopping machine to do the upgrade...")
       try call.inventory.stop(machine)
-      session.say("Upgrading machine \(machine.name.goQuoted)...")
+      session.log("Upgrading machine \(machine.name.goQuoted)...")
       let store = session.store
-      session.say("Copying \(store.root)/cache/boot2docker.iso to \(store.folder(of: machine.name))/boot2docker.iso...")
-      session.say("Starting machine back up...")
+      session.log("Copying \(store.root)/cache/boot2docker.iso to \(store.folder(of: machine.name))/boot2docker.iso...")
+      session.log("Starting machine back up...")
       try call.inventory.start(machine)
-      MachineControl.sayStarting(machine, in: call)
+      MachineControl.printStartMessages(machine, in: call)
     }
-    session.say("Restarting docker...")
+    session.log("Restarting docker...")
     try call.inventory.waitForEngine(of: machine)
   }
 }

@@ -15,26 +15,26 @@ enum RemoveCommand {
         .bool, "y", usage: "Assumes automatic yes to proceed with remove, without prompting further user confirmation"),
     ], run: run)
 
-  private static func run(_ call: MachineCall) throws(Failure) {
+  private static func run(_ call: MachineInvocation) throws(CLIError) {
     if call.arguments.isEmpty {
-      throw call.misused("Error: Expected to get one or more machine names as arguments")
+      throw call.usageError("Error: Expected to get one or more machine names as arguments")
     }
     let session = call.session
-    session.say("About to remove \(call.arguments.joined(separator: ", "))")
-    session.say("WARNING: This action will delete both local reference and remote instance.")
+    session.log("About to remove \(call.arguments.joined(separator: ", "))")
+    session.log("WARNING: This action will delete both local reference and remote instance.")
     let isForced = call.flags.isOn("force")
     if !isForced, !call.flags.isOn("y"), (try? session.confirms("Are you sure?")) != true { return }
     var complaints: [String] = []
     for name in call.arguments {
-      do throws(Failure) {
+      do throws(CLIError) {
         try call.inventory.remove(try call.inventory.machine(name))
-        session.say("Successfully removed \(name)")
+        session.log("Successfully removed \(name)")
       } catch {
         complaints.append("Error removing host \(name.goQuoted): \(error.message)")
         if isForced { complaints.append("Can't remove \"\(name)\"") }
       }
     }
     if complaints.isEmpty { return }
-    throw Failure(complaints.joined(separator: "\n"), status: isForced ? 0 : 1)
+    throw CLIError(complaints.joined(separator: "\n"), status: isForced ? 0 : 1)
   }
 }

@@ -21,36 +21,36 @@ enum ShellCommand {
 
     """
 
-  private static func run(_ call: MachineCall) throws(Failure) {
+  private static func run(_ call: MachineInvocation) throws(CLIError) {
     if let first = call.arguments.first, ["-help", "--help", "-h"].contains(first) {
       return call.session.write(MachineHelp.text(of: call.command))
     }
     let machine = try call.target()
     if !machine.isRunning {
-      throw Failure("Error: Cannot run SSH command: Host \(machine.name.goQuoted) is not running")
+      throw CLIError("Error: Cannot run SSH command: Host \(machine.name.goQuoted) is not running")
     }
     let host = call.session.host
     let (wantsTerminal, words) = options(in: Array(call.arguments.dropFirst()))
     let isShell = words.isEmpty
-    var program = MachineProgram(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
+    var program = MachineExec(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
     program.hasInput = program.isTerminal || !host.isTerminal(.input)
     let home = MachineHome(machine: machine, inventory: call.inventory)
-    try home.make()
+    try home.createIfMissing()
     program.directory = MachineHome.path
     program.environment = home.environment
     if isShell, program.isTerminal, Driver.of(machine).hasImage { call.session.write(greeting) }
-    let status = try program.run(in: machine, of: call.inventory) { (stream) throws(Failure) in
-      if program.isTerminal { return host.converse(with: stream) }
+    let status = try program.run(in: machine, of: call.inventory) { (stream) throws(CLIError) in
+      if program.isTerminal { return host.relayTerminal(with: stream) }
       if program.hasInput { host.sendInput(to: stream) } else { stream.closeWriting() }
       try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
         host.write(bytes, to: target)
         return !host.isInterrupted
       }
     }
-    if status != 0 { throw Failure("exit status \(status)") }
+    if status != 0 { throw CLIError("exit status \(status)") }
   }
 
   /// Separates ssh's options from the command. `wantsTerminal` is true for `-t`, false for `-T`, and otherwise nil.

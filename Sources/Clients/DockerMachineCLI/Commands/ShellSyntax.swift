@@ -41,7 +41,7 @@ enum ShellSyntax {
   }
 
   /// Ends a bash line with `;` so that another command can follow: an unquoted `eval $(…)` joins all lines into one.
-  func closed(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
+  func terminated(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
 
   /// Returns the closing comment that shows how to evaluate the output of the given command line.
   func hint(_ words: [String]) -> String {

@@ -11,17 +11,17 @@ struct Driver: Sendable {
   /// The operating system as provisioning names it.
   var system = "ubuntu(systemd)"
   /// The messages printed during the pre-create checks.
-  var checks: [String] = []
+  var preCreateMessages: [String] = []
   /// The messages printed while a machine is created. `lines(_:about:flags:store:)` fills in their placeholders.
-  var making: [String] = []
+  var createMessages: [String] = []
   /// The messages printed while a machine starts.
-  var starting: [String] = []
+  var startMessages: [String] = []
   /// The messages printed while a machine stops.
-  var stopping: [String] = []
+  var stopMessages: [String] = []
   /// The driver's required flags, each group with the error to report if one is missing.
-  var needs: [(flags: [String], complaint: String)] = []
+  var requiredFlags: [(flags: [String], complaint: String)] = []
   /// Returns the error for a power operation such as `start`; nil if the driver supports these operations.
-  var refusal: (@Sendable (_ verb: String) -> String)?
+  var unsupportedMessage: (@Sendable (_ verb: String) -> String)?
 
   /// Whether the machine boots from the boot2docker image that docker-machine caches.
   var hasImage: Bool { system == "boot2docker" }
@@ -38,7 +38,7 @@ struct Driver: Sendable {
 
   /// Returns whether the value of a `create` flag may be stored in the lab. Cloud drivers receive passwords and keys,
   /// also from the environment, and those must not be stored.
-  static func isHarmless(_ flag: String) -> Bool {
+  static func isSafeToStore(_ flag: String) -> Bool {
     CreateFlags.shared.contains { $0.name == flag }
       || ["virtualbox-", "hyperv-", "generic-"].contains { flag.hasPrefix($0) }
   }
@@ -49,103 +49,103 @@ struct Driver: Sendable {
   /// Returns the driver of an existing machine.
   static func of(_ machine: Machine) -> Driver { named(machine.driver) ?? lab }
 
-  private static func made(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver {
+  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver {
     var driver = Driver(name, flags)
     change(&driver)
     return driver
   }
 
   static let all: [Driver] = [
-    made("virtualbox", DriverFlags.virtualbox) {
+    makeDriver("virtualbox", DriverFlags.virtualbox) {
       $0.system = "boot2docker"
-      $0.starting = ["Check network to re-create if needed...", "Waiting for an IP..."]
-      $0.making = [copying, "Creating VirtualBox VM...", "Creating SSH key...", "Starting the VM..."]
+      $0.startMessages = ["Check network to re-create if needed...", "Waiting for an IP..."]
+      $0.createMessages = [copying, "Creating VirtualBox VM...", "Creating SSH key...", "Starting the VM..."]
     },
-    made("hyperv", DriverFlags.hyperv) {
+    makeDriver("hyperv", DriverFlags.hyperv) {
       $0.system = "boot2docker"
-      $0.starting = ["Waiting for host to start..."]
-      $0.stopping = ["Waiting for host to stop..."]
-      $0.making = [
+      $0.startMessages = ["Waiting for host to start..."]
+      $0.stopMessages = ["Waiting for host to stop..."]
+      $0.createMessages = [
         copying, "Creating SSH key...", "Creating VM...", "Using switch \"--hyperv-virtual-switch\"", "Creating VHD",
         "Starting VM...",
       ]
     },
-    made("generic", DriverFlags.generic) {
-      $0.needs = [(["generic-ip-address"], "generic driver requires the --generic-ip-address option")]
-      $0.refusal = { "generic driver does not support \($0)" }
+    makeDriver("generic", DriverFlags.generic) {
+      $0.requiredFlags = [(["generic-ip-address"], "generic driver requires the --generic-ip-address option")]
+      $0.unsupportedMessage = { "generic driver does not support \($0)" }
     },
-    made("none", DriverFlags.none) {
-      $0.needs = [(["url"], "--url option is required when no driver is selected")]
+    makeDriver("none", DriverFlags.none) {
+      $0.requiredFlags = [(["url"], "--url option is required when no driver is selected")]
       let past = ["start": "started", "stop": "stopped", "kill": "killed", "restart": "restarted"]
-      $0.refusal = { "hosts without a driver cannot be \(past[$0] ?? $0)" }
+      $0.unsupportedMessage = { "hosts without a driver cannot be \(past[$0] ?? $0)" }
     },
-    made("amazonec2", DriverFlags.amazonec2) { $0.making = ["Launching instance..."] },
-    made("azure", DriverFlags.azure) {
-      $0.checks = ["Completed machine pre-create checks."]
-      $0.needs = [(["azure-subscription-id"], "azure driver requires the \"azure-subscription-id\" option.")]
+    makeDriver("amazonec2", DriverFlags.amazonec2) { $0.createMessages = ["Launching instance..."] },
+    makeDriver("azure", DriverFlags.azure) {
+      $0.preCreateMessages = ["Completed machine pre-create checks."]
+      $0.requiredFlags = [(["azure-subscription-id"], "azure driver requires the \"azure-subscription-id\" option.")]
     },
-    made("digitalocean", DriverFlags.digitalocean) {
-      $0.needs = [
+    makeDriver("digitalocean", DriverFlags.digitalocean) {
+      $0.requiredFlags = [
         (["digitalocean-access-token"], "digitalocean driver requires the --digitalocean-access-token option")
       ]
-      $0.making = [
+      $0.createMessages = [
         "Creating SSH key...", "Creating Digital Ocean droplet...",
         "Waiting for IP address to be assigned to the Droplet...",
       ]
     },
-    made("exoscale", DriverFlags.exoscale) {
-      $0.needs = [
+    makeDriver("exoscale", DriverFlags.exoscale) {
+      $0.requiredFlags = [
         (
           ["exoscale-api-key", "exoscale-api-secret-key"],
           "missing an API key (--exoscale-api-key) or API secret key (--exoscale-api-secret-key)"
         )
       ]
-      $0.making = [
+      $0.createMessages = [
         "Querying exoscale for the requested parameters...", "Generate an SSH keypair...", "Spawn exoscale host...",
       ]
     },
-    made("google", DriverFlags.google) {
-      $0.needs = [(["google-project"], "no Google Cloud Project name specified (--google-project)")]
-      $0.checks = ["Check that the project exists", "Check if the instance already exists"]
-      $0.making = ["Generating SSH Key", "Creating host..."]
+    makeDriver("google", DriverFlags.google) {
+      $0.requiredFlags = [(["google-project"], "no Google Cloud Project name specified (--google-project)")]
+      $0.preCreateMessages = ["Check that the project exists", "Check if the instance already exists"]
+      $0.createMessages = ["Generating SSH Key", "Creating host..."]
     },
-    made("openstack", DriverFlags.openstack),
-    made("rackspace", DriverFlags.rackspace) {
-      $0.needs = [("Region", "OS_REGION_NAME", "region"), ("Username", "OS_USERNAME", "username")].map {
+    makeDriver("openstack", DriverFlags.openstack),
+    makeDriver("rackspace", DriverFlags.rackspace) {
+      $0.requiredFlags = [("Region", "OS_REGION_NAME", "region"), ("Username", "OS_USERNAME", "username")].map {
         (
           ["rackspace-\($0.2)"],
           "\($0.0) must be specified either using the environment variable \($0.1) or the CLI option --rackspace-\($0.2)"
         )
       }
     },
-    made("softlayer", DriverFlags.softlayer) {
-      $0.making = [
+    makeDriver("softlayer", DriverFlags.softlayer) {
+      $0.createMessages = [
         "Creating SSH key...", "Waiting for host to become available", "Getting Host IP",
         "Waiting for host setup transactions to complete",
       ]
     },
-    made("vmwarefusion", DriverFlags.vmwarefusion) {
+    makeDriver("vmwarefusion", DriverFlags.vmwarefusion) {
       $0.system = "boot2docker"
-      $0.starting = ["Starting NAME...", "Waiting for VM to come online..."]
-      $0.making = [copying, "Creating SSH key...", "Creating VM..."]
+      $0.startMessages = ["Starting NAME...", "Waiting for VM to come online..."]
+      $0.createMessages = [copying, "Creating SSH key...", "Creating VM..."]
     },
-    made("vmwarevcloudair", DriverFlags.vmwarevcloudair) {
-      $0.needs = [
+    makeDriver("vmwarevcloudair", DriverFlags.vmwarevcloudair) {
+      $0.requiredFlags = [
         (
           ["username", "password", "vdcid", "publicip"].map { "vmwarevcloudair-" + $0 },
           "Please specify vcloudair mandatory params using options: -vmwarevcloudair-username"
             + " -vmwarevcloudair-password -vmwarevcloudair-vdcid and -vmwarevcloudair-publicip"
         )
       ]
-      $0.making = [
+      $0.createMessages = [
         "Connecting to vCloud Air...", "Creating a new vApp: NAME...",
         "Waiting for the VM to power on and run the customization script...",
       ]
     },
-    made("vmwarevsphere", DriverFlags.vmwarevsphere) {
+    makeDriver("vmwarevsphere", DriverFlags.vmwarevsphere) {
       $0.system = "boot2docker"
-      $0.starting = ["Waiting for VMware Tools to come online..."]
-      $0.making = [
+      $0.startMessages = ["Waiting for VMware Tools to come online..."]
+      $0.createMessages = [
         copying, "Generating SSH Keypair...", "Creating VM...", "Uploading Boot2docker ISO ...", "Reconfiguring VM",
       ]
     },

@@ -3,15 +3,15 @@ import EngineTypes
 import SimBase
 
 /// Lists and controls a lab's machines, which are containers on the lab's host engine.
-struct Inventory {
-  let engine: EngineCalls
+struct MachineInventory {
+  let engine: SimpleEngineClient
   let store: MachineStore
   /// Returns the locally reachable URL of the named machine's engine, or nil to use the machine's own address.
   var door: (String) -> String? = { _ in nil }
 
   /// Returns all machines in the order of `docker-machine ls`: natural, case-insensitive order of their names.
-  func all() throws(Failure) -> [Machine] {
-    var machines = store.strangers
+  func all() throws(CLIError) -> [Machine] {
+    var machines = store.externalMachines
     for summary in try engine.get("/containers/json", ["all": "1"]).array ?? [] {
       if summary["NetworkSettings"]["Networks"][Machine.network].isNull { continue }
       // A container that was removed after the listing is skipped.
@@ -21,24 +21,24 @@ struct Inventory {
   }
 
   /// Returns the named machine, or nil if there is none.
-  func find(_ name: String) throws(Failure) -> Machine? {
+  func find(_ name: String) throws(CLIError) -> Machine? {
     // An invalid name is never looked up, because it could act as a file path or an API path.
-    if !Machine.isName(name) { return nil }
+    if !Machine.isValidName(name) { return nil }
     // A container ID would match the container, but it is not a machine name.
     if let machine = try inspect(name), machine.name == name { return machine }
-    return store.stranger(name)
+    return store.externalMachine(name)
   }
 
   /// Returns the named machine. Throws if there is none.
-  func machine(_ name: String) throws(Failure) -> Machine {
+  func machine(_ name: String) throws(CLIError) -> Machine {
     if let machine = try find(name) { return machine }
-    throw Failure(
+    throw CLIError(
       "Docker machine \(name.goQuoted) does not exist. Use \"docker-machine ls\" to list machines."
         + " Use \"docker-machine create\" to add a new one.")
   }
 
-  private func inspect(_ container: String) throws(Failure) -> Machine? {
-    do throws(Failure) {
+  private func inspect(_ container: String) throws(CLIError) -> Machine? {
+    do throws(CLIError) {
       var machine = Machine(container: try engine.get("/containers/\(pathEscaped(container))/json"))
       if let known = machine, known.isRunning { machine?.url = door(known.name) ?? known.url }
       return machine
@@ -51,55 +51,55 @@ struct Inventory {
   // MARK: Power
 
   /// Starts a machine's container, or unpauses it if it is paused.
-  func start(_ machine: Machine) throws(Failure) {
+  func start(_ machine: Machine) throws(CLIError) {
     try engine.post("\(try path(of: machine))/\(machine.state == .paused ? "unpause" : "start")")
   }
 
-  func stop(_ machine: Machine) throws(Failure) { try engine.post("\(try path(of: machine))/stop") }
-  func kill(_ machine: Machine) throws(Failure) { try engine.post("\(try path(of: machine))/kill") }
-  func restart(_ machine: Machine) throws(Failure) { try engine.post("\(try path(of: machine))/restart") }
+  func stop(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/stop") }
+  func kill(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/kill") }
+  func restart(_ machine: Machine) throws(CLIError) { try engine.post("\(try path(of: machine))/restart") }
 
   /// Removes a machine's container, its volumes and its stored files.
-  func remove(_ machine: Machine) throws(Failure) {
+  func remove(_ machine: Machine) throws(CLIError) {
     if machine.container != nil { try engine.delete(try path(of: machine), ["force": "1", "v": "1"]) }
     try store.remove(machine.name)
   }
 
   /// Returns the API path of a machine's container. Throws for an external machine, which has no container.
-  func path(of machine: Machine) throws(Failure) -> String {
+  func path(of machine: Machine) throws(CLIError) -> String {
     if let container = machine.container { return "/containers/\(container)" }
-    throw Failure("\(machine.name.goQuoted) is not a machine of the lab: only its URL is recorded (driver none)")
+    throw CLIError("\(machine.name.goQuoted) is not a machine of the lab: only its URL is recorded (driver none)")
   }
 
   // MARK: The machine's engine
 
   /// Returns the version of a machine's engine. Throws if the engine cannot be queried.
-  func version(of machine: Machine) throws(Failure) -> String {
+  func version(of machine: Machine) throws(CLIError) -> String {
     if machine.container == nil {
-      let answer = try EngineCalls(address: machine.url, host: store.host).get("/version")
+      let answer = try SimpleEngineClient(address: machine.url, host: store.host).get("/version")
       return answer["Version"].string ?? ""
     }
-    let answer = try MachineProgram(["docker", "version", "--format", "{{.Server.Version}}"]).ask(machine, in: self)
+    let answer = try MachineExec(["docker", "version", "--format", "{{.Server.Version}}"]).runCapturingOutput(machine, in: self)
     if answer.status == 0 { return answer.output.trimmed() }
-    throw Failure("Unable to query docker version: \(answer.errors.trimmed())")
+    throw CLIError("Unable to query docker version: \(answer.errors.trimmed())")
   }
 
   /// Waits until a machine's engine responds. Throws if the machine stops or the wait times out.
-  func waitForEngine(of machine: Machine) throws(Failure) {
+  func waitForEngine(of machine: Machine) throws(CLIError) {
     // A real engine starts in a second or two, so the wait gives up after sixty.
     for _ in 0..<600 {
       guard let now = try inspect(machine.container ?? ""), now.isRunning else {
-        throw Failure("Unable to verify the Docker daemon is listening: \(try lastWords(of: machine))")
+        throw CLIError("Unable to verify the Docker daemon is listening: \(try lastLogLine(of: machine))")
       }
       if (try? version(of: now)) != nil { return }
-      if store.host.isInterrupted { throw Failure("interrupted while the engine was coming up") }
+      if store.host.isInterrupted { throw CLIError("interrupted while the engine was coming up") }
       engine.sleep(.milliseconds(100))
     }
-    throw Failure("Unable to verify the Docker daemon is listening: Maximum number of retries (10) exceeded")
+    throw CLIError("Unable to verify the Docker daemon is listening: Maximum number of retries (10) exceeded")
   }
 
   /// Returns the last log line of a machine's container, to explain why it stopped.
-  private func lastWords(of machine: Machine) throws(Failure) -> String {
+  private func lastLogLine(of machine: Machine) throws(CLIError) -> String {
     let stream = LogStream(
       stream: try engine.open("\(try path(of: machine))/logs", ["stderr": "1", "stdout": "1", "tail": "1"]),
       isFramed: true)
@@ -113,14 +113,14 @@ struct Inventory {
   }
 
   /// Downloads the client certificates that a machine's engine generated.
-  func keys(of machine: Machine) throws(Failure) -> ClientKeys {
+  func keys(of machine: Machine) throws(CLIError) -> ClientKeys {
     let archive = try engine.download("\(try path(of: machine))/archive", ["path": "/certs/client"])
     if let keys = ClientKeys(archive) { return keys }
-    throw Failure("/certs/client is missing ca.pem, cert.pem or key.pem")
+    throw CLIError("/certs/client is missing ca.pem, cert.pem or key.pem")
   }
 
   /// Saves a machine's client certificates and `config.json` in the store.
-  func record(_ machine: Machine) throws(Failure) {
+  func saveConnectionFiles(_ machine: Machine) throws(CLIError) {
     try store.save(try keys(of: machine), in: store.folder(of: machine.name))
     try store.save(machine)
   }

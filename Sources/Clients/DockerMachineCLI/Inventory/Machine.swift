@@ -31,7 +31,7 @@ struct Machine: Sendable {
   /// The machine's IP address on the lab network; empty while the machine is not running.
   var address = ""
   /// The static IP address that the machine keeps while it is stopped.
-  var keptAddress = ""
+  var reservedAddress = ""
   /// The URL at which this client reaches the machine's engine; empty while it is unreachable.
   var url = ""
   /// The ID of the machine's container; nil for an external machine.
@@ -44,7 +44,7 @@ struct Machine: Sendable {
   /// Returns whether `text` is a valid machine name: letters, digits, dots and dashes, starting with a letter or digit.
   ///
   /// Source: docker/machine v0.16.2 `libmachine/host/host.go` (`ValidateHostName`).
-  static func isName(_ text: String) -> Bool {
+  static func isValidName(_ text: String) -> Bool {
     guard let first = text.first, first != ".", first != "-" else { return false }
     return text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "." || $0 == "-") }
   }
@@ -55,7 +55,7 @@ extension Machine {
   init?(container document: JSON) {
     let config = document["Config"]
     let endpoint = document["NetworkSettings"]["Networks"][Machine.network]
-    guard !endpoint.isNull, Machine.isEngine(config["Image"].string ?? ""), let id = document["Id"].string,
+    guard !endpoint.isNull, Machine.isDindImage(config["Image"].string ?? ""), let id = document["Id"].string,
       let name = document["Name"].string
     else { return nil }
     self.name = name.hasPrefix("/") ? String(name.dropFirst()) : name
@@ -66,7 +66,7 @@ extension Machine {
     let written = (try? JSON.parse(Array((config["Labels"][Label.flags].string ?? "").utf8))) ?? .null
     flags = MachineFlags(
       given: Table((written.fields ?? []).map { ($0.key, ($0.value.array ?? []).compactMap(\.string)) }))
-    keptAddress = endpoint["IPAMConfig"]["IPv4Address"].string ?? ""
+    reservedAddress = endpoint["IPAMConfig"]["IPv4Address"].string ?? ""
     guard standing == .running else { return }
     address = endpoint["IPAddress"].string ?? ""
     url = Machine.url(address, document["NetworkSettings"]["Ports"]["2376/tcp"][0])
@@ -89,7 +89,7 @@ extension Machine {
   }
 
   /// Returns whether `image` is `docker:dind` or one of its versions, such as `docker:28.5-dind`.
-  private static func isEngine(_ image: String) -> Bool {
+  private static func isDindImage(_ image: String) -> Bool {
     var name = image[...]
     for prefix in ["docker.io/", "library/"] where name.hasPrefix(prefix) { name = name.dropFirst(prefix.count) }
     let tag = name.dropFirst(7).prefix { $0 != "@" }

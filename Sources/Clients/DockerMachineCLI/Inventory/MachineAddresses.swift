@@ -10,11 +10,11 @@ struct MachineAddresses {
   private var taken: Set<IPv4Address> = []
 
   /// Reads the network's subnet and its used addresses from the engine.
-  init(in inventory: Inventory) throws(Failure) {
+  init(in inventory: MachineInventory) throws(CLIError) {
     let network = try inventory.engine.get("/networks/\(Machine.network)")
     let pool = network["IPAM"]["Config"][0]
     guard let text = pool["Subnet"].string, let subnet = IPv4Subnet(text) else {
-      throw Failure("the network \(Machine.network) has no IPv4 subnet")
+      throw CLIError("the network \(Machine.network) has no IPv4 subnet")
     }
     self.subnet = subnet
     // If the network has no gateway configured, the subnet's first address is assumed.
@@ -26,7 +26,7 @@ struct MachineAddresses {
     }
     // The network does not list stopped machines.
     for machine in try inventory.all() {
-      for text in [machine.address, machine.keptAddress] {
+      for text in [machine.address, machine.reservedAddress] {
         if let address = IPv4Address(text) { taken.insert(address) }
       }
     }
@@ -36,7 +36,7 @@ struct MachineAddresses {
   func isFree(_ address: IPv4Address) -> Bool { subnet.contains(address) && !taken.contains(address) }
 
   /// Records an address that turned out to be in use.
-  mutating func take(_ address: IPv4Address) { taken.insert(address) }
+  mutating func markUsed(_ address: IPv4Address) { taken.insert(address) }
 
   /// The lowest free address, or nil if all are in use.
   var next: IPv4Address? {

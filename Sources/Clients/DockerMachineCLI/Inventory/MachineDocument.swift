@@ -40,7 +40,7 @@ struct MachineDocument {
     let isLocal = ["virtualbox", "hyperv", "swarmlab"].contains(machine.driver)
     let folder = store.folder(of: machine.name)
     let base: [JSON.Field] = [
-      .init("IPAddress", .string(machine.isRunning ? machine.address : machine.keptAddress)),
+      .init("IPAddress", .string(machine.isRunning ? machine.address : machine.reservedAddress)),
       .init("MachineName", .string(machine.name)),
       .init("SSHUser", .string(isLocal ? "docker" : "root")), .init("SSHPort", 22),
       .init("SSHKeyPath", .string(machine.driver == "none" ? "" : folder + "/id_rsa")),

@@ -8,10 +8,10 @@ struct MachineHome {
   static let path = "/home/docker"
 
   let machine: Machine
-  let inventory: Inventory
+  let inventory: MachineInventory
 
   /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
-  func make() throws(Failure) {
+  func createIfMissing() throws(CLIError) {
     let archive = "\(try inventory.path(of: machine))/archive"
     if try inventory.engine.head(archive, ["path": Self.path]) != nil { return }
     var folders = TarArchive()

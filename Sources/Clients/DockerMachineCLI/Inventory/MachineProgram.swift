@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 
 /// A command that runs in a machine through `docker exec`, in place of an SSH connection.
-struct MachineProgram {
+struct MachineExec {
   var words: [String]
   /// Whether the command gets a TTY.
   var isTerminal = false
@@ -17,8 +17,8 @@ struct MachineProgram {
 
   /// Runs the command and returns its exit status. `handleStream` handles the command's streams until they end.
   func run(
-    in machine: Machine, of inventory: Inventory, handleStream: (any EngineStream) throws(Failure) -> Void
-  ) throws(Failure) -> Int {
+    in machine: Machine, of inventory: MachineInventory, handleStream: (any EngineStream) throws(CLIError) -> Void
+  ) throws(CLIError) -> Int {
     let path = try inventory.path(of: machine)
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
     func document(_ fields: [JSON.Field]) -> JSON { .object(fields + (consoleSize.map { [$0] } ?? [])) }
@@ -39,11 +39,11 @@ struct MachineProgram {
   }
 
   /// Runs the command and returns its output and exit status.
-  func ask(_ machine: Machine, in inventory: Inventory) throws(Failure) -> (output: String, errors: String, status: Int)
+  func runCapturingOutput(_ machine: Machine, in inventory: MachineInventory) throws(CLIError) -> (output: String, errors: String, status: Int)
   {
     var output: [UInt8] = []
     var errors: [UInt8] = []
-    let status = try run(in: machine, of: inventory) { (stream) throws(Failure) in
+    let status = try run(in: machine, of: inventory) { (stream) throws(CLIError) in
       try LogStream(stream: stream, isFramed: true).forEach { bytes, target in
         if target == .error { errors += bytes } else { output += bytes }
         return true

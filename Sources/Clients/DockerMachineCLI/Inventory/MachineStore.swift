@@ -19,18 +19,18 @@ struct MachineStore {
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
   /// Writes a machine's `config.json`.
-  func save(_ machine: Machine) throws(Failure) {
+  func save(_ machine: Machine) throws(CLIError) {
     let text = indentedJSON(Array(MachineDocument(machine: machine, store: self).json.text.utf8))
     try write(Array(text.utf8), to: folder(of: machine.name), "config.json")
   }
 
   /// Writes a client's certificates into a folder.
-  func save(_ keys: ClientKeys, in folder: String) throws(Failure) {
+  func save(_ keys: ClientKeys, in folder: String) throws(CLIError) {
     for (name, bytes) in keys.files { try write(bytes, to: folder, name) }
   }
 
   /// Writes a file that only its owner can access: directories get mode 0700 and files 0600.
-  private func write(_ bytes: [UInt8], to folder: String, _ name: String) throws(Failure) {
+  private func write(_ bytes: [UInt8], to folder: String, _ name: String) throws(CLIError) {
     let path = folder + "/" + name
     if (try? host.readFile(path)) == bytes { return }
     do throws(FileTrouble) {
@@ -41,22 +41,22 @@ struct MachineStore {
       try host.replaceFile(path, bytes)
       try host.setMode(path, 0o600)
     } catch {
-      throw Failure("open \(path): \(error.reason)")
+      throw CLIError("open \(path): \(error.reason)")
     }
   }
 
   /// Removes a machine's directory.
-  func remove(_ name: String) throws(Failure) {
+  func remove(_ name: String) throws(CLIError) {
     do throws(FileTrouble) { try host.remove(folder(of: name)) } catch {
-      throw Failure("remove \(folder(of: name)): \(error.reason)")
+      throw CLIError("remove \(folder(of: name)): \(error.reason)")
     }
   }
 
   /// The external machines that were recorded with the driver `none`.
-  var strangers: [Machine] { host.list(root + "/machines").compactMap(stranger) }
+  var externalMachines: [Machine] { host.list(root + "/machines").compactMap(externalMachine) }
 
   /// Returns the named external machine, or nil if there is none.
-  func stranger(_ name: String) -> Machine? {
+  func externalMachine(_ name: String) -> Machine? {
     guard let bytes = try? host.readFile(folder(of: name) + "/config.json"), let document = try? JSON.parse(bytes),
       document["DriverName"] == "none"
     else { return nil }

@@ -5,9 +5,9 @@ import SimBase
 /// the flags.
 ///
 /// Source: Go `flag/flag.go` (`parseOne`); codegangsta/cli `command.go` (`Run`), `flag.go` (`normalizeFlags`).
-struct FlagReader {
+struct GoFlagParser {
   /// An invalid command line. The help is shown together with the reason.
-  struct Trouble: Error {
+  struct UsageError: Error {
     var reason: String
     /// Whether one flag was given under two names. The reason then replaces `Incorrect Usage.` above the help.
     var isTwice = false
@@ -17,7 +17,7 @@ struct FlagReader {
   let environment: (String) -> String?
 
   /// Parses the leading flags and returns them with the remaining arguments.
-  func read(_ words: [String]) throws(Trouble) -> (flags: MachineFlags, rest: [String]) {
+  func parse(_ words: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
     var values = MachineFlags(flags, environment: environment)
     var rest = words[...]
     var seen = Table<String, String>()
@@ -26,16 +26,16 @@ struct FlagReader {
       if word == "--" { break }
       let bare = word.dropFirst(word.hasPrefix("--") ? 2 : 1)
       if bare.isEmpty || bare.hasPrefix("-") || bare.hasPrefix("=") {
-        throw Trouble(reason: "bad flag syntax: \(word)")
+        throw UsageError(reason: "bad flag syntax: \(word)")
       }
       let parts = String(bare).cut("=")
       let name = parts?.before ?? String(bare)
       guard let flag = flags.first(where: { $0.names.contains(name) }) else {
-        throw Trouble(reason: "flag provided but not defined: -\(name)")
+        throw UsageError(reason: "flag provided but not defined: -\(name)")
       }
       if let other = seen[flag.name], other != name {
         let order = flag.names.filter { $0 == other || $0 == name }
-        throw Trouble(
+        throw UsageError(
           reason: "Cannot use two forms of the same flag: \(order[1]) \(order[0])", isTwice: true)
       }
       seen[flag.name] = name
@@ -45,23 +45,23 @@ struct FlagReader {
   }
 
   /// Parses flags that may follow positional arguments, by moving those arguments after the flags.
-  func readAnywhere(_ words: [String]) throws(Trouble) -> (flags: MachineFlags, rest: [String]) {
+  func parseInterspersed(_ words: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
     let end = words.firstIndex(of: "--") ?? words.endIndex
-    guard let first = words[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try read(words) }
-    return try read(Array(words[first..<end]) + words[..<first] + words[end...])
+    guard let first = words[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try parse(words) }
+    return try parse(Array(words[first..<end]) + words[..<first] + words[end...])
   }
 
   private func value(
     of flag: MachineFlag, called name: String, written: String?, _ rest: inout ArraySlice<String>
-  ) throws(Trouble) -> String {
+  ) throws(UsageError) -> String {
     if flag.kind == .bool {
       guard let written else { return "true" }
       if let value = goBool(written) { return String(value) }
-      throw Trouble(reason: "invalid boolean value \(written.goQuoted) for -\(name): parse error")
+      throw UsageError(reason: "invalid boolean value \(written.goQuoted) for -\(name): parse error")
     }
-    guard let value = written ?? rest.popFirst() else { throw Trouble(reason: "flag needs an argument: -\(name)") }
+    guard let value = written ?? rest.popFirst() else { throw UsageError(reason: "flag needs an argument: -\(name)") }
     if flag.kind == .int, Int(value) == nil {
-      throw Trouble(reason: "invalid value \(value.goQuoted) for flag -\(name): parse error")
+      throw UsageError(reason: "invalid value \(value.goQuoted) for flag -\(name): parse error")
     }
     return value
   }

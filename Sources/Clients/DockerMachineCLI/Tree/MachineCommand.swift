@@ -2,7 +2,7 @@ import DockerCLI
 
 /// A command of docker-machine.
 struct MachineCommand: Sendable {
-  typealias Run = @Sendable (MachineCall) throws(Failure) -> Void
+  typealias Run = @Sendable (MachineInvocation) throws(CLIError) -> Void
 
   var name: String
   var usage: String
@@ -14,11 +14,11 @@ struct MachineCommand: Sendable {
 
   /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
-    MachineFacts.active, EnvCommand.config, CreateCommand.command, EnvCommand.command, InspectCommand.command,
-    MachineFacts.address, MachineControl.kill, ListCommand.command, ProvisionCommands.provision,
+    MachineQueryCommands.active, EnvCommand.config, CreateCommand.command, EnvCommand.command, InspectCommand.command,
+    MachineQueryCommands.address, MachineControl.kill, ListCommand.command, ProvisionCommands.provision,
     ProvisionCommands.regenerate, MachineControl.restart, RemoveCommand.command, ShellCommand.command,
-    CopyCommand.command, MountCommand.command, MachineControl.start, MachineFacts.status, MachineControl.stop,
-    ProvisionCommands.upgrade, MachineFacts.url, MachineFacts.version,
+    CopyCommand.command, MountCommand.command, MachineControl.start, MachineQueryCommands.status, MachineControl.stop,
+    ProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
   ]
 
   static let oneName = "Argument is a machine name."
@@ -26,53 +26,53 @@ struct MachineCommand: Sendable {
 }
 
 /// One invocation of a docker-machine command, with its session, flags and arguments.
-struct MachineCall {
+struct MachineInvocation {
   var session: MachineSession
   var command: MachineCommand
   var flags: MachineFlags
   var arguments: [String]
 
-  var inventory: Inventory { session.inventory }
+  var inventory: MachineInventory { session.inventory }
 
   /// Prints the command's help to standard output and returns an error with the given message.
-  func misused(_ complaint: String) -> Failure {
+  func usageError(_ complaint: String) -> CLIError {
     session.write(MachineHelp.text(of: command))
-    return Failure(complaint)
+    return CLIError(complaint)
   }
 
   /// Returns the machine named by the first argument, or the machine called `default` if there is no argument.
-  func target() throws(Failure) -> Machine {
+  func target() throws(CLIError) -> Machine {
     if let name = arguments.first { return try inventory.machine(name) }
     if let machine = try inventory.find("default") { return machine }
-    throw Failure("Error: No machine name(s) specified and no \"default\" machine exists")
+    throw CLIError("Error: No machine name(s) specified and no \"default\" machine exists")
   }
 
   /// Returns the machine for a command that accepts at most one name.
-  func onlyTarget() throws(Failure) -> Machine {
-    if arguments.count > 1 { throw Failure("Error: Expected one machine name as an argument") }
+  func onlyTarget() throws(CLIError) -> Machine {
+    if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
     return try target()
   }
 
   /// Returns the machines for a command that accepts several names. Throws the errors for all unknown names together.
-  func targets() throws(Failure) -> [Machine] {
+  func targets() throws(CLIError) -> [Machine] {
     if arguments.isEmpty { return [try target()] }
-    return try each(arguments) { (name) throws(Failure) in try inventory.machine(name) }
+    return try mapCollectingErrors(arguments) { (name) throws(CLIError) in try inventory.machine(name) }
   }
 
   /// Calls `body` for every element and returns the results, or throws all errors together, one per line.
   ///
   /// **Differs from Docker:** the elements are handled sequentially, so that their output does not interleave.
   @discardableResult
-  func each<Element, Result>(
-    _ elements: [Element], _ body: (Element) throws(Failure) -> Result
-  ) throws(Failure) -> [Result] {
+  func mapCollectingErrors<Element, Result>(
+    _ elements: [Element], _ body: (Element) throws(CLIError) -> Result
+  ) throws(CLIError) -> [Result] {
     var results: [Result] = []
     var complaints: [String] = []
     for element in elements {
-      do throws(Failure) { results.append(try body(element)) } catch { complaints.append(error.message) }
+      do throws(CLIError) { results.append(try body(element)) } catch { complaints.append(error.message) }
     }
     if complaints.isEmpty { return results }
-    throw Failure(complaints.joined(separator: "\n"))
+    throw CLIError(complaints.joined(separator: "\n"))
   }
 }
 

@@ -79,7 +79,7 @@ package struct ExperimentPlan: Sendable {
     for path in stack.files { texts.append((path, try input.text(path))) }
     if texts.isEmpty { throw .badInput("the stack \(stack.name) has no file.") }
     for (path, text) in texts { host.substitutes[input.absolute(path)] = Array(text.utf8) }
-    do throws(Failure) {
+    do throws(CLIError) {
       let description = try StackDescription(stack.name, files: stack.files, in: host)
       for object in description.secrets.values + description.configs.values {
         if let path = object["file"].string { _ = try host.contents(of: path) }

@@ -248,7 +248,7 @@ extension Program: CLIHost {
     }
   }
 
-  func converse(with stream: any EngineStream) {
+  func relayTerminal(with stream: any EngineStream) {
     if terminals.contains(.input) { shell.console.partner = stream } else { sendInput(to: stream) }
     while !isInterrupted, let more = stream.read() { write(more, to: .output) }
     if shell.console.partner === stream { shell.console.partner = nil }
