@@ -20,10 +20,10 @@ struct BackendOptions: ParsableArguments {
   }
 
   /// Nil without `--backend`.
-  func realSwarm() throws -> RealSwarmRuns? {
+  func realSwarm() throws -> RealSwarmRunner? {
     guard let backend else { return nil }
     do {
-      return RealSwarmRuns(try BackendFile(UserFile(path: backend).readYAML(), path: backend), isConfirmed: yes)
+      return RealSwarmRunner(try BackendFile(UserFile(path: backend).readYAML(), path: backend), isConfirmed: yes)
     } catch let error as YAMLFileError {
       throw LabError.refused(error.description)
     }
@@ -31,7 +31,7 @@ struct BackendOptions: ParsableArguments {
 }
 
 /// Runs lab files on real engines, one at a time. Each run begins after the previous one has cleaned up.
-final class RealSwarmRuns {
+final class RealSwarmRunner {
   private let file: BackendFile
   private var isConfirmed: Bool
   private var last: RealSwarmBackend?
@@ -64,7 +64,7 @@ final class RealSwarmRuns {
       isConfirmed = ["y", "yes"].contains(readLine()?.trimmed().lowercased())
       if !isConfirmed { throw LabError.refused("nothing was run.") }
     }
-    watch(backend)
+    cleanUpOnInterrupt(backend)
     do { try backend.prepare(managers: managers) } catch {
       try finish()
       throw error
@@ -73,7 +73,7 @@ final class RealSwarmRuns {
   }
 
   /// Makes Ctrl+C end the run with a clean-up instead of killing the process.
-  func watch(_ backend: RealSwarmBackend) {
+  func cleanUpOnInterrupt(_ backend: RealSwarmBackend) {
     Interrupt.watchAll()
     last = backend
   }

@@ -6,7 +6,7 @@ import OSSupport
 
 /// The services of a Compose file that are not nodes, such as a registry. They run on the laptop's Docker engine, and nodes
 /// reach them by name.
-struct ComposeCompanions {
+struct ComposeSideServices {
   let file: String
   let services: [String]
 

@@ -7,24 +7,24 @@
 /// Reads this process's terminal key by key without echo, and restores its settings however the process ends.
 enum Keyboard {
   // Signal handlers can use only globals. Both are set before a handler is installed.
-  nonisolated(unsafe) private static var found = termios()
-  nonisolated(unsafe) private static var taken = termios()
-  private static let endings = [SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS]
+  nonisolated(unsafe) private static var originalSettings = termios()
+  nonisolated(unsafe) private static var rawSettings = termios()
+  private static let fatalSignals = [SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS]
 
   /// Puts the terminal in raw mode while `body` runs. Input that was typed ahead is preserved.
-  static func take<T>(for body: () throws -> T) rethrows -> T {
-    tcgetattr(0, &found)
-    taken = found
-    taken.c_lflag &= ~tcflag_t(ICANON | ECHO | IEXTEN)
+  static func withRawMode<T>(for body: () throws -> T) rethrows -> T {
+    tcgetattr(0, &originalSettings)
+    rawSettings = originalSettings
+    rawSettings.c_lflag &= ~tcflag_t(ICANON | ECHO | IEXTEN)
     // A stray ^S would freeze the screen.
-    taken.c_iflag &= ~tcflag_t(IXON)
-    withUnsafeMutableBytes(of: &taken.c_cc) { ($0[Int(VMIN)], $0[Int(VTIME)]) = (1, 0) }
-    for number in endings { signal(number) { Keyboard.giveBack(at: $0) } }
-    signal(SIGCONT) { _ in Keyboard.seize() }
-    seize()
+    rawSettings.c_iflag &= ~tcflag_t(IXON)
+    withUnsafeMutableBytes(of: &rawSettings.c_cc) { ($0[Int(VMIN)], $0[Int(VTIME)]) = (1, 0) }
+    for number in fatalSignals { signal(number) { Keyboard.restoreAndRaise(at: $0) } }
+    signal(SIGCONT) { _ in Keyboard.enterRawMode() }
+    enterRawMode()
     defer {
-      tcsetattr(0, TCSANOW, &found)
-      for number in endings + [SIGTSTP, SIGCONT] { signal(number, SIG_DFL) }
+      tcsetattr(0, TCSANOW, &originalSettings)
+      for number in fatalSignals + [SIGTSTP, SIGCONT] { signal(number, SIG_DFL) }
     }
     return try body()
   }
@@ -32,12 +32,12 @@ enum Keyboard {
   /// Reads the next byte. Returns nil if the terminal is closed, or if no byte is ready and `waits` is false.
   ///
   /// During the wait, Ctrl+C is read as a byte, so that it can discard a line. At all other times it ends the process.
-  static func byte(waits: Bool) -> UInt8? {
-    var listening = taken
+  static func readByte(waits: Bool) -> UInt8? {
+    var listening = rawSettings
     withUnsafeMutableBytes(of: &listening.c_cc) {
       $0[Int(VINTR)] = UInt8(truncatingIfNeeded: fpathconf(0, Int32(_PC_VDISABLE)))
     }
-    defer { tcsetattr(0, TCSANOW, &taken) }
+    defer { tcsetattr(0, TCSANOW, &rawSettings) }
     var input = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
     var ready: Int32
     repeat {
@@ -48,14 +48,14 @@ enum Keyboard {
     return ready > 0 && read(0, &byte, 1) == 1 ? byte : nil
   }
 
-  private static func seize() {
-    signal(SIGTSTP) { Keyboard.giveBack(at: $0) }
-    tcsetattr(0, TCSANOW, &taken)
+  private static func enterRawMode() {
+    signal(SIGTSTP) { Keyboard.restoreAndRaise(at: $0) }
+    tcsetattr(0, TCSANOW, &rawSettings)
   }
 
   /// Restores the terminal's settings, and then raises the signal again with its default action.
-  private static func giveBack(at number: Int32) {
-    tcsetattr(0, TCSANOW, &found)
+  private static func restoreAndRaise(at number: Int32) {
+    tcsetattr(0, TCSANOW, &originalSettings)
     signal(number, SIG_DFL)
     raise(number)
   }

@@ -66,13 +66,13 @@ struct LabGrowth {
       ]
       do {
         if isNew { try start(name) }
-        _ = try ask(client(of: name), "POST", "/v1.51/swarm/join", request)
+        _ = try sendRequest(client(of: name), "POST", "/v1.51/swarm/join", request)
       } catch {
         // Ctrl+C only ends the wait for the response: the join itself continues.
         if Interrupt.isRaised {
           throw LabError.interrupted("interrupted at \(name); run the same command again to continue.")
         }
-        do { if isNew { _ = try ask(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
+        do { if isNew { _ = try sendRequest(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
           Terminal.complain("swarmlab: the machine \(name) could not be removed again: \(error)")
         }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
@@ -84,7 +84,7 @@ struct LabGrowth {
   /// The address and join tokens of a manager that has a quorum.
   private func workingManager() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
-      guard let swarm = try? ask(client(of: name), "GET", "/v1.51/swarm"), let info = try? swarmInfo(of: name),
+      guard let swarm = try? sendRequest(client(of: name), "GET", "/v1.51/swarm"), let info = try? swarmInfo(of: name),
         let own = info["RemoteManagers"].array?.first(where: { $0["NodeID"] == info["NodeID"] })
       else { continue }
       return (own["Addr"], swarm["JoinTokens"])
@@ -97,14 +97,14 @@ struct LabGrowth {
     try BlockingClient(host: folder.sockets.host(name), observer: PausedClockNotice.observer(of: folder))
   }
 
-  private func swarmInfo(of name: String) throws -> JSON { try ask(client(of: name), "GET", "/v1.51/info")["Swarm"] }
+  private func swarmInfo(of name: String) throws -> JSON { try sendRequest(client(of: name), "GET", "/v1.51/info")["Swarm"] }
 
   private func create(_ name: String, at address: String) throws {
     // An interrupted run may have created the container without starting it.
-    let left = try? ask(laptop, "GET", "/v1.51/containers/\(name)/json")
+    let left = try? sendRequest(laptop, "GET", "/v1.51/containers/\(name)/json")
     if left?["Config"]["Image"].string == "docker:dind", left?["State"]["Status"].string == "created" { return }
     let endpoint: JSON = ["IPAMConfig": ["IPv4Address": .string(address)]]
-    _ = try ask(
+    _ = try sendRequest(
       laptop, "POST", "/v1.51/containers/create?name=\(name)",
       [
         "Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"],
@@ -113,15 +113,15 @@ struct LabGrowth {
   }
 
   private func start(_ name: String) throws {
-    _ = try ask(laptop, "POST", "/v1.51/containers/\(name)/start")
+    _ = try sendRequest(laptop, "POST", "/v1.51/containers/\(name)/start")
     // Its socket listens a moment after its engine is up.
     for _ in 0..<1_500 {
-      if (try? ask(client(of: name), "GET", "/_ping")) != nil { return }
+      if (try? sendRequest(client(of: name), "GET", "/_ping")) != nil { return }
       laptop.sleep(.milliseconds(20))
     }
   }
 
-  private func ask(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
+  private func sendRequest(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
     let headers = [commandHeader] + (body == nil ? [] : [HTTPHeader("Content-Type", "application/json")])
     let answer: EngineResponse
     do {

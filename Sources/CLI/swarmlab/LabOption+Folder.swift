@@ -22,7 +22,7 @@ extension LabOption {
     let folder = try folder()
     if !folder.isThere {
       try Up.parse(["--name", name, "--empty"]).start { _, _, _ in
-        Terminal.complain("Made lab \(name), with only the laptop. `\(Terminal.program) down\(typed)` removes it.")
+        Terminal.complain("Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
       }
     }
     try folder.checkRuns()

@@ -10,7 +10,7 @@ import LabStore
 import OSSupport
 
 /// The programs that this binary acts as when it is called by their names, as through a symbolic link.
-enum Program: String, CaseIterable {
+enum ProgramAlias: String, CaseIterable {
   case docker
   case dockerd
   case dockerCompose = "docker-compose"

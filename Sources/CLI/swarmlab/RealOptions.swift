@@ -56,7 +56,7 @@ struct RealOptions: ParsableArguments {
   func settings(for folder: LabFolder) throws -> RealSettings? {
     guard areWanted else { return nil }
     let kept = (try? folder.plan())?.real
-    let host = try host(engine ?? kept?.host ?? usualEngine)
+    let host = try host(engine ?? kept?.host ?? defaultEngine)
     if folder.folders.isOfLab(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
@@ -72,7 +72,7 @@ struct RealOptions: ParsableArguments {
     return settings
   }
 
-  private var usualEngine: String {
+  private var defaultEngine: String {
     let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environment($0) }
     let choices = variables + [DockerContext.currentName]
     return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"

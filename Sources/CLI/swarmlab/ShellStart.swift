@@ -4,29 +4,29 @@ import SimBase
 /// The arguments and variables that start the user's shell with a prompt that names the lab and the node.
 ///
 /// The user's own start-up file may set `DOCKER_HOST` or `PATH`, so the lab sets both after that file has run.
-struct ShellStart {
+struct ShellStartup {
   private(set) var arguments: [String] = []
   private(set) var variables: [(String, String)] = []
 
   /// The variables that would override `DOCKER_HOST`, or make docker use TLS there.
-  static let strayVariables = [
+  static let conflictingVariables = [
     "DOCKER_TLS_VERIFY", "DOCKER_CERT_PATH", "DOCKER_TLS", "DOCKER_API_VERSION", "DOCKER_CONTEXT",
   ]
 
   init(of shell: String, label: String, host: String, in folder: String) throws {
-    let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStart.strayVariables.joined(separator: " "))
+    let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStartup.conflictingVariables.joined(separator: " "))
     let last = ShellPrograms.ownFolder.shellQuoted
     let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
-      try ShellStart.write(
+      try ShellStartup.write(
         "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, "bashrc", in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
       let own = Terminal.environment("ZDOTDIR") ?? Terminal.environment("HOME") ?? "/"
       let text =
         "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
-      try ShellStart.write(text + overrides, ".zshrc", in: folder + "/zsh")
+      try ShellStartup.write(text + overrides, ".zshrc", in: folder + "/zsh")
       variables = [("ZDOTDIR", folder + "/zsh")]
     case "fish":
       arguments = [

@@ -44,14 +44,14 @@ struct Swarmlab: ParsableCommand {
   static func main() {
     do {
       let words = Array(CommandLine.arguments.dropFirst())
-      if let program = Program(calledAs: CommandLine.arguments.first) {
+      if let program = ProgramAlias(calledAs: CommandLine.arguments.first) {
         throw try program.run(words, calledAs: CommandLine.arguments[0])
       }
       if CommandLine.arguments.first == PlugProgram.path { PlugProgram.run() }
       if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }
-      if let docker = Docker.words(CommandLine.arguments) {
+      if let docker = Docker.splitCommandLine(CommandLine.arguments) {
         throw BuiltInDocker.run(docker.arguments, at: try Docker.host(of: docker.lab, for: docker.arguments))
       }
       var command = try parseVerbs(words)

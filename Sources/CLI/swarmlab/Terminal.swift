@@ -12,14 +12,14 @@ import SimBase
 /// Output and environment helpers for the commands.
 enum Terminal {
   /// Prints a line on standard output.
-  static func say(_ text: String) { put(text + "\n", 1) }
+  static func printLine(_ text: String) { put(text + "\n", 1) }
   /// Prints text on standard output without adding a line break.
   static func write(_ text: String) { put(text, 1) }
   /// Prints a line on standard error.
   static func complain(_ text: String) { put(text + "\n", 2) }
 
   /// Shows a progress line that the next one overwrites. Prints nothing unless standard error is a terminal.
-  static func progress(_ text: String) {
+  static func showProgress(_ text: String) {
     if isatty(2) == 1 { put("\r\u{1B}[2K\(text)", 2) }
   }
 
@@ -42,7 +42,7 @@ enum Terminal {
   }
 
   /// Prints rows in aligned columns, three spaces apart, as docker prints tables.
-  static func table(_ rows: [[String]]) {
+  static func printTable(_ rows: [[String]]) {
     var widths: [Int] = []
     for row in rows {
       for (column, text) in row.enumerated() {
@@ -55,7 +55,7 @@ enum Terminal {
       for (column, text) in row.enumerated() {
         line += column == row.count - 1 ? text : text.padded(to: widths[column] + 3)
       }
-      say(line)
+      printLine(line)
     }
   }
 

@@ -29,7 +29,7 @@ extension Unifier {
 
   /// Returns whether a line is `swarmlab clock` status or a `load` outage. These count only if the lab shows one.
   fileprivate static func isOptionalLine(_ line: String) -> Bool {
-    ClockVerb.lineBeginnings.contains { line.hasPrefix($0.trimmed() + "  ") }
+    ClockVerb.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")
   }
 

@@ -25,7 +25,7 @@ extension LiveSession {
     let rest = Array(words.dropFirst())
     switch words.first {
     case nil where !word.contains("/"): return place.programs + LabPlace.pagePrograms + ShellLanguage.ownCommands
-    case "swarmlab" where rest.first != "chaos": return PromptVerbs.choices(after: rest)
+    case "swarmlab" where rest.first != "chaos": return PromptVerbs.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]

@@ -17,7 +17,7 @@ struct ClassUp: ParsableCommand {
         swarmlab class up --lab 101 --students 25 --listen 0.0.0.0
       """)
 
-  private static let mostSeats: Int = 500
+  private static let maxStudents: Int = 500
 
   @OptionGroup var group: ClassOption
   @Option(
@@ -40,8 +40,8 @@ struct ClassUp: ParsableCommand {
   @Flag(help: "Print JSON, with joinURL and teacherURL.") var json: Bool = false
 
   func validate() throws {
-    if let students, !(1...Self.mostSeats).contains(students) {
-      throw ValidationError("--students \(students): write a number from 1 to \(Self.mostSeats).")
+    if let students, !(1...Self.maxStudents).contains(students) {
+      throw ValidationError("--students \(students): write a number from 1 to \(Self.maxStudents).")
     }
     if let listen, ListenAddress(listen) == nil {
       throw ValidationError("--listen \(listen): write an IP address with or without a port, such as 0.0.0.0:8700.")
@@ -60,7 +60,7 @@ struct ClassUp: ParsableCommand {
     try folder.server.folders.prepare()
     folder.server.awaitEnd()
     let before = folder.exists ? try ClassRecord(reading: folder) : nil
-    let record = try changed(before ?? ClassRecord())
+    let record = try applyingOptions(before ?? ClassRecord())
     let process = try ClassProcess(folder, record)
     guard let hold = try folder.server.take(under: folder.server.folders.lock()) else {
       throw LabError.refused(
@@ -71,7 +71,7 @@ struct ClassUp: ParsableCommand {
     func welcome() throws {
       isReady = true
       try group.show(folder, asJSON: json)
-      advise(on: record)
+      printNetworkWarnings(on: record)
     }
     do {
       for remark in try folder.repair(record) { Terminal.complain(remark) }
@@ -86,7 +86,7 @@ struct ClassUp: ParsableCommand {
     }
   }
 
-  private func changed(_ stored: ClassRecord) throws -> ClassRecord {
+  private func applyingOptions(_ stored: ClassRecord) throws -> ClassRecord {
     var record = stored
     record.seats = students ?? record.seats
     if var address = listen.flatMap(ListenAddress.init) {
@@ -105,7 +105,7 @@ struct ClassUp: ParsableCommand {
     return record
   }
 
-  private func advise(on record: ClassRecord) {
+  private func printNetworkWarnings(on record: ClassRecord) {
     if record.url == nil, ["/.dockerenv", "/run/.containerenv"].contains(where: Files.exists), !record.listen.isLoopback
     {
       Terminal.complain("\nIn a container, these links may have the container's address: --url gives the right one.")

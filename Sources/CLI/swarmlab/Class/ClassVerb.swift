@@ -38,8 +38,8 @@ struct ClassVerb: ParsableCommand {
         let passed = "\(exercises.count(where: \.isPassed))/\(exercises.count)"
         rows.append([student.name, results.lesson, passed, results.failingExercise, results.section].map(\.printable))
       }
-      Terminal.say("")
-      Terminal.table(rows)
+      Terminal.printLine("")
+      Terminal.printTable(rows)
     }
   }
 
@@ -51,7 +51,7 @@ struct ClassVerb: ParsableCommand {
 
     func run() throws {
       try group.existing().stop()
-      Terminal.say("\(group.title) is stopped. `\(group.command("up"))` starts it again.")
+      Terminal.printLine("\(group.title) is stopped. `\(group.command("up"))` starts it again.")
     }
   }
 
@@ -63,7 +63,7 @@ struct ClassVerb: ParsableCommand {
 
     func run() throws {
       try group.existing().clear()
-      Terminal.say("\(group.title) is gone.")
+      Terminal.printLine("\(group.title) is gone.")
     }
   }
 }
@@ -104,12 +104,12 @@ struct ClassOption: ParsableArguments {
         "listen": .string(record.listen.description), "teacherURL": .string(record.teacherURL),
         "log": .string(folder.server.logPath),
       ]
-      return Terminal.say(JSON.merging(own, report.json()).text)
+      return Terminal.printLine(JSON.merging(own, report.json()).text)
     }
-    Terminal.say(
+    Terminal.printLine(
       "\(title) is \(state) on \(record.listen): \(record.lesson.printable), \(record.students.count) of \(record.seats) "
         + "seats taken\(record.isOpen ? "" : ", closed to new students").")
-    Terminal.say(
+    Terminal.printLine(
       "\nJoin link, for the students:  \(record.joinURL)\nTeacher's link, for you only: \(record.teacherURL)")
   }
 }

@@ -29,30 +29,30 @@ struct ExperimentOpener {
     paused.run(until: paused.now)
     try start(paused, of: plan, seed: seed)
     let program = Terminal.program
-    Terminal.say(
+    Terminal.printLine(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
         .printable)
     for step in result.performedSteps {
       let words = step.command.split(separator: " ", maxSplits: 2)
       let line =
-        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.typed) \(words[2])" : step.command
-      Terminal.say("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
+        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.nameArgument) \(words[2])" : step.command
+      Terminal.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
     }
-    Terminal.say(
-      "`\(program) clock resume\(lab.typed)` lets time pass, as docker commands need; `\(program) dashboard\(lab.typed)` shows the swarm."
+    Terminal.printLine(
+      "`\(program) clock resume\(lab.nameArgument)` lets time pass, as docker commands need; `\(program) dashboard\(lab.nameArgument)` shows the swarm."
     )
   }
 
   private func start(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
     let folder = try lab.folder()
-    let hold = try fill(folder, with: simulation, of: experiment, seed: seed)
+    let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
-      hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
-    Terminal.progress("")
+      hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.complain($0) })
+    Terminal.showProgress("")
     withExtendedLifetime(hold) {}
   }
 
-  private func fill(
+  private func writeLab(
     _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
   ) throws -> LabLock {
     try folder.folders.prepare()
@@ -64,7 +64,7 @@ struct ExperimentOpener {
       managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), shelf: experiment.images.shelf)
     guard let hold = try folder.beginCopy(plan, under: lock) else {
       throw LabError.refused(
-        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.typed)`.")
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`.")
     }
     do {
       try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })

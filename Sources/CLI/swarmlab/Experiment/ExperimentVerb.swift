@@ -73,9 +73,9 @@ struct ExperimentVerb: ParsableCommand {
   private func run(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: InputFiles) throws -> [SeedResult] {
     let runsPerSeed = plans.flatMap(\.scenarios).count
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
-    defer { Terminal.progress("") }
+    defer { Terminal.showProgress("") }
     if let on {
-      let order = ShardVerb.Order(words: command.options.words, files: files, seeds: seeds)
+      let order = ShardVerb.JobInput(words: command.options.words, files: files, seeds: seeds)
       return try ShardVerb.run(order, on: ShardJob(context: on), image: image, shards: command.jobs) {
         bar.advance(by: runsPerSeed)
       }
@@ -109,7 +109,7 @@ private struct ProgressBar: Sendable {
   func advance(by runs: Int) {
     finished.withLockedValue { done in
       done += runs
-      Terminal.progress("[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
+      Terminal.showProgress("[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
     }
   }
 }

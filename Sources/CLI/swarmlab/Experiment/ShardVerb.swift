@@ -11,7 +11,7 @@ struct ShardVerb: ParsableCommand {
     commandName: "experiment-shard", shouldDisplay: false)
 
   /// The input that all tasks of one job receive.
-  struct Order: Archivable {
+  struct JobInput: Archivable {
     var words: [String] = []
     var files: InputFiles = InputFiles()
     var seeds: [UInt64] = []
@@ -30,9 +30,9 @@ struct ShardVerb: ParsableCommand {
   private static let rounds: Int = 3
 
   func run() throws {
-    Terminal.say("build \(Self.build)")
+    Terminal.printLine("build \(Self.build)")
     // Only a different build fails to decode the input. The task must still complete, so that the caller reads the line above.
-    guard let order = Order(archived: try Files.read(ShardJob.inputPath)) else { return }
+    guard let order = JobInput(archived: try Files.read(ShardJob.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = Terminal.environment("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
     let plans = try ExperimentOptions.parse(order.words).plans(InputReader(order.files))
@@ -41,14 +41,14 @@ struct ShardVerb: ParsableCommand {
       // Docker splits longer lines.
       let bytes = result.archived()
       for start in stride(from: 0, to: bytes.count, by: 6_000) {
-        Terminal.say("\(seed) \(Base64.text(bytes[start...].prefix(6_000)))")
+        Terminal.printLine("\(seed) \(Base64.text(bytes[start...].prefix(6_000)))")
       }
     }
   }
 
   /// Runs seeds as jobs on a real swarm, until each has a result.
   static func run(
-    _ whole: Order, on job: ShardJob, image: String, shards: Int?, progress: () -> Void
+    _ whole: JobInput, on job: ShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {
     let seeds = whole.seeds
     var (results, order) = ([UInt64: SeedResult](), whole)

@@ -27,7 +27,7 @@ struct ContextVerb: ParsableCommand {
     } catch {
       throw LabError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
     }
-    Terminal.say(name)
+    Terminal.printLine(name)
     if !use {
       Terminal.complain("Try `docker --context \(name) info`, or `docker context use \(name)`.")
     } else if Terminal.environment("DOCKER_HOST") != nil {

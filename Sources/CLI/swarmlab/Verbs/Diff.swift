@@ -31,13 +31,13 @@ struct Diff: ParsableCommand {
           "a": row.values[0].map(JSON.string) ?? .null, "b": row.values[1].map(JSON.string) ?? .null,
         ]
       }
-      return Terminal.say((["a": .string(a), "b": .string(b), "differences": .array(rows)] as JSON).text)
+      return Terminal.printLine((["a": .string(a), "b": .string(b), "differences": .array(rows)] as JSON).text)
     }
     if differences.isEmpty {
-      return Terminal.say("Labs \(a) and \(b) have the same nodes, services, tasks and faults.")
+      return Terminal.printLine("Labs \(a) and \(b) have the same nodes, services, tasks and faults.")
     }
     let rows = differences.map { ([$0.kind, $0.name, $0.field] + $0.values.map { $0 ?? "-" }).map(\.printable) }
-    Terminal.table([["KIND", "NAME", "FIELD", a, b]] + rows)
+    Terminal.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
   }
 
   private func facts(of name: String) throws -> LabFacts {

@@ -20,7 +20,7 @@ struct Docker: ParsableCommand {
   /// Splits `swarmlab docker …` into docker's arguments and the lab's name. Returns nil for any other command.
   ///
   /// docker must get all its arguments, even `-=` and `--help`, so they bypass swarmlab's argument parser.
-  static func words(_ line: [String]) -> (arguments: [String], lab: String?)? {
+  static func splitCommandLine(_ line: [String]) -> (arguments: [String], lab: String?)? {
     var rest = line.dropFirst()
     guard rest.popFirst() == "docker" else { return nil }
     var lab: String?

@@ -26,7 +26,7 @@ struct Down: ParsableCommand {
         "lab \(folder.name) is gone, but the objects with the label swarmlab.lab=\(folder.name) remain on its real engine: \(error). "
           + "The next lab of this name with real containers removes them.")
     }
-    Terminal.say("Lab \(folder.name) is gone.")
+    Terminal.printLine("Lab \(folder.name) is gone.")
     for remainder in remainders { Terminal.complain("\(remainder)") }
   }
 }

@@ -29,7 +29,7 @@ struct Env: ParsableCommand {
   /// Holds the earlier values of the variables that `env` has changed, as JSON in Base64; null stands for unset.
   static let savedVariable: String = "SWARMLAB_SAVED_ENV"
 
-  private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellStart.strayVariables
+  private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellStartup.conflictingVariables
   private static let proxyVariables: [String] = ["http_proxy", "no_proxy"]
 
   private var dialect: ShellDialect { shell ?? .ofCaller }
@@ -43,7 +43,7 @@ struct Env: ParsableCommand {
   }
 
   func run() throws {
-    for line in try unset ? restoringLines() : settingLines() { Terminal.say(line) }
+    for line in try unset ? restoringLines() : settingLines() { Terminal.printLine(line) }
   }
 
   private func settingLines() throws -> [String] {
@@ -56,14 +56,14 @@ struct Env: ParsableCommand {
     }
     var lines = [
       dialect.set("DOCKER_HOST", to: try node.map(folder.sockets.host) ?? folder.laptopHost()),
-      dialect.unset(ShellStart.strayVariables),
+      dialect.unset(ShellStartup.conflictingVariables),
       dialect.set(Env.savedVariable, to: Base64.text(Array(JSON.object(saved).text.utf8))),
     ]
     if proxy { lines += try proxyLines(of: folder) }
     let words = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
     return lines + [
       "# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):",
-      "# " + dialect.evaluating("\(Terminal.program) env\(lab.typed)\(words)"),
+      "# " + dialect.evaluating("\(Terminal.program) env\(lab.nameArgument)\(words)"),
     ]
   }
 
@@ -84,7 +84,7 @@ struct Env: ParsableCommand {
     guard let address = try ControlClient(folder).get("/ports")["proxy"].string else {
       throw LabError.refused(
         "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(Terminal.program) "
-          + "ports\(lab.typed)` shows where published ports answer without one.")
+          + "ports\(lab.nameArgument)` shows where published ports answer without one.")
     }
     // Requests to the user's own local programs must bypass the lab's proxy.
     return [dialect.set("http_proxy", to: "http://\(address)"), dialect.set("no_proxy", to: "localhost,127.0.0.1")]

@@ -30,7 +30,7 @@ struct Fork: ParsableCommand {
     try up.start(saved: saved, original: original) { _, _, _ in
       let program = Terminal.program
       Terminal.writeWithReadableTimes("Lab \(new) is up: a fork of \(lab.name) at \(instant) s.\n")
-      Terminal.say("Reach it with --name \(new); `\(program) diff \(lab.name) \(new)` compares the two.")
+      Terminal.printLine("Reach it with --name \(new); `\(program) diff \(lab.name) \(new)` compares the two.")
     }
   }
 }

@@ -25,7 +25,7 @@ extension LabVerb {
       for (name, path) in zip(names, paths) {
         try Files.makeFolder(Files.folder(of: path), mode: 0o777)
         try OutputFile(path: path).create(with: BuiltInLabs.bytes(of: name))
-        Terminal.say(path)
+        Terminal.printLine(path)
       }
     }
   }

@@ -34,7 +34,7 @@ extension LabVerb {
     }
 
     func run() throws {
-      let prompter = try notes.map(Self.prompter)
+      let prompter = try notes.map(Self.notesWriter)
       // All files are read first, so that an invalid one is not discovered in the middle of a talk.
       let documents = try options.files.map(LabSources.read)
       for (file, document) in zip(options.files, documents) {
@@ -43,12 +43,12 @@ extension LabVerb {
         if let prompter { performance.prompter = prompter }
         guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
           Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
-          var player = LabPlayer(performance, show: Terminal.say) { readLine() }
+          var player = LabPlayer(performance, show: Terminal.printLine) { readLine() }
           try player.play()
           continue
         }
         var presenter = LabPresenter(performance, on: Self.stage)
-        switch try Keyboard.take(for: { try presenter.play() }) {
+        switch try Keyboard.withRawMode(for: { try presenter.play() }) {
         case .finished: continue
         case .quit: return
         case .interrupted: throw ExitCode(128 + SIGINT)
@@ -64,9 +64,9 @@ extension LabVerb {
       }
       let (shelf, settings) = (try options.images.shelf(of: document, in: file), try options.settings)
       let seed = options.seed ?? LabSources.seed(of: document)
-      let session = try name.map { try LiveOption.session(in: LiveOption.folder($0), for: LabSources.lesson(file)) }
+      let session = try name.map { try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file)) }
       if let start { try session?.go(to: start) { _ in } }
-      if let name { PausedClockNotice.printIfPaused(try LiveOption.folder(name)) }
+      if let name { PausedClockNotice.printIfPaused(try RunningLabOption.folder(name)) }
       let performance = try LabPerformance(live: session?.runner) {
         LabRunner(
           document, file: file, on: try LabSources.simulation(document, seed: seed, shelf: shelf), options: settings)
@@ -79,12 +79,12 @@ extension LabVerb {
     private static var stage: LabStage {
       LabStage(
         hasStyles: (Terminal.environment("NO_COLOR") ?? "").isEmpty,
-        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.byte,
+        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.readByte,
         write: Terminal.write)
     }
 
     /// Returns a function that writes notes to a second screen. It never blocks, and ignores a screen that was closed.
-    private static func prompter(at path: String) throws -> ([String]) -> Void {
+    private static func notesWriter(at path: String) throws -> ([String]) -> Void {
       if path.hasSuffix(".lab.md") {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
       }

@@ -16,7 +16,7 @@ extension LabVerb {
       commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
       usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]",
       discussion: "Example:\n  swarmlab lab check")
-    @OptionGroup var lab: LiveOption
+    @OptionGroup var lab: RunningLabOption
     @OptionGroup var backend: BackendOptions
     @Argument(
       help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
@@ -35,20 +35,20 @@ extension LabVerb {
         let document = try LabSources.read(words[0])
         let checks = try Self.checks(words.dropFirst(), of: document, file: words[0])
         let engines = try real.connect(for: document, seed: LabSources.seed(of: document))
-        real.watch(engines)
+        real.cleanUpOnInterrupt(engines)
         let runner = LabRunner(document, file: words[0], on: engines)
-        let code = Self.judge(checks, with: runner)
+        let code = Self.runChecks(checks, with: runner)
         runner.close()
         try real.finish()
         throw code
       }
-      let folder = try LiveOption.folder(lab.name)
+      let folder = try RunningLabOption.folder(lab.name)
       let file = words.first.flatMap { isFile($0, for: folder) ? $0 : nil }
-      let lesson = try LiveOption.lesson(file, of: folder)
+      let lesson = try RunningLabOption.lesson(file, of: folder)
       let checks = try Self.checks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
       let session = try LiveSession(folder, lesson: lesson)
       session.observeWaits(with: PausedClockNotice.observer(of: folder))
-      guard let code = session.runner.map({ Self.judge(checks, with: $0) }), !code.isSuccess else { return }
+      guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
       PausedClockNotice.printIfPaused(folder)
       if let mismatch = session.planMismatch { Terminal.complain(mismatch.printable) }
       throw code
@@ -68,15 +68,15 @@ extension LabVerb {
       return document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }
     }
 
-    private static func judge(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
+    private static func runChecks(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
       var findings: [LabFinding] = []
       for check in checks {
         let finding = runner.judge(check)
         if Interrupt.isRaised { return ExitCode(130) }
-        Terminal.say(finding.text.printable)
+        Terminal.printLine(finding.text.printable)
         findings.append(finding)
       }
-      Terminal.say("\(findings.count(where: \.isPassed)) of \(findings.count) done")
+      Terminal.printLine("\(findings.count(where: \.isPassed)) of \(findings.count) done")
       return ExitCode(findings.allSatisfy(\.isPassed) ? 0 : findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
     }
 
@@ -95,7 +95,7 @@ extension LabVerb {
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
       usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>", discussion: "Example:\n  swarmlab lab goto 3"
     )
-    @OptionGroup var lab: LiveOption
+    @OptionGroup var lab: RunningLabOption
     @Flag(help: "Recreate the lab first. All its data is lost.") var fresh = false
     @Argument(
       help:
@@ -110,21 +110,21 @@ extension LabVerb {
     }
 
     func run() throws {
-      let folder = try LiveOption.folder(lab.name)
-      let lesson = try LiveOption.lesson(words.dropLast().first, of: folder)
+      let folder = try RunningLabOption.folder(lab.name)
+      let lesson = try RunningLabOption.lesson(words.dropLast().first, of: folder)
       let step: LabSection
       do { step = try lesson.document.section(words[words.count - 1]) } catch {
         throw LabError.malformed(error.message)
       }
       if fresh { try Renew.renew(folder, for: lesson) }
-      try LiveOption.session(in: folder, for: lesson).go(to: step) { Terminal.say($0.printable) }
-      Terminal.say("Lab \(folder.name) is at: \(step.title.printable)")
+      try RunningLabOption.session(in: folder, for: lesson).go(to: step) { Terminal.printLine($0.printable) }
+      Terminal.printLine("Lab \(folder.name) is at: \(step.title.printable)")
     }
   }
 }
 
 /// The `--name` option, which selects the running lab that a lesson runs in.
-struct LiveOption: ParsableArguments {
+struct RunningLabOption: ParsableArguments {
   @Option(help: ArgumentHelp("The name of the running lab. (default: $SWARMLAB_LAB, or lab)", valueName: "lab"))
   var name: String?
 

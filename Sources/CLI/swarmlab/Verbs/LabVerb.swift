@@ -30,9 +30,9 @@ struct LabVerb: ParsableCommand {
       var (failed, skipped) = (false, false)
       for file in options.files {
         let report = try options.runner(of: file, on: real).run { step in
-          if verbose { Terminal.say(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
+          if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
-        if options.files.count > 1 { Terminal.say("\(file): \(report.title)") }
+        if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
         if !Interrupt.isRaised { Terminal.write(report.text) }
         try real?.finish()
         (failed, skipped) = (failed || !report.isPassed, skipped || !report.skips.isEmpty)
@@ -77,7 +77,7 @@ struct LabVerb: ParsableCommand {
         ) { seed in
           try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, shelf: shelf)
         }
-        if options.files.count > 1 { Terminal.say("\(file): \(document.title)") }
+        if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
         if !Interrupt.isRaised { Terminal.write(trial.text) }
         try real?.finish()
         failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
@@ -108,12 +108,12 @@ struct LabVerb: ParsableCommand {
         try real?.finish()
         let blessed: SavedText
         do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
-          throw error.refusal(of: file)
+          throw error.labError(of: file)
         }
         let count = report.steps.count(where: \.needsBlessing)
         if count > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
-        Terminal.say("\(file): \(count) of \(report.steps.count) outputs rewritten")
-        for step in report.skips { Terminal.say(step.text) }
+        Terminal.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
+        for step in report.skips { Terminal.printLine(step.text) }
         skipped = skipped || !report.skips.isEmpty
       }
       if skipped { throw ExitCode(2) }
@@ -131,9 +131,9 @@ struct LabVerb: ParsableCommand {
       let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
       for file in named { rows.append([file, try LabSources.read(file).title]) }
-      Terminal.table(rows)
+      Terminal.printTable(rows)
       if files.isEmpty, Terminal.isInteractive {
-        Terminal.say(
+        Terminal.printLine(
           "\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
       }
     }
@@ -149,7 +149,7 @@ struct LabRunOptions: ParsableArguments {
   @OptionGroup var images: ImageOptions
 
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
-  func runner(of file: String, on real: RealSwarmRuns? = nil) throws -> LabRunner {
+  func runner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
     let document = try LabSources.read(file)
     let (seed, settings) = (seed ?? LabSources.seed(of: document), try settings)
     let backend =
@@ -183,7 +183,7 @@ enum LabSources {
     do throws(LabFileError) {
       document = try LabDocument(text)
     } catch {
-      throw error.refusal(of: file)
+      throw error.labError(of: file)
     }
     // A file without commands cannot fail, and a user who named the wrong file must not read that it passed.
     if document.commands.isEmpty {
@@ -222,5 +222,5 @@ extension ImageOptions {
 }
 
 extension LabFileError {
-  fileprivate func refusal(of file: String) -> LabError { .refused("\(file):\(line): \(message)") }
+  fileprivate func labError(of file: String) -> LabError { .refused("\(file):\(line): \(message)") }
 }

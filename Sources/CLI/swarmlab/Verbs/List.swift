@@ -28,7 +28,7 @@ struct List: ParsableCommand {
           }
         }
       }
-      Terminal.say(String(decoding: writer.bytes, as: UTF8.self))
+      Terminal.printLine(String(decoding: writer.bytes, as: UTF8.self))
       return
     }
     var rows = [["LAB", "STATE", "NODES", "SEED"]]
@@ -38,6 +38,6 @@ struct List: ParsableCommand {
         lab.name, lab.standing.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
       ])
     }
-    Terminal.table(rows)
+    Terminal.printTable(rows)
   }
 }

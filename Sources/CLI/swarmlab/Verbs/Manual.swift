@@ -13,7 +13,7 @@ struct Manual: ParsableCommand {
     file without commands), 64 for a usage error, and 130 if interrupted. `exec` and `docker` exit with their command's status.
     """
 
-  func run() throws { Terminal.say((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
+  func run() throws { Terminal.printLine((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
 
   private var markdownLines: [String] {
     ["# Commands", "", "Generated from the parser by `make docs`.", "", "Exit status: " + Self.exitStatus]

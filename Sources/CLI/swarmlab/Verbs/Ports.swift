@@ -14,16 +14,16 @@ struct Ports: ParsableCommand {
 
   func run() throws {
     let ports = try lab.client().get("/ports")
-    if json { return Terminal.say(ports["nodes"].text) }
-    NodeText.show(ports)
-    let rows = Ports.published(ports)
+    if json { return Terminal.printLine(ports["nodes"].text) }
+    NodeTable.show(ports)
+    let rows = Ports.publishedPortRows(ports)
     if rows.isEmpty { return }
-    Terminal.say("")
-    Terminal.table([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
+    Terminal.printLine("")
+    Terminal.printTable([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
   }
 
   /// Returns a table row for each published port of each node.
-  private static func published(_ document: JSON) -> [[String]] {
+  private static func publishedPortRows(_ document: JSON) -> [[String]] {
     (document["nodes"].array ?? []).flatMap { node in
       (node["ports"].array ?? []).map { port in
         let places = (port["answersOn"].array ?? []).compactMap(\.string)

@@ -21,7 +21,7 @@ struct Renew: ParsableCommand {
     // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
     let folder = try LabFolder.ofWorkingDirectory()
-    let lesson = try LiveOption.lesson(lesson, of: folder)
+    let lesson = try RunningLabOption.lesson(lesson, of: folder)
     setenv("SWARMLAB_HOME", folder.folders.state, 1)
     chdir(folder.folders.state)
     try Renew.renew(folder, for: lesson)

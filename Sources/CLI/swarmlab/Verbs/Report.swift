@@ -35,15 +35,15 @@ struct Report: ParsableCommand {
 
   func run() throws {
     let history = try TimelineReplay(from ?? lab.existing().path, reaching: reach.map(Instant.init(nanoseconds:))) {
-      Terminal.progress($0)
+      Terminal.showProgress($0)
     }
-    Terminal.progress("")
+    Terminal.showProgress("")
     guard let file else { return Terminal.put(history.json + [0x0A], STDOUT_FILENO) }
     let page = DashboardPage.report(history.json)
     let output = OutputFile(path: file)
     try output.write(page)
     for remark in history.remarks { Terminal.complain(remark) }
     if output.isStream { return }
-    Terminal.say("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
+    Terminal.printLine("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
   }
 }

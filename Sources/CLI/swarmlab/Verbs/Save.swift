@@ -29,6 +29,6 @@ struct Save: ParsableCommand {
     try SavedLabFile.write(bytes, to: file)
     Terminal.writeWithReadableTimes(
       "Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.\n")
-    Terminal.say("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
+    Terminal.printLine("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
   }
 }

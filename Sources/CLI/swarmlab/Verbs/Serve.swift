@@ -27,10 +27,10 @@ struct Serve: ParsableCommand {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.entered(), report: { Serve.tell("progress \($0)") },
+        try folder.entered(), report: { Serve.reportToLauncher("progress \($0)") },
         remark: {
           ProcessFacts.log($0)
-          Serve.tell("remark \($0)")
+          Serve.reportToLauncher("remark \($0)")
         })
       try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
@@ -42,19 +42,19 @@ struct Serve: ParsableCommand {
     var isReady = false
     do {
       try serve {
-        Serve.tell("ready")
+        Serve.reportToLauncher("ready")
         close(ServerLauncher.reportDescriptor)
         isReady = true
       }
     } catch {
       // Once the server is ready, the descriptor is closed, and its number may belong to another file.
-      if !isReady { Serve.tell("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
+      if !isReady { Serve.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
       Terminal.complain("swarmlab: \(error)")
       throw ExitCode(1)
     }
   }
 
-  private static func tell(_ line: String) {
+  private static func reportToLauncher(_ line: String) {
     let text = line + "\n"
     write(ServerLauncher.reportDescriptor, text, text.utf8.count)
   }

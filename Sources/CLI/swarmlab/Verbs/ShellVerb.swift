@@ -34,15 +34,15 @@ struct ShellVerb: ParsableCommand {
     try folder.checkRuns()
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
-    let place = ShellPlace(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.
     PausedClockNotice.printIfPaused(folder)
-    try place.enter()
+    try place.execShell()
   }
 }
 
 /// The environment of a shell that `swarmlab shell` opens.
-private struct ShellPlace {
+private struct ShellEnvironment {
   let folder: LabFolder
   let lab: String
   let node: String
@@ -50,12 +50,12 @@ private struct ShellPlace {
   let proxy: String?
 
   /// Replaces this process by the user's shell.
-  func enter() throws {
+  func execShell() throws {
     let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
-    let start = try ShellStart(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
+    let start = try ShellStartup(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
     try ShellPrograms.link(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
-    for name in ShellStart.strayVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
+    for name in ShellStartup.conflictingVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
     Terminal.complain("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)

@@ -21,34 +21,34 @@ struct Status: ParsableCommand {
       let plan = try folder.plan()
       let process = holder?.pid.map { " (process \($0))" } ?? ""
       let standing = (holder?.standing ?? .stopped).rawValue
-      Terminal.say("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
+      Terminal.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
       return
     }
     let status = try ControlClient(folder).get("/status")
     let unmodelled = (try? ControlClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
     if json {
-      Terminal.say(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
+      Terminal.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
-    Terminal.say("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
-    Terminal.say("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
-    if let page = status["dashboard"].string { Terminal.say("dashboard     \(page)") }
+    Terminal.printLine("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
+    Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
+    if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
     Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))
     if status["heldUp"].bool == true {
-      Terminal.say("held up       a client has stopped reading, so its output is buffered; the clock continues")
+      Terminal.printLine("held up       a client has stopped reading, so its output is buffered; the clock continues")
     }
     for bug in status["bugs"].array ?? [] {
-      Terminal.say("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
+      Terminal.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
-    for line in unmodelled { Terminal.say("not modelled  \(line.string ?? "")") }
-    Terminal.say("trace         \(status["trace"].string ?? "?")")
-    Terminal.say("")
-    NodeText.show(status)
+    for line in unmodelled { Terminal.printLine("not modelled  \(line.string ?? "")") }
+    Terminal.printLine("trace         \(status["trace"].string ?? "?")")
+    Terminal.printLine("")
+    NodeTable.show(status)
   }
 }
 
 /// The table of nodes that several commands print.
-enum NodeText {
+enum NodeTable {
   static func show(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {
@@ -56,6 +56,6 @@ enum NodeText {
       let state = node["engineStopped"].bool == true ? "no engine" : node["up"].bool == false ? "dead" : "up"
       rows.append([node["name"].string ?? "", state] + place)
     }
-    Terminal.table(rows)
+    Terminal.printTable(rows)
   }
 }

@@ -15,6 +15,6 @@ struct Stop: ParsableCommand {
   func run() throws {
     let folder = try lab.existing()
     try folder.stop()
-    Terminal.say("Lab \(folder.name) is stopped. `\(Terminal.program) up\(lab.typed)` starts it again.")
+    Terminal.printLine("Lab \(folder.name) is stopped. `\(Terminal.program) up\(lab.nameArgument)` starts it again.")
   }
 }

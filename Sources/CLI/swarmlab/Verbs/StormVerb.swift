@@ -24,13 +24,13 @@ struct StormVerb: ParsableCommand {
 
   func run() throws {
     QuickBuild.suggestOptimising()
-    let code = try command.conduct(say: Terminal.say) { report in
+    let code = try command.conduct(say: Terminal.printLine) { report in
       let path = "storm-\(report.plan.seed).lab.md"
-      if Files.exists(path) { return Terminal.say("not written: \(path) is there already") }
+      if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }
       do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {
         return Terminal.complain("not written: \(error)")
       }
-      Terminal.say("written: `\(Terminal.program) lab run \(path)` fails in the same way")
+      Terminal.printLine("written: `\(Terminal.program) lab run \(path)` fails in the same way")
     }
     if code != 0 { throw ExitCode(code) }
   }

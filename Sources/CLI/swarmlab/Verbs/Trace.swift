@@ -16,9 +16,9 @@ struct Trace: ParsableCommand {
   func run() throws {
     let trace = try lab.client().get("/trace")
     if json {
-      Terminal.say(trace.text)
+      Terminal.printLine(trace.text)
     } else if hash {
-      Terminal.say(trace["hash"].string ?? "")
+      Terminal.printLine(trace["hash"].string ?? "")
     } else {
       Terminal.writeWithReadableTimes(
         "trace \(trace["hash"].string ?? "") seed \(trace["seed"].string ?? "") at \(trace["now"].string ?? "") s\n")

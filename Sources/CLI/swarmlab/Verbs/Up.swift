@@ -112,7 +112,7 @@ struct Up: ParsableCommand {
 
   func run() throws {
     if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimising() }
-    try start(saved: from.map(SavedLab.init(at:)), then: welcome)
+    try start(saved: from.map(SavedLab.init(at:)), then: printSummary)
   }
 
   /// Starts the lab, and calls `ready` once it answers. With `saved`, creates the lab from that copy.
@@ -133,7 +133,7 @@ struct Up: ParsableCommand {
       }
       ready(folder, plan, isNew)
     }
-    let (hold, plan, isNew) = try take(folder, for: lessonFile, saved: saved)
+    let (hold, plan, isNew) = try lockOrCreate(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
     do {
@@ -146,15 +146,15 @@ struct Up: ParsableCommand {
         try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
-          hold, progress: { Terminal.progress($0) }, remark: { Terminal.complain($0) })
-        Terminal.progress("")
-        if isNew, let file { try ComposeCompanions(file: file, services: companions(in: file)).start(beside: folder) }
+          hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.complain($0) })
+        Terminal.showProgress("")
+        if isNew, let file { try ComposeSideServices(file: file, services: companions(in: file)).start(beside: folder) }
         opened(plan, isNew)
         if !isNew { _ = try grow(folder) }
       }
     } catch {
-      Terminal.progress("")
-      if isNew && !isOthers(error) { removeUnmade(folder, isCopy: saved != nil) }
+      Terminal.showProgress("")
+      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopy: saved != nil) }
       throw error
     }
   }
@@ -167,12 +167,12 @@ struct Up: ParsableCommand {
     if plan.isBare || managers == nil && workers == nil { return false }
     let added = try LabGrowth(folder).grow(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
-    Terminal.say("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
+    Terminal.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
     return true
   }
 
   /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
-  private func take(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
+  private func lockOrCreate(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
     LabLock, LabPlan, isNew: Bool
   ) {
     let lock = try folder.folders.lock()
@@ -182,14 +182,14 @@ struct Up: ParsableCommand {
       plan.block = try folder.folders.freeBlock()
       guard let hold = try folder.beginCopy(plan, under: lock) else {
         throw LabError.refused(
-          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.typed)`."
+          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
         )
       }
       return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
     let existing = folder.hasContent ? try folder.plan() : nil
-    if let existing { try checkMake(folder, existing, for: lessonFile) }
+    if let existing { try checkMatchesOptions(folder, existing, for: lessonFile) }
     let plan =
       try existing
       ?? newPlan(
@@ -210,10 +210,10 @@ struct Up: ParsableCommand {
   }
 
   /// Throws if the options describe a different lab from the existing one.
-  private func checkMake(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
+  private func checkMatchesOptions(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
     let isSame =
       try !describesLab || isLarger(than: plan)
-      || sameMake(plan, try newPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
+      || describeSameLab(plan, try newPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
@@ -227,7 +227,7 @@ struct Up: ParsableCommand {
   }
 
   /// Whether the start was interrupted, or ended by another command. The lab is then not this process's to remove.
-  private func isOthers(_ error: any Error) -> Bool {
+  private func isInterruption(_ error: any Error) -> Bool {
     switch error as? LabError {
     case .interrupted, .endedWhileStarting: true
     default: false
@@ -235,14 +235,14 @@ struct Up: ParsableCommand {
   }
 
   /// Removes a new lab whose first start has failed, so that nothing is left behind.
-  private func removeUnmade(_ folder: LabFolder, isCopy: Bool) {
+  private func removeFailedLab(_ folder: LabFolder, isCopy: Bool) {
     do {
       let lock = try folder.folders.lock()
       if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
     } catch { Terminal.complain("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func sameMake(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
+  private func describeSameLab(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
     existing.nodes == asked.nodes && existing.managers == asked.managers && existing.shelf == asked.shelf
       && existing.real == asked.real
   }
@@ -253,18 +253,18 @@ struct Up: ParsableCommand {
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
-      nodes = try numbered(
+      nodes = try plannedNodes(
         lessonFile.machines().map { ($0.name, $0.address) },
         started: lessonFile.machines().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
       let compose = try ComposeNodes(at: file)
-      nodes = try numbered(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
+      nodes = try plannedNodes(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
     } else if bare || empty {
-      nodes = try numbered(node.map(splitNode))
+      nodes = try plannedNodes(node.map(splitNode))
     } else {
       managerCount = managers ?? 1
       let names = LabPlan.names(managers: managerCount, workers: workers ?? 3)
-      nodes = try numbered(names.map { ($0, nil) })
+      nodes = try plannedNodes(names.map { ($0, nil) })
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
@@ -282,7 +282,7 @@ struct Up: ParsableCommand {
   }
 
   /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
-  private func numbered(
+  private func plannedNodes(
     _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
     let addresses = try NodeAddresses(subnet: subnet ?? "192.168.99.0/24".widened(for: named.count))
@@ -304,13 +304,13 @@ struct Up: ParsableCommand {
 
   // MARK: Output
 
-  private func welcome(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
-    Terminal.say("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
-    if let real = plan.real { Terminal.say("Its real containers run on \(real.host).") }
+  private func printSummary(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
+    Terminal.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
+    if let real = plan.real { Terminal.printLine("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.plan(), now.block != plan.block {
       Terminal.complain(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopback(of: 0)):2375 "
-          + "is now tcp://\(now.loopback(of: 0)):2375. `\(Terminal.program) ports\(lab.typed)` shows all.")
+          + "is now tcp://\(now.loopback(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
@@ -319,21 +319,21 @@ struct Up: ParsableCommand {
       let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
       rows.append([node.name, address ?? node.address, sockets.host(node.name)])
     }
-    if !plan.nodes.isEmpty { Terminal.table(rows) }
+    if !plan.nodes.isEmpty { Terminal.printTable(rows) }
     if plan.nodes.count > 20 {
-      Terminal.say("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.typed)")
+      Terminal.printLine("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.nameArgument)")
     }
-    Terminal.say("")
-    if let page = status?["dashboard"].string { Terminal.say("Dashboard: \(page)") }
-    Terminal.say("Next:")
+    Terminal.printLine("")
+    if let page = status?["dashboard"].string { Terminal.printLine("Dashboard: \(page)") }
+    Terminal.printLine("Next:")
     guard lesson == nil, let first = plan.nodes.first?.name else {
-      return Terminal.say("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.typed)")
+      return Terminal.printLine("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.nameArgument)")
     }
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
     if Terminal.hasProgram("docker") {
-      Terminal.say("  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.typed) \(first)")) && \(docker)")
+      Terminal.printLine("  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
     } else {
-      Terminal.say("  \(Terminal.program) exec\(lab.typed) \(first) \(docker)")
+      Terminal.printLine("  \(Terminal.program) exec\(lab.nameArgument) \(first) \(docker)")
     }
   }
 }

@@ -14,7 +14,7 @@ package struct ClockVerb: ParsableCommand {
   package init() {}
 
   /// The labels with which the lines of `text(of:)` begin.
-  package static let lineBeginnings: [String] = ["virtual time  ", "pace          ", "slipped       "]
+  package static let lineLabels: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
   package static func text(of clock: ClockStatus) -> String {
     let speed = clock.speed
@@ -25,10 +25,10 @@ package struct ClockVerb: ParsableCommand {
     if let slipped = clock.slipped {
       lines.append("\(slipped): the simulation could not keep up with its speed")
     }
-    return zip(lineBeginnings, lines).map { $0 + $1 + "\n" }.joined()
+    return zip(lineLabels, lines).map { $0 + $1 + "\n" }.joined()
   }
 
-  struct Show: ClockSubverb {
+  struct Show: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(commandName: "status", abstract: "Show the clock.")
 
     @OptionGroup var lab: LabOption
@@ -42,7 +42,7 @@ package struct ClockVerb: ParsableCommand {
     }
   }
 
-  struct Pause: ClockSubverb {
+  struct Pause: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "pause", abstract: "Pause virtual time.")
 
@@ -51,7 +51,7 @@ package struct ClockVerb: ParsableCommand {
     var command: ControlCommand { .clock(.pause) }
   }
 
-  struct Resume: ClockSubverb {
+  struct Resume: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(commandName: "resume", abstract: "Resume virtual time.")
 
     @OptionGroup var lab: LabOption
@@ -59,7 +59,7 @@ package struct ClockVerb: ParsableCommand {
     var command: ControlCommand { .clock(.resume) }
   }
 
-  struct Speed: ClockSubverb {
+  struct Speed: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "speed", abstract: "Set how fast virtual time passes.")
 
@@ -76,7 +76,7 @@ package struct ClockVerb: ParsableCommand {
     }
   }
 
-  struct Advance: ClockSubverb {
+  struct Advance: ClockSubcommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "advance", abstract: "Advance virtual time as fast as possible. Ctrl+C stops early.")
 
@@ -112,11 +112,11 @@ package struct ClockVerb: ParsableCommand {
       let undone = result.firstUndone.map { " The first change that is undone: \($0.printable)." } ?? ""
       let warning = result.warning.map { "Warning: \($0.printable)\n" } ?? ""
       return "\(undo ? "Returned" : "Rewound") from \(result.origin) s.\(undone)\n" + warning
-        + "`swarmlab clock rewind\(lab.typed) --undo` goes back there.\n" + ClockVerb.text(of: result.clock)
+        + "`swarmlab clock rewind\(lab.nameArgument) --undo` goes back there.\n" + ClockVerb.text(of: result.clock)
     }
   }
 
-  struct Step: ClockSubverb {
+  struct Step: ClockSubcommand {
     static let configuration: CommandConfiguration = .init(
       commandName: "step", abstract: "Pause, and run the next simulation event.")
 
@@ -148,9 +148,9 @@ extension Instant {
   }
 }
 
-protocol ClockSubverb: ControlVerb {}
+protocol ClockSubcommand: ControlVerb {}
 
-extension ClockSubverb {
+extension ClockSubcommand {
   func text(of reply: ControlReply) -> String {
     guard case .clock(let clock) = reply else { return "" }
     return ClockVerb.text(of: clock)

@@ -24,5 +24,5 @@ package struct LabOption: ParsableArguments {
   package init() {}
 
   /// The text ` --name NAME` for use in suggested commands; empty for the default lab.
-  package var typed: String { name == LabName.standard ? "" : " --name \(name)" }
+  package var nameArgument: String { name == LabName.standard ? "" : " --name \(name)" }
 }

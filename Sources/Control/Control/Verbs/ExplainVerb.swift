@@ -37,7 +37,7 @@ package struct ExplainVerb: ControlVerb {
 
   private func terminalLine(_ step: ExplanationReply.Step) -> String {
     let words = (step.node.map { ["exec", $0] } ?? []) + step.arguments
-    return "swarmlab \(words[0])\(lab.typed) \(Self.quoted(words.dropFirst()))"
+    return "swarmlab \(words[0])\(lab.nameArgument) \(Self.quoted(words.dropFirst()))"
   }
 
   private func promptLine(_ step: ExplanationReply.Step) -> String {

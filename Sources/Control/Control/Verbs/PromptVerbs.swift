@@ -16,7 +16,7 @@ package struct PromptVerbs: ParsableCommand {
   package init() {}
 
   /// Returns the subcommands that may follow these arguments, for tab completion.
-  package static func choices(after words: [String]) -> [String] {
+  package static func completions(after words: [String]) -> [String] {
     let verb = words.isEmpty ? self : verbs.first { [$0._commandName] == words }
     return verb?.verbs.map { $0._commandName } ?? []
   }
