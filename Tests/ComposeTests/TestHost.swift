@@ -55,8 +55,8 @@ final class TestHost: CLIHost {
 
   func environment(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
-    guard let engine else { throw EngineUnreachable(reason: "nobody there") }
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+    guard let engine else { throw EngineUnreachableError(reason: "nobody there") }
     return engine
   }
 }

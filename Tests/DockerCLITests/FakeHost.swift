@@ -57,17 +57,17 @@ final class FakeHost: CLIHost {
 
   func environment(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, let chosen = engines[host] { return chosen }
     guard host == nil || engines.isEmpty, let engine else {
-      throw EngineUnreachable(reason: "dial unix /var/run/docker.sock: connect: no such file or directory")
+      throw EngineUnreachableError(reason: "dial unix /var/run/docker.sock: connect: no such file or directory")
     }
     return engine
   }
 
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
-  ) throws(EngineUnreachable) -> any EngineClient {
+  ) throws(EngineUnreachableError) -> any EngineClient {
     (shown, shownTo) = (credentials, host)
     return try client(for: host)
   }

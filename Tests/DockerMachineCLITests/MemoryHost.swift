@@ -67,8 +67,8 @@ final class MemoryHost: CLIHost {
 
   func environment(_ name: String) -> String? { variables[name] }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if host == "unix:///lab.sock" { return engine }
-    throw EngineUnreachable(reason: "dial \(host ?? "the default engine"): connect: connection refused")
+    throw EngineUnreachableError(reason: "dial \(host ?? "the default engine"): connect: connection refused")
   }
 }

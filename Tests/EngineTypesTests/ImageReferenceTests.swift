@@ -31,10 +31,10 @@ import Testing
     "an invalid image reference is rejected",
     arguments: ["", "a//b", "-a", "a:", "nginx@sha256:12", "a..b", "a___b", "a:b c", "/a"])
   func refuses(text: String) {
-    #expect(throws: ImageReference.Refusal.malformed) { try ImageReference(text) }
+    #expect(throws: ImageReference.ParseError.malformed) { try ImageReference(text) }
   }
 
   @Test("an image reference with upper-case letters is rejected with a specific error") func upperCase() {
-    #expect(throws: ImageReference.Refusal.upperCase("library/Nginx")) { try ImageReference("Nginx") }
+    #expect(throws: ImageReference.ParseError.upperCase("library/Nginx")) { try ImageReference("Nginx") }
   }
 }

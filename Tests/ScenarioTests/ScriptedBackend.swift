@@ -33,8 +33,8 @@ final class ScriptedBackend: ClusterBackend {
   func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
   func runsItself(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
 
-  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
-    throw EngineUnreachable(reason: "no engine")
+  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+    throw EngineUnreachableError(reason: "no engine")
   }
 
   func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> ControlReply {

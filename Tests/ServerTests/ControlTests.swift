@@ -123,12 +123,12 @@ import Testing
     #expect(try kept.send(EngineRequest("GET", "/_ping")).status == 200)
     #expect(try lab.control("POST", "/chaos", ["words": ["kill", "node2"]]).status == 200)
     for host in hosts {
-      let error = #expect(throws: EngineUnreachable.self) {
+      let error = #expect(throws: EngineUnreachableError.self) {
         try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))
       }
       #expect(error?.reason.hasPrefix("dial ") == true, "\(String(describing: error))")
     }
-    #expect(throws: EngineUnreachable.self) { try kept.send(EngineRequest("GET", "/_ping")) }
+    #expect(throws: EngineUnreachableError.self) { try kept.send(EngineRequest("GET", "/_ping")) }
     #expect(try lab.client("node1").send(EngineRequest("GET", "/_ping")).status == 200)
     let nodes = try lab.control("GET", "/status").document["nodes"]
     #expect(nodes[0]["up"] == true && nodes[1]["up"] == false)

@@ -26,7 +26,7 @@ import Testing
     "a thousand clients who come at once while the lab is busy are all served", .enabled(if: hasLongLines),
     arguments: ["unix", "tcp"])
   func burst(kind: String) throws {
-    ProcessFacts.raiseDescriptorLimit()
+    CurrentProcess.raiseDescriptorLimit()
     let lab = try TestLab()
     let (socket, address) = (lab.folder.sockets.node("node1"), lab.plan.loopback(of: 0))
     // They come while the loop does nothing else: nobody is let in before the last is there.

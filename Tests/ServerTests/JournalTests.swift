@@ -7,7 +7,7 @@ import Testing
 @testable import OSSupport
 
 @Suite final class JournalTests {
-  let folder = "/tmp/slj\(ProcessFacts.pid)-\(UInt32.random(in: 0 ... .max))"
+  let folder = "/tmp/slj\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/journal" }
   var bodies: Bodies { Bodies(folder + "/bodies") }
 

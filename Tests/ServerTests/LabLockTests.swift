@@ -11,7 +11,7 @@ import Testing
 #endif
 
 @Suite struct LabHoldTests {
-  let root = "/tmp/slh\(ProcessFacts.pid)-\(UInt32.random(in: 0 ... .max))"
+  let root = "/tmp/slh\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
 
   /// A lab on disk that nobody serves.
   func lab(_ name: String = "lab") throws -> LabFolder {
@@ -26,13 +26,13 @@ import Testing
     let folder = try lab()
     #expect(folder.holder == nil && folder.standing == .stopped)
     var hold = try folder.take(under: folder.folders.lock())
-    #expect(folder.holder == LabLockOwner(pid: ProcessFacts.pid, standing: .starting))
-    #expect(folder.isHeld(by: ProcessFacts.pid) && !folder.isHeld(by: 1))
+    #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, standing: .starting))
+    #expect(folder.isHeld(by: CurrentProcess.pid) && !folder.isHeld(by: 1))
     #expect(try folder.take(under: folder.folders.lock()) == nil)
     hold?.note(.running)
     #expect(folder.isRunning)
     // Scripts read the number.
-    #expect(String(decoding: try Files.read(folder.pidPath), as: UTF8.self) == "\(ProcessFacts.pid)\n")
+    #expect(String(decoding: try Files.read(folder.pidPath), as: UTF8.self) == "\(CurrentProcess.pid)\n")
     hold = nil
     #expect(folder.holder == nil)
   }
@@ -42,7 +42,7 @@ import Testing
     defer { try? Files.remove(root) }
     let folder = try lab()
     let lock = try FileLock(waitingFor: folder.pidPath)
-    #expect(lock.note("4711"))
+    #expect(lock.replaceContents("4711"))
     #expect(folder.holder == LabLockOwner(pid: 4_711, standing: .running))
     #expect(!folder.isHeld(by: 4_711))
     withExtendedLifetime(lock) {}
@@ -66,7 +66,7 @@ import Testing
 }
 
 @Suite struct LabSocketsTests {
-  let root = "/tmp/sls\(ProcessFacts.pid)-\(UInt32.random(in: 0 ... .max))"
+  let root = "/tmp/sls\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
 
   func lab(_ name: String = "lab", home: String = "s") throws -> LabFolder {
     let folder = LabFolders(state: root + "/" + home, runtime: root + "/r").lab(name)
@@ -105,7 +105,7 @@ import Testing
     #expect(try folder.sockets.clear(for: folder) == nil)
     #expect(!Files.exists(sockets.folder))
     try Files.makeFolder(sockets.folder)
-    #expect(try folder.sockets.clear(for: folder) == Remainder(folder: sockets.folder, names: []))
+    #expect(try folder.sockets.clear(for: folder) == LeftoverFolder(folder: sockets.folder, names: []))
     #expect(Files.exists(sockets.folder))
   }
 

@@ -10,7 +10,7 @@ import Testing
 
 /// What a lab writes down of its state.
 @Suite final class LedgerTests {
-  let folder = "/tmp/sll\(ProcessFacts.pid)-\(UInt32.random(in: 0 ... .max))"
+  let folder = "/tmp/sll\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/disks" }
   var blobs: Bodies { Bodies(folder + "/blobs", comeAgain: true) }
 

@@ -33,7 +33,7 @@ final class SmallService: HTTPService {
         EngineResponse(status: 200), Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
     case "json": connection.answer(EngineResponse(status: 200), Array("[]".utf8))
     case "exec": connection.answer(EngineResponse(status: 201), Array(#"{"Id":"echo"}"#.utf8))
-    case "start", "attach": connection.begin(EngineResponse(status: 101))
+    case "start", "attach": connection.beginStreaming(EngineResponse(status: 101))
     case "big": connection.answer(EngineResponse(status: 200), [UInt8](repeating: 0x62, count: count))
     default: connection.answer(EngineResponse(status: 404), Array(#"{"message":"page not found"}"#.utf8))
     }
@@ -50,7 +50,7 @@ final class SmallService: HTTPService {
     connection.end()
   }
 
-  func hungUp(_ connection: HTTPConnection) {}
+  func clientDisconnected(_ connection: HTTPConnection) {}
   func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
 }
 

@@ -147,7 +147,7 @@ private struct Pair {
     var nobody = SmallDoor.authority.client
     (nobody.certificate, nobody.privateKey) = ("", "")
     let client = try endpoint.client(nobody)
-    #expect(throws: EngineUnreachable(reason: "remote error: tls: certificate required")) {
+    #expect(throws: EngineUnreachableError(reason: "remote error: tls: certificate required")) {
       try client.send(EngineRequest("GET", "/_ping"))
     }
     let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))
@@ -162,7 +162,7 @@ private struct Pair {
       let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 501 && answer.text == "failed to retrieve context tls info: ca.pem seems invalid\n")
     }
-    #expect(throws: EngineUnreachable(reason: "http: server gave HTTP response to HTTPS client")) {
+    #expect(throws: EngineUnreachableError(reason: "http: server gave HTTP response to HTTPS client")) {
       try endpoint.client().send(EngineRequest("GET", "/_ping"))
     }
     #expect(log.lines == ["port 2376 answers nobody: failed to retrieve context tls info: ca.pem seems invalid"])

@@ -35,12 +35,12 @@ final class TestLab {
       $0 += 1
       return $0
     }
-    let root = "/tmp/slt\(ProcessFacts.pid)-\(number)"
+    let root = "/tmp/slt\(CurrentProcess.pid)-\(number)"
     folder = LabFolders(state: root + "/s", runtime: root + "/r").lab("lab")
     plan = LabPlan(
       name: "lab", seed: 7,
       nodes: (1...nodes).map { LabPlan.Node(name: "node\($0)", address: "10.99.0.\(10 + $0)") },
-      managers: managers, speed: speed, block: 150 + (Int(ProcessFacts.pid) * 7 + number) % 100)
+      managers: managers, speed: speed, block: 150 + (Int(CurrentProcess.pid) * 7 + number) % 100)
     try folder.create(plan)
     clock = HandClock()
     group = MultiThreadedEventLoopGroup(numberOfThreads: 1)

@@ -32,7 +32,7 @@ import Testing
       reading.field(sharing: &found)
       #expect(number == 300 && found == list)
     }
-    #expect(reading.isWhole && reading.isAtEnd)
+    #expect(reading.isValid && reading.isAtEnd)
   }
 
   @Test("an archive's chunks concatenate to its bytes, and a large shared buffer is a separate chunk") func pieces() {

@@ -26,7 +26,7 @@ import Testing
       ("Zg==Zg==", 4), ("=", 0), ("Zm9v\n=", 5),
     ])
   func strictRefusal(text: String, place: Int) {
-    let refusal = #expect(throws: Base64.Corruption.self) { try Base64.strictBytes(text) }
+    let refusal = #expect(throws: Base64.CorruptInputError.self) { try Base64.strictBytes(text) }
     #expect(refusal?.place == place)
   }
 

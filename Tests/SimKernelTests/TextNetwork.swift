@@ -27,7 +27,7 @@ struct TextNetwork {
     if isQuiet { words.removeFirst() }
     obey(words[0], Array(words.dropFirst()))
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: 0) }
-    network.forgetSchedule()
+    network.clearSchedule()
     return isQuiet ? [] : lines
   }
 
@@ -52,14 +52,14 @@ struct TextNetwork {
     case ("unblock", _, _, _): network.unblock(hosts[0], hosts[1], at: now)
     case ("block-port", _, let address?, let owner?): network.blockPort(address.port, of: owner)
     case ("unblock-port", _, let address?, let owner?): network.unblockPort(address.port, of: owner, at: now)
-    case ("slow", _, _, _): network.spoilCable(of: hosts[0], by: span, lossPercent: 0)
-    case ("lossy", _, _, _): network.spoilCable(of: hosts[0], by: .zero, lossPercent: Int(words[1]) ?? 0)
+    case ("slow", _, _, _): network.degradeLink(of: hosts[0], by: span, lossPercent: 0)
+    case ("lossy", _, _, _): network.degradeLink(of: hosts[0], by: .zero, lossPercent: Int(words[1]) ?? 0)
     case ("crash", _, _, _): network.crash(hosts[0], silently: false, at: now)
     case ("power-cut", _, _, _): network.crash(hosts[0], silently: true, at: now)
     case ("power-on", _, _, _): network.powerOn(hosts[0])
     case ("reach", _, _, _): lines.append(network.canReach(hosts[0], hosts[1]) ? "yes" : "no")
-    case ("stopped", _, _, _): lines.append("\(network.stopped(at: [hosts[0]])) stopped")
-    case ("lost", _, _, _): lines.append("\(network.lost(at: [hosts[0]])) lost")
+    case ("stopped", _, _, _): lines.append("\(network.blockedMessageCount(at: [hosts[0]])) stopped")
+    case ("lost", _, _, _): lines.append("\(network.lostMessageCount(at: [hosts[0]])) lost")
     case ("alarm", _, _, _):
       for number in words.dropFirst().compactMap({ Int($0) }) {
         queue.schedule(.alarm(number), at: now + span, causedBy: 0)
@@ -87,7 +87,7 @@ struct TextNetwork {
       for (event, instant) in network.schedule {
         queue.schedule(.network(event), at: instant, causedBy: entry.sequence)
       }
-      network.forgetSchedule()
+      network.clearSchedule()
     }
     now = end
   }

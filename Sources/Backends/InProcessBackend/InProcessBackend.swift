@@ -78,9 +78,9 @@ package final class InProcessBackend: ClusterBackend {
     return summary
   }
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
-      throw EngineUnreachable(reason: "there is no node \(place.name)")
+      throw EngineUnreachableError(reason: "there is no node \(place.name)")
     }
     return SimulatedExchange(simulation.open(DateRewriting.rewrite(request, with: .fixed), at: host), on: self)
   }
@@ -109,9 +109,9 @@ private final class SimulatedExchange: EngineExchange {
   var hasBytes: Bool { last == nil && !response.body.isEmpty }
   var isCongested: Bool { false }
 
-  var end: Result<Void, EngineUnreachable>? {
-    if !response.isEnded { return last == nil ? nil : .failure(EngineUnreachable(reason: "context canceled")) }
-    return response.wasCut ? .failure(EngineUnreachable(reason: "connection reset by peer")) : .success(())
+  var end: Result<Void, EngineUnreachableError>? {
+    if !response.isEnded { return last == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled")) }
+    return response.wasCut ? .failure(EngineUnreachableError(reason: "connection reset by peer")) : .success(())
   }
 
   func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }

@@ -18,7 +18,7 @@ package enum SeedRunner {
         state.withLockedValue { $0.results[seed] = result }
       }
     }
-    let helpers = (1..<max(1, min(jobs ?? ProcessFacts.coreCount, seeds.count))).map { _ in
+    let helpers = (1..<max(1, min(jobs ?? CurrentProcess.coreCount, seeds.count))).map { _ in
       let ended = BinarySemaphore()
       startThread {
         work()

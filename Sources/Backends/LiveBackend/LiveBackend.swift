@@ -36,7 +36,7 @@ package final class LiveBackend: ClusterBackend {
     control = try ControlClient(folder)
     plan = try folder.plan()
     firstNodeNames = plan.nodes.map(\.name)
-    ProcessFacts.raiseDescriptorLimit()
+    CurrentProcess.raiseDescriptorLimit()
   }
 
   package var summary: RunSummary { RunSummary(seed: plan.seed) }
@@ -50,17 +50,17 @@ package final class LiveBackend: ClusterBackend {
 
   // MARK: Requests
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
     // Check the node's name first, so that an unknown name never becomes a socket path.
     if place.lack(among: knownNodes.map(\.name)) != nil, let lack = place.lack(among: nodeNames) {
-      throw EngineUnreachable(reason: lack)
+      throw EngineUnreachableError(reason: lack)
     }
     let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
     return try open(request.fromPrompt(), socket: folder.sockets.node(name))
   }
 
-  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachable) -> any EngineExchange {
-    if plan.isConfined, !folder.sockets.belong(to: folder) { throw EngineUnreachable(reason: "the lab does not run") }
+  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineExchange {
+    if plan.isConfined, !folder.sockets.belong(to: folder) { throw EngineUnreachableError(reason: "the lab does not run") }
     let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
     exchanges = exchanges.filter { $0.end == nil } + [exchange]
     return exchange
@@ -74,7 +74,7 @@ package final class LiveBackend: ClusterBackend {
     let changesClock = if case .clock = command { 1 } else { 0 }
     clockChanges += changesClock
     defer { (clockChanges, clock.readAt) = (clockChanges - changesClock, .zero) }
-    let client = BlockingClient(program) { [self] request throws(EngineUnreachable) in
+    let client = BlockingClient(program) { [self] request throws(EngineUnreachableError) in
       try open(request, socket: folder.sockets.control)
     }
     return try ControlClient(folder, by: client).perform(command, for: program)

@@ -43,14 +43,14 @@ package struct BackendFile {
   package init(_ text: String, path: String) throws(YAMLFileError) {
     (self.path, folder) = (path, Files.folder(of: Files.absolute(path)))
     let documents = try YAMLField.documents(of: text, file: path)
-    if documents.count > 1 { throw documents[1].trouble("a second document begins here; a backend is one.") }
+    if documents.count > 1 { throw documents[1].validationError("a second document begins here; a backend is one.") }
     var common: [String: FaultCommands] = [:]
     for (key, value) in try documents.first?.pairs() ?? [] {
       switch key {
       case "nodes": for (name, field) in try value.pairs() { nodes.append(try node(name, field)) }
       case "faults": common = try Self.faults(value)
-      case "host-access": allowsHostAccess = value.isNothing ? false : try value.flag()
-      default: throw value.unknown(["nodes", "faults", "host-access"])
+      case "host-access": allowsHostAccess = value.isNull ? false : try value.flag()
+      default: throw value.unknownKeyError(["nodes", "faults", "host-access"])
       }
     }
     if nodes.isEmpty {
@@ -62,24 +62,24 @@ package struct BackendFile {
   private func node(_ name: String, _ field: YAMLField) throws(YAMLFileError) -> Node {
     // Names and addresses are substituted into shell commands, so they must be restricted.
     guard name.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/) != nil else {
-      throw field.trouble("a node's name has letters, digits, '_', '.' and '-'.")
+      throw field.validationError("a node's name has letters, digits, '_', '.' and '-'.")
     }
-    if nodes.contains(where: { $0.name == name }) { throw field.trouble("this node is named twice.") }
-    let pairs = field.isText && !field.isNothing ? [(key: "host", value: field)] : try field.pairs()
-    let ways = pairs.filter { ["host", "context", "command"].contains($0.key) && !$0.value.isNothing }
+    if nodes.contains(where: { $0.name == name }) { throw field.validationError("this node is named twice.") }
+    let pairs = field.isText && !field.isNull ? [(key: "host", value: field)] : try field.pairs()
+    let ways = pairs.filter { ["host", "context", "command"].contains($0.key) && !$0.value.isNull }
     let keys = ["host", "context", "command", "tls", "address", "faults"]
-    for (key, value) in pairs where !keys.contains(key) { throw value.unknown(keys) }
-    guard ways.count == 1 else { throw field.trouble("give one of `host`, `context` and `command`.") }
+    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
+    guard ways.count == 1 else { throw field.validationError("give one of `host`, `context` and `command`.") }
     var node = try Self.node(name, reachedBy: ways[0].key, ways[0].value)
-    for (key, value) in pairs where !value.isNothing {
+    for (key, value) in pairs where !value.isNull {
       switch key {
       case "tls":
-        guard case .tcp = node.engine else { throw value.trouble("only a tcp:// host speaks TLS.") }
-        let named = try value.text().replacing(/^~(?=\/)/, with: ProcessFacts.environment("HOME") ?? "~")
+        guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
+        let named = try value.text().replacing(/^~(?=\/)/, with: CurrentProcess.environment("HOME") ?? "~")
         node.credentials = try Self.credentials(in: named.hasPrefix("/") ? named : folder + "/" + named, value)
       case "address":
         node.address = IPv4Address(try value.text())?.description
-        if node.address == nil { throw value.trouble("write an IPv4 address, such as 192.168.1.10.") }
+        if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
       case "faults": node.faults = try Self.faults(value)
       default: break
       }
@@ -91,17 +91,17 @@ package struct BackendFile {
     if key == "command" {
       let words = try field.command()
       if words.isEmpty {
-        throw field.trouble("write a command, such as `docker exec -i \(name) docker system dial-stdio`.")
+        throw field.validationError("write a command, such as `docker exec -i \(name) docker system dial-stdio`.")
       }
       return Node(name: name, engine: .command(words))
     }
     let text = try field.text()
     let context = key == "context" ? DockerContext(named: text) : nil
     if key == "context", context == nil {
-      throw field.trouble("there is no context '\(text)'; `docker context ls` lists them.")
+      throw field.validationError("there is no context '\(text)'; `docker context ls` lists them.")
     }
     guard let engine = try? EngineAddress(context?.host ?? text) else {
-      throw field.trouble(
+      throw field.validationError(
         "'\(context?.host ?? text)' is no Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
     }
     var node = Node(name: name, engine: engine, verifiesTLS: context?.verifiesTLS ?? true)
@@ -113,30 +113,30 @@ package struct BackendFile {
     var texts: [String] = []
     for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
       do { texts.append(Files.exists(path) ? SavedText(try Files.read(path)).text : "") } catch {
-        throw field.trouble("\(error)")
+        throw field.validationError("\(error)")
       }
     }
-    if texts.allSatisfy(\.isEmpty) { throw field.trouble("\(folder) has no ca.pem, cert.pem or key.pem.") }
+    if texts.allSatisfy(\.isEmpty) { throw field.validationError("\(folder) has no ca.pem, cert.pem or key.pem.") }
     return DockerCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
   }
 
   private static func faults(_ field: YAMLField) throws(YAMLFileError) -> [String: FaultCommands] {
     var faults: [String: FaultCommands] = [:]
     for (kind, value) in try field.pairs() {
-      guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else { throw value.unknown(faultKinds.keys) }
+      guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else { throw value.unknownKeyError(faultKinds.keys) }
       var lines: [String: String] = [:]
-      for (key, line) in try value.pairs() where !line.isNothing {
-        if key != "inject", key != "undo" { throw line.unknown(["inject", "undo"]) }
+      for (key, line) in try value.pairs() where !line.isNull {
+        if key != "inject", key != "undo" { throw line.unknownKeyError(["inject", "undo"]) }
         let text = try line.text()
         // Ignore `${name}`, which is a shell variable, and `{{name}}`, which is a Go template.
         for match in text.matches(of: /([${]?)\{([a-z-]+)\}/) where match.1.isEmpty && !known.contains(String(match.2))
         {
-          throw line.trouble("there is no {\(match.2)} here; there are {\(known.joined(separator: "}, {"))}.")
+          throw line.validationError("there is no {\(match.2)} here; there are {\(known.joined(separator: "}, {"))}.")
         }
         lines[key] = text
       }
       guard let inject = lines["inject"], let undo = lines["undo"] else {
-        throw value.trouble("give both `inject` and `undo`.")
+        throw value.validationError("give both `inject` and `undo`.")
       }
       faults[kind] = FaultCommands(inject: inject, undo: undo)
     }

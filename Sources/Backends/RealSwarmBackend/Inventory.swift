@@ -19,7 +19,7 @@ struct Inventory {
 
   private var entries: [Kind: [Entry]] = [:]
 
-  init(of engine: RemoteEngine) throws(EngineUnreachable) {
+  init(of engine: RemoteEngine) throws(EngineUnreachableError) {
     for kind in engine.wasManager ? Kind.allCases : [.containers, .networks, .volumes, .images] {
       let listing = kind == .containers || kind == .images ? "/json?all=1" : ""
       let answer = try engine.call("GET", "/\(kind)\(listing)")

@@ -25,11 +25,11 @@ final class Ledger {
   /// The engines that the run has put into a swarm, or tried to.
   var joined: Set<String> = []
 
-  init(_ engines: [RemoteEngine], allowsHostAccess: Bool) throws(EngineUnreachable) {
+  init(_ engines: [RemoteEngine], allowsHostAccess: Bool) throws(EngineUnreachableError) {
     (self.engines, self.allowsHostAccess) = (engines, allowsHostAccess)
     for engine in engines {
       do { before[engine.name] = try Inventory(of: engine) } catch {
-        throw EngineUnreachable(reason: "\(engine.name): \(error.reason)")
+        throw EngineUnreachableError(reason: "\(engine.name): \(error.reason)")
       }
     }
   }
@@ -112,7 +112,7 @@ final class Ledger {
 
   // MARK: After the run
 
-  private typealias Step = (what: String, run: () throws(EngineUnreachable) -> Void)
+  private typealias Step = (what: String, run: () throws(EngineUnreachableError) -> Void)
 
   /// Removes what the run has added, and returns a message for everything that could not be removed.
   func cleanUp(on scheduler: Scheduler) -> [String] {
@@ -122,10 +122,10 @@ final class Ledger {
     var steps = removals(of: [.containers, .services])
     for node in swarmObjects(.nodes) where updatedNodes.contains(node.id) {
       let what = "the changes to node \(node.names.last ?? node.id)"
-      steps.append((what, { () throws(EngineUnreachable) in try self.update(node.id) { _ in node.json["Spec"] } }))
+      steps.append((what, { () throws(EngineUnreachableError) in try self.update(node.id) { _ in node.json["Spec"] } }))
     }
     for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
-      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachable) in try self.leave(engine) }))
+      steps.append(("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.leave(engine) }))
       creations.append(Creation(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
     var left = Self.complete(steps, on: scheduler)
@@ -135,7 +135,7 @@ final class Ledger {
     steps = engines.filter { _ in !services.isEmpty }.map { engine in
       (
         "the run's tasks on \(engine.name)",
-        { () throws(EngineUnreachable) in try Self.requireNoTasks(of: services, on: engine) }
+        { () throws(EngineUnreachableError) in try Self.requireNoTasks(of: services, on: engine) }
       )
     }
     left += Self.complete(steps, on: scheduler)
@@ -149,7 +149,7 @@ final class Ledger {
       if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }
       left = []
       steps.removeAll { step in
-        do throws(EngineUnreachable) { try step.run() } catch {
+        do throws(EngineUnreachableError) { try step.run() } catch {
           left.append("\(step.what): \(error.reason)")
           return false
         }
@@ -167,26 +167,26 @@ final class Ledger {
       else { return nil }
       return (
         "\(kind.noun) \(name) on \(engine.name)",
-        { () throws(EngineUnreachable) in try self.remove(kind, name, from: engine) }
+        { () throws(EngineUnreachableError) in try self.remove(kind, name, from: engine) }
       )
     }
   }
 
-  private static func requireNoTasks(of services: [String], on engine: RemoteEngine) throws(EngineUnreachable) {
+  private static func requireNoTasks(of services: [String], on engine: RemoteEngine) throws(EngineUnreachableError) {
     let owners = try engine.call("GET", "/containers/json?all=1").array?.compactMap {
       $0["Labels"]["com.docker.swarm.service.id"].string
     }
-    if owners?.contains(where: services.contains) == true { throw EngineUnreachable(reason: "they have not stopped") }
+    if owners?.contains(where: services.contains) == true { throw EngineUnreachableError(reason: "they have not stopped") }
   }
 
-  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachable) {
+  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError) {
     let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
     for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.call("DELETE", path) }
   }
 
-  private func leave(_ engine: RemoteEngine) throws(EngineUnreachable) {
+  private func leave(_ engine: RemoteEngine) throws(EngineUnreachableError) {
     let swarm = try engine.call("GET", "/info")["Swarm"]
     if swarm["LocalNodeState"].string == "inactive" {
       if let id = departed[engine.name] { try manager(knowing: id)?.call("DELETE", "/nodes/\(id)?force=true") }
@@ -199,7 +199,7 @@ final class Ledger {
     // A pre-existing swarm must not be left with a dead manager in its quorum, or a dead node in its list.
     if swarm["ControlAvailable"].bool == true {
       try update(id) { ["Role": "worker", "Availability": $0["Availability"]] }
-      throw EngineUnreachable(reason: "it is still a manager")
+      throw EngineUnreachableError(reason: "it is still a manager")
     }
     try engine.leaveSwarm()
     departed[engine.name] = id
@@ -211,8 +211,8 @@ final class Ledger {
     engines.first { $0.wasManager && (try? $0.call("GET", "/nodes/\(node)"))?.isNull == false }
   }
 
-  private func update(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachable) {
-    guard let manager = manager(knowing: id) else { throw EngineUnreachable(reason: "no manager answers") }
+  private func update(_ id: String, to spec: (JSON) -> JSON) throws(EngineUnreachableError) {
+    guard let manager = manager(knowing: id) else { throw EngineUnreachableError(reason: "no manager answers") }
     let node = try manager.call("GET", "/nodes/\(id)")
     try manager.call("POST", "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", spec(node["Spec"]))
   }

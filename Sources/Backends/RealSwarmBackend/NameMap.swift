@@ -67,14 +67,14 @@ final class TranslatedExchange: EngineExchange {
     return !ready.isEmpty
   }
 
-  var end: Result<Void, EngineUnreachable>? { inner.end == nil ? nil : fill() }
+  var end: Result<Void, EngineUnreachableError>? { inner.end == nil ? nil : fill() }
 
   func takeBytes() -> [UInt8] { hasBytes ? exchange(&ready, with: []) : [] }
   func write(_ bytes: [UInt8]) { inner.write(bytes) }
   func closeWriting() { inner.closeWriting() }
   func close() { if !outlivesClient { inner.close() } }
 
-  private func fill() -> Result<Void, EngineUnreachable>? {
+  private func fill() -> Result<Void, EngineUnreachableError>? {
     let (end, bytes) = (inner.end, inner.takeBytes())
     guard inner.head?.header("Content-Type")?.hasPrefix("application/json") == true else {
       ready += bytes

@@ -20,7 +20,7 @@ extension RealSwarmBackend {
     var spare = file.nodes.filter { node in !wanted.contains { $0.name == node.name } }[...]
     for (name, address) in wanted {
       let settings = file.nodes.first { $0.name == name } ?? spare.removeFirst()
-      do throws(EngineUnreachable) {
+      do throws(EngineUnreachableError) {
         let engine = try RemoteEngine(settings, scheduler)
         try engine.connect()
         let real = settings.address ?? IPv4Address(engine.firstInfo["Swarm"]["NodeAddr"].string ?? "")?.description

@@ -65,9 +65,9 @@ package final class RealSwarmBackend: ClusterBackend {
     return map
   }
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange {
-    func refusal(_ reason: String) -> EngineUnreachable {
-      EngineUnreachable(reason: "\(skip(reason, changesCluster: true))")
+  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+    func refusal(_ reason: String) -> EngineUnreachableError {
+      EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
     }
     guard let ledger, place != .laptop, let engine = members.first(where: { $0.name == place.name })?.engine else {
       throw refusal(

@@ -14,7 +14,7 @@ final class RemoteEngine {
   private let scheduler: Scheduler
   private var apiVersion: APIVersion?
 
-  init(_ settings: BackendFile.Node, _ scheduler: Scheduler) throws(EngineUnreachable) {
+  init(_ settings: BackendFile.Node, _ scheduler: Scheduler) throws(EngineUnreachableError) {
     (self.settings, self.scheduler) = (settings, scheduler)
     endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
   }
@@ -23,14 +23,14 @@ final class RemoteEngine {
   var wasInSwarm: Bool { firstInfo["Swarm"]["LocalNodeState"].string != "inactive" }
   var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
 
-  func connect() throws(EngineUnreachable) {
+  func connect() throws(EngineUnreachableError) {
     apiVersion = try call("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
     firstInfo = try call("GET", "/info")
-    if firstInfo["Swarm"].isNull { throw EngineUnreachable(reason: "what answers there is no Docker engine") }
+    if firstInfo["Swarm"].isNull { throw EngineUnreachableError(reason: "what answers there is no Docker engine") }
   }
 
   /// Starts a request, lowering its API version if the engine is older.
-  func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineExchange {
+  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineExchange {
     var request = request
     if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
       request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)
@@ -39,7 +39,7 @@ final class RemoteEngine {
   }
 
   /// Sends a request of the backend and waits for the response. It ignores Ctrl+C, so that cleanup can run.
-  func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachable) -> EngineResponse {
+  func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachableError) -> EngineResponse {
     let exchange = try open(request)
     defer { exchange.close() }
     var body: [UInt8] = []
@@ -49,7 +49,7 @@ final class RemoteEngine {
       return hasEnded
     }
     guard try exchange.end?.get() != nil, var response = exchange.head else {
-      throw EngineUnreachable(reason: "no answer in \(limit.seconds) s")
+      throw EngineUnreachableError(reason: "no answer in \(limit.seconds) s")
     }
     response.body = body
     return response
@@ -58,7 +58,7 @@ final class RemoteEngine {
   /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
   @discardableResult
   func call(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
-    throws(EngineUnreachable) -> JSON
+    throws(EngineUnreachableError) -> JSON
   {
     let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
     let response = try send(
@@ -66,7 +66,7 @@ final class RemoteEngine {
     let answer = (try? JSON.parse(response.body)) ?? .null
     if response.status < 400 { return answer }
     if response.status == 404 { return .null }
-    throw EngineUnreachable(
+    throw EngineUnreachableError(
       reason: answer["message"].string ?? String(decoding: response.body.prefix(200), as: UTF8.self).trimmed())
   }
 
@@ -74,7 +74,7 @@ final class RemoteEngine {
   var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
 
   /// Returns the address that the engine would advertise. The API reports it only in a swarm, so it creates one.
-  func findAddress() throws(EngineUnreachable) -> String? {
+  func findAddress() throws(EngineUnreachableError) -> String? {
     try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string
     try leaveSwarm()
@@ -82,7 +82,7 @@ final class RemoteEngine {
   }
 
   /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
-  func leaveSwarm() throws(EngineUnreachable) {
+  func leaveSwarm() throws(EngineUnreachableError) {
     for _ in 0..<30 {
       let isSetUp = try !call("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
       scheduler.wait(atMost: .milliseconds(200))

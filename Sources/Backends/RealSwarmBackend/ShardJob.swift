@@ -52,7 +52,7 @@ package final class ShardJob {
     }
     Interrupt.watchAll()
     let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
-    do throws(EngineUnreachable) {
+    do throws(EngineUnreachableError) {
       let secret = try engine.call(
         "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.text(input))])["ID"]
       defer { remove("/secrets/" + name) }
@@ -73,11 +73,11 @@ package final class ShardJob {
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
   }
 
-  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachable) -> String? {
+  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String? {
     var (read, lastError, lastActivity) = (Set<String>(), String?.none, backend.now)
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
-      if backend.failure != nil { throw EngineUnreachable(reason: "interrupted") }
+      if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
       for task in try engine.call("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
         let (id, state) = (task["ID"].string ?? "", task["Status"]["State"].string ?? "")
         lastError = task["Status"]["Err"].string ?? lastError
@@ -97,7 +97,7 @@ package final class ShardJob {
 
   private func remove(_ path: String) {
     do { try engine.call("DELETE", path) } catch {
-      ProcessFacts.log("\(path) could not be removed from \(context): \(error.reason)")
+      CurrentProcess.log("\(path) could not be removed from \(context): \(error.reason)")
     }
   }
 }

@@ -40,7 +40,7 @@ import World
           file = arguments[place + 1]
           arguments.removeSubrange(place...place + 1)
         }
-        try Table.measure(only: arguments, writingTo: file)
+        try BenchmarkTable.measure(only: arguments, writingTo: file)
       }
     } catch {
       print("swarmlab-bench: \(error)")

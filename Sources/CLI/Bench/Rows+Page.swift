@@ -1,6 +1,6 @@
 /// Benchmarks of the dashboard's CPU time and memory.
-extension Rows {
-  static var page: [Table.Row] {
+extension Benchmarks {
+  static var page: [BenchmarkTable.Row] {
     let cases = [
       ("closed", "the lab, page closed"), ("open", "the lab, page open"), ("browser", "the page in Chromium"),
     ]
@@ -14,7 +14,7 @@ extension Rows {
     }
   }
 
-  private static func cost(_ words: String, _ what: String, _ unit: Table.Unit) -> Table.Row {
+  private static func cost(_ words: String, _ what: String, _ unit: BenchmarkTable.Unit) -> BenchmarkTable.Row {
     .init(
       key: "page-" + words.replacing(" ", with: "-"), what: what,
       unit: unit

@@ -6,8 +6,8 @@ import SwarmNode
 import World
 
 /// Benchmarks of network traffic through a lab.
-extension Rows {
-  static var traffic: [Table.Row] {
+extension Benchmarks {
+  static var traffic: [BenchmarkTable.Row] {
     [
       published("lab rate", "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
       published("real rate", "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
@@ -18,13 +18,13 @@ extension Rows {
     ]
   }
 
-  private static func start(_ way: String, _ what: String) -> Table.Row {
+  private static func start(_ way: String, _ what: String) -> BenchmarkTable.Row {
     .init(key: "start-" + way, what: what, unit: .seconds) {
       try figure(of: "real.py", way)
     }
   }
 
-  private static func published(_ words: String, _ what: String) -> Table.Row {
+  private static func published(_ words: String, _ what: String) -> BenchmarkTable.Row {
     .init(
       key: words.replacing(" ", with: "-"), what: what,
       unit: words.hasSuffix("rate") ? .perSecond : .bytes

@@ -18,16 +18,16 @@ import World
 #endif
 
 /// The benchmarks: one for each row of the result tables.
-enum Rows {
-  static var simulation: [Table.Row] {
-    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double) -> Table.Row {
-      Table.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) { try measure() / per }
+enum Benchmarks {
+  static var simulation: [BenchmarkTable.Row] {
+    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double) -> BenchmarkTable.Row {
+      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) { try measure() / per }
     }
     func ready(_ managers: Int, _ workers: Int) throws -> Double {
       try Clock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
     }
-    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> Table.Row {
-      Table.Row(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
+    func command(_ key: String, _ what: String, _ words: String, per: Double = 1) -> BenchmarkTable.Row {
+      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .command(words, per: per)) {
         try Clock.time { try figure(printedBy: "\(swarmlab) \(words) >/dev/null && echo 0") }.wall / per
       }
     }
@@ -63,9 +63,9 @@ enum Rows {
     ]
   }
 
-  static var served: [Table.Row] {
+  static var served: [BenchmarkTable.Row] {
     [("commands", "10,000 commands"), ("week", "a virtual week"), ("polls", "50,000 polls")].map { key, age in
-      Table.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) { try figure(of: "resume.py", key) }
+      BenchmarkTable.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) { try figure(of: "resume.py", key) }
     } + traffic + page
   }
 
@@ -100,7 +100,7 @@ enum Rows {
       lab.advance(by: .milliseconds(100))
       let tasks = lab.world[HostID(0)].store?.tasks.values ?? []
       runs = tasks.count { $0.value.status.state == .running } == replicas
-      if lab.now > .zero + .seconds(600) { throw BenchFailure(description: "\(replicas) replicas never ran") }
+      if lab.now > .zero + .seconds(600) { throw BenchError(description: "\(replicas) replicas never ran") }
     }
     return lab
   }
@@ -169,7 +169,7 @@ enum Rows {
         lab.apply(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
-          throw BenchFailure(description: "nobody was elected")
+          throw BenchError(description: "nobody was elected")
         }
       }
     }
@@ -246,7 +246,7 @@ enum Rows {
   /// Runs a command and returns the number that it prints.
   static func figure(printedBy command: String) throws -> Double {
     guard let figure = try ShellCommand.firstLine(of: command).flatMap({ Double($0) }) else {
-      throw BenchFailure(description: "`\(command)` gave no figure")
+      throw BenchError(description: "`\(command)` gave no figure")
     }
     return figure
   }

@@ -2,7 +2,7 @@ import OSSupport
 import SimBase
 
 /// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
-enum Table {
+enum BenchmarkTable {
   /// One benchmark.
   struct Row {
     /// The name that selects the benchmark on the command line.
@@ -49,7 +49,7 @@ enum Table {
 
   /// Runs the benchmarks selected by key or table name, each in its own process so that heaps do not interfere.
   static func measure(only keys: [String], writingTo file: String?) throws {
-    let tables = [("simulation", Rows.simulation), ("served", Rows.served)]
+    let tables = [("simulation", Benchmarks.simulation), ("served", Benchmarks.served)]
     if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
       let figure = row.unit.text(try row.measure())
       return print("\(Clock.sections) \(figure)")
@@ -68,14 +68,14 @@ enum Table {
   private static func line(of row: Row, hasInstructions: Bool) throws -> String {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
     guard let words = try ShellCommand.firstLine(of: own)?.split(separator: " ", maxSplits: 1), words.count == 2 else {
-      throw BenchFailure(description: "the row '\(row.key)' could not be measured")
+      throw BenchError(description: "the row '\(row.key)' could not be measured")
     }
     let count: Double? =
       switch row.counting {
       case .none: nil
       case .timedSections(let per):
         try instructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
-      case .command(let words, let per): try instructions("\(Rows.swarmlab) \(words)") / per
+      case .command(let words, let per): try instructions("\(Benchmarks.swarmlab) \(words)") / per
       }
     let cell = count.map { count -> String in
       if count < 1e6 { return "\(Int(count / 1e3)) k" }
@@ -86,7 +86,7 @@ enum Table {
   }
 
   private static func instructions(_ command: String) throws -> Double {
-    try Rows.figure(
+    try Benchmarks.figure(
       printedBy:
         "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
   }
@@ -97,13 +97,13 @@ enum Table {
       separator: "\n", omittingEmptySubsequences: false
     ).map(String.init)
     guard let first = lines.firstIndex(of: "<!-- \(name) -->").map({ $0 + 3 }) else {
-      throw BenchFailure(description: "\(path) has no table '\(name)'")
+      throw BenchError(description: "\(path) has no table '\(name)'")
     }
     lines.replaceSubrange(first..<first + lines[first...].prefix { $0.hasPrefix("|") }.count, with: rows)
     try Files.write(Array(lines.joined(separator: "\n").utf8), to: path, mode: 0o666)
   }
 }
 
-struct BenchFailure: Error, CustomStringConvertible {
+struct BenchError: Error, CustomStringConvertible {
   let description: String
 }

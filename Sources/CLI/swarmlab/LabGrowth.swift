@@ -14,7 +14,7 @@ struct LabGrowth {
   /// The words of the `freeze` rows of `chaos ls`. They name the frozen nodes, which would never answer.
   private let frozen: [Substring]
   /// Makes all requests one command for `clock rewind`.
-  private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(ProcessFacts.pid)")
+  private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(CurrentProcess.pid)")
 
   init(_ folder: LabFolder) throws {
     self.folder = folder

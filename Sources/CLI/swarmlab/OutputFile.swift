@@ -11,7 +11,7 @@ struct OutputFile {
   let path: String
 
   /// Whether the path leads to a pipe, a device or a socket.
-  var isSpecial: Bool { FileIdentity(at: path) != nil && !Files.isPlain(path) && !Files.isFolder(path) }
+  var isSpecial: Bool { FileIdentity(at: path) != nil && !Files.isRegularFile(path) && !Files.isFolder(path) }
 
   /// Whether the bytes go to a reader and not into a file of their own.
   var isStream: Bool { isSpecial || standardStream != nil }
@@ -80,6 +80,6 @@ struct OutputFileError: Error, CustomStringConvertible {
   let code: Int32
   let path: String
 
-  var reason: String { LabError.words(of: code) }
+  var reason: String { LabError.systemMessage(of: code) }
   var description: String { "cannot write \(path): \(reason). Name another file, or fix the cause and try again." }
 }

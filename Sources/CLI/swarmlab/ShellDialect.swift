@@ -6,7 +6,7 @@ enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
   case sh, bash, zsh, fish
 
   /// The calling shell's syntax. `$SHELL` would be wrong for an sh script of a user who logs in with fish.
-  static var ofCaller: ShellDialect { ProcessFacts.parentName == "fish" ? .fish : .sh }
+  static var ofCaller: ShellDialect { CurrentProcess.parentName == "fish" ? .fish : .sh }
 
   func set(_ name: String, to value: String) -> String {
     let special = self == .fish ? #"\"$"# : #"\"$`"#

@@ -38,7 +38,7 @@ enum Terminal {
   /// Throws, once, if some of the standard output could not be written.
   static func checkOutput() throws(LabError) {
     guard let code = outputFailure.withLockedValue({ $0.take() }) else { return }
-    throw .refused("cannot write the standard output: \(LabError.words(of: code)).")
+    throw .refused("cannot write the standard output: \(LabError.systemMessage(of: code)).")
   }
 
   /// Prints rows in aligned columns, three spaces apart, as docker prints tables.
@@ -84,7 +84,7 @@ enum Terminal {
   }
 
   /// The path of this binary.
-  static let executable: String = resolved(ProcessFacts.executable)
+  static let executable: String = resolved(CurrentProcess.executable)
 
   /// Returns a path with its symbolic links resolved, or unchanged if it does not exist.
   static func resolved(_ path: String) -> String {

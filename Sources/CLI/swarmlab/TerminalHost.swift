@@ -68,7 +68,7 @@ final class TerminalHost: CLIHost {
 
   func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {
     if OutputFile(path: path).isSpecial { return }
-    if chmod(path, mode_t(mode)) != 0 { throw FileTrouble(reason: LabError.words(of: errno)) }
+    if chmod(path, mode_t(mode)) != 0 { throw FileTrouble(reason: LabError.systemMessage(of: errno)) }
   }
 
   func fileExists(_ path: String) -> Bool { Files.exists(path) }
@@ -99,13 +99,13 @@ final class TerminalHost: CLIHost {
     return String(cString: path)
   }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.observer(ofHost:)))
   }
 
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
-  ) throws(EngineUnreachable) -> any EngineClient {
+  ) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingClient(
       host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying,
       observer: host.map(PausedClockNotice.observer(ofHost:)))
@@ -130,7 +130,7 @@ final class TerminalHost: CLIHost {
   }
 
   private static func reason(_ error: LabError) -> String {
-    if case .system(_, _, let code) = error { return LabError.words(of: code) }
+    if case .system(_, _, let code) = error { return LabError.systemMessage(of: code) }
     return "\(error)"
   }
 }

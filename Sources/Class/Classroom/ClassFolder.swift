@@ -79,7 +79,7 @@ package struct ClassFolder: Sendable {
 extension LabFolder {
   /// Signals the lab's server, if it has one.
   func send(_ signal: Int32) {
-    if let pid = holder?.pid, pid != ProcessFacts.pid, isHeld(by: pid) { kill(pid, signal) }
+    if let pid = holder?.pid, pid != CurrentProcess.pid, isHeld(by: pid) { kill(pid, signal) }
   }
 
   fileprivate func stopIfRunning() throws(LabError) {

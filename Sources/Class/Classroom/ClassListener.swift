@@ -24,7 +24,7 @@ final class ClassListener {
   init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
     (self.classroom, gateway) = (classroom, Gateway(classroom))
     // Each client may need a second file descriptor, for the connection to its lab.
-    limiter = ConnectionLimiter(fileLimit: ProcessFacts.descriptorLimit / 2, log: ProcessFacts.log)
+    limiter = ConnectionLimiter(fileLimit: CurrentProcess.descriptorLimit / 2, log: CurrentProcess.log)
     do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(.webServer, own) } } catch
     {
       throw .refused("--tls-cert and --tls-key must be PEM files of one pair, without a passphrase: \(error.reason)")
@@ -45,7 +45,7 @@ final class ClassListener {
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.socketOption(.so_keepalive), value: 1)
       .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try own.value.accept(channel) } }
-    return bootstrap.bind(host: address.host, port: address.port == 0 ? ListenAddress.usualPort : address.port)
+    return bootstrap.bind(host: address.host, port: address.port == 0 ? ListenAddress.defaultPort : address.port)
       .assumeIsolated()
       .flatMapError { [loop = classroom.loop] error in
         address.port == 0 ? bootstrap.bind(host: address.host, port: 0) : loop.makeFailedFuture(error)
@@ -71,7 +71,7 @@ final class ClassListener {
   private func accept(_ channel: any Channel) throws {
     let (peer, id) = (channel.remoteAddress?.ipAddress ?? "", ObjectIdentifier(channel))
     // The limit admits a whole class behind one IP address without exhausting this process's file descriptors.
-    if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats { throw Refusal(429, "too many connections") }
+    if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats { throw ClassRequestError(429, "too many connections") }
     clients[peer, default: [:]][id] = channel
     channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
       clients[peer]?[id] = nil

@@ -61,6 +61,6 @@ package struct ClassProcess {
     // Ignoring SIGCHLD makes the kernel reap exited lab servers.
     signal(SIGCHLD, SIG_IGN)
     signal(SIGPIPE, SIG_IGN)
-    ProcessFacts.raiseDescriptorLimit()
+    CurrentProcess.raiseDescriptorLimit()
   }
 }

@@ -27,7 +27,7 @@ final class Classroom {
 
   /// Changes the class record. The change takes effect only after it has been written to disk.
   @discardableResult
-  func update<Result>(_ change: (inout ClassRecord) -> Result) throws(Refusal) -> Result {
+  func update<Result>(_ change: (inout ClassRecord) -> Result) throws(ClassRequestError) -> Result {
     var changed = record
     let result = change(&changed)
     try store { try changed.write(to: folder) }
@@ -42,15 +42,15 @@ final class Classroom {
     else { return }
     do {
       try record.write(to: folder)
-      ProcessFacts.log(
+      CurrentProcess.log(
         "\(reading.damagedPath ?? folder.recordFile.path) was damaged or missing, and has been repaired.")
-    } catch { ProcessFacts.log("\(error)") }
+    } catch { CurrentProcess.log("\(error)") }
   }
 
-  private func store(_ write: () throws -> Void) throws(Refusal) {
+  private func store(_ write: () throws -> Void) throws(ClassRequestError) {
     do { try write() } catch {
-      ProcessFacts.log("\(error)")
-      throw Refusal(500, "the class cannot be stored; its log says why")
+      CurrentProcess.log("\(error)")
+      throw ClassRequestError(500, "the class cannot be stored; its log says why")
     }
   }
 
@@ -59,14 +59,14 @@ final class Classroom {
   func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
   func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func join(as typedName: String) throws(Refusal) -> ClassRecord.Student {
-    if !record.isOpen { throw Refusal(403, "This class is closed to new students. Ask your teacher to open it.") }
+  func join(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
+    if !record.isOpen { throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.") }
     let name = try Self.checkedName(typedName)
     if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
-      throw Refusal(409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
+      throw ClassRequestError(409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
     }
     if record.students.count >= record.seats {
-      throw Refusal(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
+      throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextNumber(in: folder)
     try store { try StudentResults.create(for: folder.lab(of: number)) }
@@ -75,7 +75,7 @@ final class Classroom {
     return student
   }
 
-  func remove(_ lab: StudentLab) throws(Refusal) -> EventLoopFuture<Void> {
+  func remove(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
     try update { $0.students.removeAll { $0.number == lab.student.number } }
     labs[lab.student.number] = nil
     (byKey, bySiteKey) = (byKey.filter { $0.value !== lab }, bySiteKey.filter { $0.value !== lab })
@@ -84,22 +84,22 @@ final class Classroom {
 
   @discardableResult
   private func add(_ student: ClassRecord.Student) -> StudentLab {
-    let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in presentLesson(of: $0) }
+    let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in currentLesson(of: $0) }
     labs[student.number] = lab
     byKey[SHA256.digest(student.key.utf8)] = lab
     bySiteKey[SHA256.digest(student.siteKey.utf8)] = lab
     return lab
   }
 
-  private static func checkedName(_ typed: String) throws(Refusal) -> String {
+  private static func checkedName(_ typed: String) throws(ClassRequestError) -> String {
     let name = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
     if name.unicodeScalars.allSatisfy({ $0 == " " || $0.properties.isDefaultIgnorableCodePoint }) {
-      throw Refusal(400, "Enter your name.")
+      throw ClassRequestError(400, "Enter your name.")
     }
     if name.count > longestName || name.utf8.count > 10 * longestName {
-      throw Refusal(400, "A name has \(longestName) characters at most.")
+      throw ClassRequestError(400, "A name has \(longestName) characters at most.")
     }
-    if name.printable != name { throw Refusal(400, "This name has control characters. Type it instead of pasting it.") }
+    if name.printable != name { throw ClassRequestError(400, "This name has control characters. Type it instead of pasting it.") }
     return name
   }
 
@@ -108,7 +108,7 @@ final class Classroom {
   func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
 
   /// Returns the student's current lesson, or else the class's.
-  func presentLesson(of lab: StudentLab) -> ClassLesson {
+  func currentLesson(of lab: StudentLab) -> ClassLesson {
     lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
   }
 

@@ -20,9 +20,9 @@ extension Gateway {
 
   /// Proxies a request to a published port. `path` is `NODE/PORT/…`.
   func serveSite(_ request: EngineRequest, _ path: Substring, of lab: StudentLab, _ client: HTTPConnection)
-    throws(Refusal)
+    throws(ClassRequestError)
   {
-    try admit(request, to: lab)
+    try checkRateLimits(request, to: lab)
     let parts = path.split(separator: "/", maxSplits: 2, omittingEmptySubsequences: false)
     guard parts.count == 3, let port = UInt16(parts[1]),
       ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(request.method)
@@ -34,19 +34,19 @@ extension Gateway {
       headers: headers + [HTTPHeader("Host", host)], body: request.body)
     let root = "./" + String(repeating: "../", count: parts[2].count { $0 == "/" })
     lab.requestCount += 1
-    lab.call(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
+    lab.openCall(\.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
       lab.requestCount -= 1
       switch result {
-      case .success(let answer) where !lab.byteLimit.take(answer.body.count):
-        client.refuse(Refusal(429, "this lab's ports have served too much. Try again in a few seconds"))
-      case .success(let answer): Self.pass(answer, of: host, root: root, to: client)
+      case .success(let answer) where !lab.byteLimit.tryConsume(answer.body.count):
+        client.refuse(ClassRequestError(429, "this lab's ports have served too much. Try again in a few seconds"))
+      case .success(let answer): Self.forwardResponse(answer, of: host, root: root, to: client)
       case .failure(let error): client.refuse(error)
       }
     }
   }
 
   /// Forwards a service's response, rewriting its links and redirects from `/` to `root`.
-  private static func pass(_ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection) {
+  private static func forwardResponse(_ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection) {
     let type = answer.header("Content-Type") ?? "text/plain"
     var (headers, body) = (sandboxHeaders + [HTTPHeader("Content-Type", type)], answer.body)
     if let location = answer.header("Location") {

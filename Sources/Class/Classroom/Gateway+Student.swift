@@ -7,16 +7,16 @@ import NIOCore
 
 /// A student's routes: those of the lab's dashboard, plus two that work even when the lab is down.
 extension Gateway {
-  private static let mostRequests: Int = 24
-  private static let mostPages: Int = 4
+  private static let maxConcurrentRequests: Int = 24
+  private static let maxOpenPages: Int = 4
   private static let socketHeaders: Set<String> = [
     "connection", "upgrade", "sec-websocket-key", "sec-websocket-version",
   ]
 
   func serveStudent(_ request: EngineRequest, _ path: Substring, _ lab: StudentLab, _ client: HTTPConnection)
-    throws(Refusal)
+    throws(ClassRequestError)
   {
-    try admit(request, to: lab)
+    try checkRateLimits(request, to: lab)
     switch (request.method, path) {
     case ("GET", "about"):
       client.answer(json: [
@@ -25,27 +25,27 @@ extension Gateway {
         "problem": StudentResults(of: lab.folder).problem(after: lab.startFailure),
       ])
     case ("POST", "lesson"):
-      let lesson = try request.object["id"].isNull ? classroom.presentLesson(of: lab) : lesson(in: request)
-      if !lab.renewalLimit.take() { throw Refusal(429, "This lab was reset too often. Try again in 20 seconds.") }
+      let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : lesson(in: request)
+      if !lab.renewalLimit.tryConsume() { throw ClassRequestError(429, "This lab was reset too often. Try again in 20 seconds.") }
       client.answer(after: lab.renew(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
-      if isPage, lab.pageCount >= Self.mostPages { throw Refusal(429, "this lab is open in too many pages") }
+      if isPage, lab.pageCount >= Self.maxOpenPages { throw ClassRequestError(429, "this lab is open in too many pages") }
       let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
       relay(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
     default: throw .notFound
     }
   }
 
-  func admit(_ request: EngineRequest, to lab: StudentLab) throws(Refusal) {
-    if lab.requestCount >= Self.mostRequests || !lab.requestLimit.take() || !lab.byteLimit.take(request.body.count) {
-      throw Refusal(429, "too many requests for this lab. Close some of its pages")
+  func checkRateLimits(_ request: EngineRequest, to lab: StudentLab) throws(ClassRequestError) {
+    if lab.requestCount >= Self.maxConcurrentRequests || !lab.requestLimit.tryConsume() || !lab.byteLimit.tryConsume(request.body.count) {
+      throw ClassRequestError(429, "too many requests for this lab. Close some of its pages")
     }
   }
 
-  func lesson(in request: EngineRequest) throws(Refusal) -> ClassLesson {
+  func lesson(in request: EngineRequest) throws(ClassRequestError) -> ClassLesson {
     guard let lesson = classroom.lesson(withID: try request.object["id"].string) else {
-      throw Refusal(400, "the class has no lesson of this `id`")
+      throw ClassRequestError(400, "the class has no lesson of this `id`")
     }
     return lesson
   }
@@ -57,11 +57,11 @@ extension Gateway {
     }
     let startsProcess = isPage || request.target == "/history"
     count(1)
-    lab.call(\.page).whenComplete { [self] result in
+    lab.openCall(\.page).whenComplete { [self] result in
       switch result {
-      case .success(let call) where startsProcess && !lab.helperLimit.take():
+      case .success(let call) where startsProcess && !lab.helperLimit.tryConsume():
         call.cancel()
-        client.refuse(Refusal(429, "this lab's page was opened too often. Try again in ten seconds"))
+        client.refuse(ClassRequestError(429, "this lab's page was opened too often. Try again in ten seconds"))
       case .success(let call) where client.isWaiting:
         relays[ObjectIdentifier(client)] = (call, lab)
         return call.relay(request, to: client) { [self] in

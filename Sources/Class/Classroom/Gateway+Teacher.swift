@@ -9,7 +9,7 @@ import SimBase
 
 /// The teacher's routes; `docs/CLASS.md` lists them.
 extension Gateway {
-  func serveTeacher(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(Refusal) {
+  func serveTeacher(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(ClassRequestError) {
     switch (request.method, path) {
     case ("GET", "roster"): withReport(for: client) { [self] in client.answer(json: roster($0)) }
     case ("GET", "results.csv"):
@@ -19,22 +19,22 @@ extension Gateway {
         client.answer(head, Array(report.csv.utf8))
       }
     case ("POST", "joins"):
-      guard let isOpen = try request.object["open"].bool else { throw Refusal(400, "send `open`: true or false") }
+      guard let isOpen = try request.object["open"].bool else { throw ClassRequestError(400, "send `open`: true or false") }
       try classroom.update { $0.isOpen = isOpen }
       client.answer(json: [:])
-    case ("POST", "lesson"): try giveToAll(lesson(in: request), client)
+    case ("POST", "lesson"): try assignToAllStudents(lesson(in: request), client)
     case ("POST", "fault"): try injectInAll(request.object["words"].strings, client)
     case ("POST", "reset"):
       let lab = try lab(in: request)
-      client.answer(after: lab.renew(for: classroom.presentLesson(of: lab)))
+      client.answer(after: lab.renew(for: classroom.currentLesson(of: lab)))
     case ("POST", "remove"): client.answer(after: try classroom.remove(lab(in: request)))
     default: throw .notFound
     }
   }
 
-  private func lab(in request: EngineRequest) throws(Refusal) -> StudentLab {
+  private func lab(in request: EngineRequest) throws(ClassRequestError) -> StudentLab {
     guard let number = try request.object["student"].int, let lab = classroom.labs[Int(number)] else {
-      throw Refusal(400, "the class has no `student` of this number")
+      throw ClassRequestError(400, "the class has no `student` of this number")
     }
     return lab
   }
@@ -60,30 +60,30 @@ extension Gateway {
   }
 
   /// Assigns a lesson to every student. Students who already have it keep their labs.
-  private func giveToAll(_ lesson: ClassLesson, _ client: HTTPConnection) throws(Refusal) {
+  private func assignToAllStudents(_ lesson: ClassLesson, _ client: HTTPConnection) throws(ClassRequestError) {
     try classroom.update { $0.lesson = lesson.lesson.id }
-    forAll(client) { [classroom] lab in
+    runOnAllLabs(client) { [classroom] lab in
       if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
-        return classroom.loop.makeFailedFuture(Refusal(409, "has this lesson already"))
+        return classroom.loop.makeFailedFuture(ClassRequestError(409, "has this lesson already"))
       }
       return lab.renew(for: lesson)
     }
   }
 
-  private func injectInAll(_ words: [String], _ client: HTTPConnection) throws(Refusal) {
-    if words.isEmpty { throw Refusal(400, "name a fault, as after `swarmlab chaos`: kill leader") }
+  private func injectInAll(_ words: [String], _ client: HTTPConnection) throws(ClassRequestError) {
+    if words.isEmpty { throw ClassRequestError(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .strings(words)] as JSON).text.utf8))
-    forAll(client, failsIfNone: true) { lab in
-      lab.call(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
+    runOnAllLabs(client, failsIfNone: true) { lab in
+      lab.openCall(\.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
-        if answer.status >= 400 { throw Refusal(answer.status, body["message"].string ?? "refused") }
-        if body["moot"] == true { throw Refusal(409, body["reason"].string ?? "that is so already") }
+        if answer.status >= 400 { throw ClassRequestError(answer.status, body["message"].string ?? "refused") }
+        if body["moot"] == true { throw ClassRequestError(409, body["reason"].string ?? "that is so already") }
       }.nonisolated()
     }
   }
 
   /// Runs `work` on every lab. Responds with the number `done`, and the students `skipped` with the reason for each.
-  private func forAll(
+  private func runOnAllLabs(
     _ client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {
     let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }
@@ -94,7 +94,7 @@ extension Gateway {
       }
       if failsIfNone, skipped.count == labs.count {
         let reason = skipped.first?["reason"].string ?? "nobody has joined"
-        return client.refuse(Refusal(409, "No lab was changed: \(reason)"))
+        return client.refuse(ClassRequestError(409, "No lab was changed: \(reason)"))
       }
       client.answer(json: ["done": .int(Int64(labs.count - skipped.count)), "skipped": .array(skipped)])
     }

@@ -29,7 +29,7 @@ final class Gateway: HTTPService {
     do { try route(request, client) } catch { client.refuse(error) }
   }
 
-  private func route(_ request: EngineRequest, _ client: HTTPConnection) throws(Refusal) {
+  private func route(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
     var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
     let (area, key, rest) = (parts.popFirst() ?? "", parts.popFirst() ?? "", parts.popFirst())
     let isDocument = request.method == "GET" && rest?.isEmpty != false
@@ -51,7 +51,7 @@ final class Gateway: HTTPService {
     case ("teacher", _) where isKeyless || key.isKey(classroom.record.teacherKey):
       if isDocument { show(DashboardPage.teacher) } else { try serveTeacher(request, rest ?? "", client) }
     default:
-      throw Refusal(403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
+      throw ClassRequestError(403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
     }
   }
 
@@ -66,7 +66,7 @@ final class Gateway: HTTPService {
 
   /// Rejects cross-site requests other than link navigations. A service's pages are sandboxed, so their origin is
   /// `null`.
-  private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(Refusal) {
+  private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(ClassRequestError) {
     let site = request.header("Sec-Fetch-Site")
     let isAllowed: Bool
     if let origin = request.header("Origin") {
@@ -79,16 +79,16 @@ final class Gateway: HTTPService {
       isAllowed = isSite || isLink || ["same-origin", "none"].contains(site ?? "none")
     }
     if isAllowed { return }
-    throw Refusal(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
+    throw ClassRequestError(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
   }
 
-  private func join(_ request: EngineRequest, _ client: HTTPConnection) throws(Refusal) {
+  private func join(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
     if request.method == "GET" { return client.answer(html: DashboardPage.join) }
     if request.method != "POST" { throw .notFound }
     joinLimits = joinLimits.filter { !$0.value.isFull }
     // The limit allows for a whole classroom behind one IP address; the join page retries automatically.
-    if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].take() {
-      throw Refusal(429, "Many are joining at once. Try again in a moment.")
+    if !joinLimits[client.peerAddress, default: RateLimit(burst: 20, perSecond: 2)].tryConsume() {
+      throw ClassRequestError(429, "Many are joining at once. Try again in a moment.")
     }
     let student = try classroom.join(as: try request.object["name"].string ?? "")
     client.answer(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
@@ -102,14 +102,14 @@ final class Gateway: HTTPService {
 
   func received(_ bytes: [UInt8], from client: HTTPConnection) {
     guard let (call, lab) = relay(of: client) else { return }
-    if !lab.byteLimit.take(bytes.count + 64) || !call.write(bytes) { call.cancel() }
+    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.write(bytes) { call.cancel() }
   }
 
-  func closedWriting(_ client: HTTPConnection) { hungUp(client) }
-  func hungUp(_ client: HTTPConnection) { relay(of: client)?.call.cancel() }
+  func closedWriting(_ client: HTTPConnection) { clientDisconnected(client) }
+  func clientDisconnected(_ client: HTTPConnection) { relay(of: client)?.call.cancel() }
   func fellBehind(_ client: HTTPConnection, _ isBehind: Bool) { relay(of: client)?.call.setReading(!isBehind) }
   var unreadLimit: Int { 4 << 20 }
-  var log: (String) -> Void { ProcessFacts.log }
+  var log: (String) -> Void { CurrentProcess.log }
   var date: Timestamp { WallClock.system.date() }
 }
 
@@ -127,8 +127,8 @@ extension String {
 
 extension EngineRequest {
   var object: JSON {
-    get throws(Refusal) {
-      guard let body = try? JSON.parse(body), body.fields != nil else { throw Refusal(400, "send a JSON object") }
+    get throws(ClassRequestError) {
+      guard let body = try? JSON.parse(body), body.fields != nil else { throw ClassRequestError(400, "send a JSON object") }
       return body
     }
   }

@@ -34,16 +34,16 @@ final class LabCall: ChannelInboundHandler {
   /// Sends a request and reads the complete response.
   func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
     let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
-    var (answer, failure) = (EngineResponse(status: 0), Refusal(502, "the lab closed the connection"))
+    var (answer, failure) = (EngineResponse(status: 0), ClassRequestError(502, "the lab closed the connection"))
     let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) { [self] in
-      failure = Refusal(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
+      failure = ClassRequestError(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
       end(isWhole: false)
     }
     http.onHead = { answer = $0 }
     onBytes = { [self] in
       answer.body += $0
       if answer.body.count <= Self.largestBody { return }
-      failure = Refusal(502, "the answer is larger than the limit of \(Self.largestBody >> 20) MiB")
+      failure = ClassRequestError(502, "the answer is larger than the limit of \(Self.largestBody >> 20) MiB")
       end(isWhole: false)
     }
     onEnd = { isWhole in
@@ -60,7 +60,7 @@ final class LabCall: ChannelInboundHandler {
     http.onHead = { head in
       var head = head
       head.headers.removeAll { ["content-length", "transfer-encoding", "date"].contains($0.name.lowercased()) }
-      client.begin(head)
+      client.beginStreaming(head)
     }
     onBytes = client.send
     onEnd = { isWhole in

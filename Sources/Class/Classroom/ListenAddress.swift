@@ -7,7 +7,7 @@ package struct ListenAddress: Sendable, CustomStringConvertible {
   package var port: Int = 0
 
   /// The port that is tried first if none is given.
-  static let usualPort: Int = 8700
+  static let defaultPort: Int = 8700
 
   package init() {}
 

@@ -17,7 +17,7 @@ struct RateLimit {
   var isFull: Bool { tokens(at: .now()) >= burst }
 
   /// Consumes tokens if enough are available, and returns whether it did.
-  mutating func take(_ count: Int = 1) -> Bool {
+  mutating func tryConsume(_ count: Int = 1) -> Bool {
     let now = NIODeadline.now()
     (tokens, updatedAt) = (tokens(at: now), now)
     if tokens < Double(count) { return false }

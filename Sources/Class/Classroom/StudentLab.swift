@@ -51,7 +51,7 @@ final class StudentLab {
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, and starts the lab if it does not run.
-  func call(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
+  func openCall(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
@@ -64,7 +64,7 @@ final class StudentLab {
     }
     return idle.assumeIsolated().flatMap { connect() }
       .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
-      .flatMapErrorThrowing { throw $0 as? Refusal ?? Refusal(503, "the lab is starting; try again") }
+      .flatMapErrorThrowing { throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again") }
       .flatMapThrowing { try LabCall(on: $0) }
   }
 
@@ -74,10 +74,10 @@ final class StudentLab {
   @discardableResult
   func start() -> EventLoopFuture<Void> {
     if jobCount > 0 { return lastJob }
-    if !startLimit.take() {
+    if !startLimit.tryConsume() {
       let failure = startFailure ?? "The lab keeps exiting, perhaps for lack of memory. " + Self.remedy
       startFailure = failure
-      return loop.makeFailedFuture(Refusal(503, failure))
+      return loop.makeFailedFuture(ClassRequestError(503, failure))
     }
     let lesson = presentLesson(self)
     return run { folder in
@@ -112,7 +112,7 @@ final class StudentLab {
   }
 
   private static let remedy: String = "Restarting the lesson gives a new one."
-  private static let diskRefusal: Refusal = Refusal(
+  private static let diskRefusal: ClassRequestError = ClassRequestError(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
   private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
@@ -138,18 +138,18 @@ final class StudentLab {
   }
 
   private func run(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
-    if isRemoved { return loop.makeFailedFuture(Refusal(403, "this student was removed from the class")) }
+    if isRemoved { return loop.makeFailedFuture(ClassRequestError(403, "this student was removed from the class")) }
     jobCount += 1
     lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
       .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
-        if jobCount > 0 { throw Refusal(503, "the lab is being replaced") }
+        if jobCount > 0 { throw ClassRequestError(503, "the lab is being replaced") }
         // The details contain this machine's paths, so they go only to the teacher's log.
-        ProcessFacts.log("\(folder.name): \(error)")
-        let cause = (error as? Refusal)?.description ?? "the class's log says why"
+        CurrentProcess.log("\(folder.name): \(error)")
+        let cause = (error as? ClassRequestError)?.description ?? "the class's log says why"
         let failure = "The lab cannot start: \(cause). " + Self.remedy
         startFailure = failure
-        throw Refusal(503, failure)
+        throw ClassRequestError(503, failure)
       }.nonisolated()
     return lastJob
   }

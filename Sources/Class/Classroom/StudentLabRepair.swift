@@ -48,7 +48,7 @@ struct StudentLabRepair {
 
   /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
   func notify(_ sentence: String) {
-    ProcessFacts.log("\(folder.name): \(sentence)")
+    CurrentProcess.log("\(folder.name): \(sentence)")
     var text = sentence
     if let resolved = realpath(folder.address, nil) {
       text = text.replacing(String(cString: resolved) + "/", with: "")
@@ -57,7 +57,7 @@ struct StudentLabRepair {
     text = text.replacing(folder.address + "/", with: "")
     let notice = text.hasPrefix("the ") ? "T" + text.dropFirst() : text
     do { try StudentResults.update(of: folder) { $0.add(notice: notice) } } catch {
-      ProcessFacts.log("\(folder.name): this could not be stored with the results: \(error)")
+      CurrentProcess.log("\(folder.name): this could not be stored with the results: \(error)")
     }
   }
 
@@ -69,7 +69,7 @@ struct StudentLabRepair {
     if readable.isEmpty { return }
     let usable = readable.filter { $0.plan.isConfined && $0.plan.name == folder.name }
     guard let chosen = usable.first(where: { fitsLesson($0.plan) }) ?? usable.first else {
-      throw Refusal(500, "its folder holds a lab that was not made for this student")
+      throw ClassRequestError(500, "its folder holds a lab that was not made for this student")
     }
     if !fitsLesson(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
       notify("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
@@ -77,7 +77,7 @@ struct StudentLabRepair {
     let bytes = try Files.read(chosen.path)
     for path in paths where (try? Files.read(path)) != bytes {
       try Files.write(bytes, to: path)
-      ProcessFacts.log("\(path) was damaged or missing, and has been restored from \(chosen.path).")
+      CurrentProcess.log("\(path) was damaged or missing, and has been restored from \(chosen.path).")
     }
   }
 

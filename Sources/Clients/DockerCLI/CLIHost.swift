@@ -44,12 +44,12 @@ public protocol CLIHost: AnyObject {
   /// The absolute path of the working directory.
   var workingDirectory: String { get }
   /// Returns a client for the engine at an address (`unix://…`, `tcp://…`); nil selects the default engine.
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient
   /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
   /// Throws if the credentials are invalid; does not connect yet.
   func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
-  ) throws(EngineUnreachable) -> any EngineClient
+  ) throws(EngineUnreachableError) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
   /// A host that cannot do both concurrently sends all of its input first.
   func relayTerminal(with stream: any EngineStream)
@@ -63,7 +63,7 @@ extension CLIHost {
   /// Returns a client without TLS, which a simulated network does not need.
   public func client(
     for host: String?, _ credentials: DockerCredentials, verifying: Bool
-  ) throws(EngineUnreachable) -> any EngineClient { try client(for: host) }
+  ) throws(EngineUnreachableError) -> any EngineClient { try client(for: host) }
 
   /// Writes the file in place, for hosts whose writes cannot fail halfway.
   public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { try writeFile(path, bytes) }

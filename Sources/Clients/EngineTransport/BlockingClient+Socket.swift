@@ -6,10 +6,10 @@ extension BlockingClient {
   /// Creates a client for the engine at a `DOCKER_HOST`, which waits in real time until ^C. It does not connect yet.
   package convenience init(
     host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
-  ) throws(EngineUnreachable) {
+  ) throws(EngineUnreachableError) {
     let endpoint = try SocketEndpoint(EngineAddress(host), credentials: credentials, verifying: verifying)
     let waiter = WallClockWaiter(observer: observer)
-    self.init(waiter) { request throws(EngineUnreachable) in try endpoint.open(request, waking: waiter.wakeup) }
+    self.init(waiter) { request throws(EngineUnreachableError) in try endpoint.open(request, waking: waiter.wakeup) }
   }
 }
 

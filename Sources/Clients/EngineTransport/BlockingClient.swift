@@ -3,7 +3,7 @@ import SimBase
 
 /// A blocking `EngineClient` built on non-blocking `EngineExchange`s.
 package final class BlockingClient: EngineClient {
-  package typealias Opener = (EngineRequest) throws(EngineUnreachable) -> any EngineExchange
+  package typealias Opener = (EngineRequest) throws(EngineUnreachableError) -> any EngineExchange
 
   private let waiter: any Waiter
   private let begin: Opener
@@ -14,18 +14,18 @@ package final class BlockingClient: EngineClient {
 
   package func sleep(_ duration: Duration) { waiter.sleep(duration) }
 
-  package func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse {
+  package func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
     try BlockingStream(begin(request), waiter).readWholeResponse()
   }
 
-  package func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>] {
-    let exchanges = requests.map { request in Result { () throws(EngineUnreachable) in try begin(request) } }
+  package func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>] {
+    let exchanges = requests.map { request in Result { () throws(EngineUnreachableError) in try begin(request) } }
     return exchanges.map { exchange in
-      Result { () throws(EngineUnreachable) in try BlockingStream(exchange.get(), waiter).readWholeResponse() }
+      Result { () throws(EngineUnreachableError) in try BlockingStream(exchange.get(), waiter).readWholeResponse() }
     }
   }
 
-  package func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
+  package func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream {
     try BlockingStream(begin(request), waiter)
   }
 }
@@ -36,19 +36,19 @@ private final class BlockingStream: EngineStream {
   private let waiter: any Waiter
 
   /// Waits for the response's status and headers.
-  init(_ exchange: any EngineExchange, _ waiter: any Waiter) throws(EngineUnreachable) {
+  init(_ exchange: any EngineExchange, _ waiter: any Waiter) throws(EngineUnreachableError) {
     _ = waiter.wait { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {
       defer { exchange.close() }
       try exchange.end?.get()
-      throw EngineUnreachable(reason: "context canceled")
+      throw EngineUnreachableError(reason: "context canceled")
     }
     (self.head, self.exchange, self.waiter) = (head, exchange, waiter)
   }
 
   deinit { exchange.close() }
 
-  func readWholeResponse() throws(EngineUnreachable) -> EngineResponse {
+  func readWholeResponse() throws(EngineUnreachableError) -> EngineResponse {
     var response = head
     while let more = read() { response.body += more }
     try exchange.end?.get()

@@ -25,7 +25,7 @@ package struct DockerContext {
   package static var currentName: String? { file("config.json")["currentContext"].string }
 
   private static var folder: String {
-    ProcessFacts.environment("DOCKER_CONFIG") ?? (ProcessFacts.environment("HOME") ?? "") + "/.docker"
+    CurrentProcess.environment("DOCKER_CONFIG") ?? (CurrentProcess.environment("HOME") ?? "") + "/.docker"
   }
 
   private static func file(_ name: String) -> JSON { (try? JSON.parse(Files.read(folder + "/" + name))) ?? .null }

@@ -9,8 +9,8 @@ package enum EngineAddress: Sendable, Equatable {
   case command([String])
 
   /// Parses a `DOCKER_HOST`: `unix:///run/x.sock`, `tcp://host:2375` or `ssh://user@host:22/path/to/socket`.
-  package init(_ text: String) throws(EngineUnreachable) {
-    let error = EngineUnreachable(reason: "unable to parse docker host `\(text)`")
+  package init(_ text: String) throws(EngineUnreachableError) {
+    let error = EngineUnreachableError(reason: "unable to parse docker host `\(text)`")
     guard let slashes = text.firstRange(of: "://") else { throw error }
     let (scheme, rest) = (text[..<slashes.lowerBound], text[slashes.upperBound...])
     if scheme == "unix" {

@@ -7,7 +7,7 @@ package protocol EngineExchange: AnyObject {
   /// Whether `takeBytes()` would return any bytes.
   var hasBytes: Bool { get }
   /// Success once the response is complete, failure if the connection broke, or nil while more may arrive.
-  var end: Result<Void, EngineUnreachable>? { get }
+  var end: Result<Void, EngineUnreachableError>? { get }
   /// Whether so many bytes are still unsent that a writer should wait.
   var isCongested: Bool { get }
 

@@ -30,7 +30,7 @@ package final class SocketEndpoint: @unchecked Sendable {
 
   /// Creates an endpoint. With credentials, TCP connections use TLS; without `verifying`, any server is accepted.
   package init(_ address: EngineAddress, credentials: DockerCredentials? = nil, verifying: Bool = true)
-    throws(EngineUnreachable)
+    throws(EngineUnreachableError)
   {
     self.address = address
     guard let credentials, case .tcp = address else {
@@ -38,21 +38,21 @@ package final class SocketEndpoint: @unchecked Sendable {
       return
     }
     do { tls = try TLSContext(.client(verifies: verifying), credentials) } catch {
-      throw EngineUnreachable(reason: error.reason)
+      throw EngineUnreachableError(reason: error.reason)
     }
   }
 
   deinit { idle?.channel.close(promise: nil) }
 
   /// Sends a request. `wakeup` is signalled whenever the exchange has changed.
-  package func open(_ request: EngineRequest, waking wakeup: BinarySemaphore) throws(EngineUnreachable)
+  package func open(_ request: EngineRequest, waking wakeup: BinarySemaphore) throws(EngineUnreachableError)
     -> any EngineExchange
   {
     let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }
     if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } })
       || request.headers.contains(where: { !$0.name.allSatisfy(\.isASCII) })
     {
-      throw EngineUnreachable(reason: "net/http: invalid header field value")
+      throw EngineUnreachableError(reason: "net/http: invalid header field value")
     }
     return SocketExchange(request, to: self, waking: wakeup)
   }
@@ -64,7 +64,7 @@ package final class SocketEndpoint: @unchecked Sendable {
     idle = connection
   }
 
-  func connect(then use: @escaping (Result<ClientConnection, EngineUnreachable>) -> Void) {
+  func connect(then use: @escaping (Result<ClientConnection, EngineUnreachableError>) -> Void) {
     dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing { try ClientConnection($0) }
       .whenComplete { [self] in use($0.mapError(unreachableError)) }
   }
@@ -84,7 +84,7 @@ package final class SocketEndpoint: @unchecked Sendable {
           return channel
         }
         connecting.flatMap(\.closeFuture).whenComplete { _ in
-          ChildProcess.end(child)
+          ChildProcess.killAndReap(child)
           close(errors)
         }
         return connecting
@@ -102,8 +102,8 @@ package final class SocketEndpoint: @unchecked Sendable {
     return handshake.futureResult.map { channel }
   }
 
-  private func unreachableError(_ error: any Error) -> EngineUnreachable {
-    if let error = error as? TLSError { return EngineUnreachable(reason: error.reason) }
+  private func unreachableError(_ error: any Error) -> EngineUnreachableError {
+    if let error = error as? TLSError { return EngineUnreachableError(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
     let words: String =
       switch cause {
@@ -113,7 +113,7 @@ package final class SocketEndpoint: @unchecked Sendable {
       case is ChannelError: "i/o timeout"
       default: "\(cause)"
       }
-    return EngineUnreachable(reason: "dial \(address.dialText): \(words)")
+    return EngineUnreachableError(reason: "dial \(address.dialText): \(words)")
   }
 }
 
@@ -132,8 +132,8 @@ private final class CommandErrorHandler: ChannelInboundHandler {
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(lastStandardErrorLine() ?? error) }
 
-  private func lastStandardErrorLine() -> EngineUnreachable? {
+  private func lastStandardErrorLine() -> EngineUnreachableError? {
     let text = String(decoding: (try? Files.readSome(errors)) ?? [], as: UTF8.self)
-    return text.split(whereSeparator: \.isNewline).last.map { EngineUnreachable(reason: String($0)) }
+    return text.split(whereSeparator: \.isNewline).last.map { EngineUnreachableError(reason: String($0)) }
   }
 }

@@ -10,7 +10,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   private struct State {
     var head: EngineResponse?
     var bytes: [UInt8] = []
-    var end: Result<Void, EngineUnreachable>?
+    var end: Result<Void, EngineUnreachableError>?
     var unsent: Int = 0
   }
 
@@ -35,7 +35,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
 
   var head: EngineResponse? { state.withLockedValue { $0.head } }
   var hasBytes: Bool { state.withLockedValue { !$0.bytes.isEmpty } }
-  var end: Result<Void, EngineUnreachable>? { state.withLockedValue { $0.end } }
+  var end: Result<Void, EngineUnreachableError>? { state.withLockedValue { $0.end } }
   var isCongested: Bool { state.withLockedValue { $0.unsent > Self.window } }
 
   func takeBytes() -> [UInt8] {
@@ -58,7 +58,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   }
 
   func close() {
-    updateStateAndWake { $0.end = $0.end ?? .failure(EngineUnreachable(reason: "context canceled")) }
+    updateStateAndWake { $0.end = $0.end ?? .failure(EngineUnreachableError(reason: "context canceled")) }
     onChannel { $0.close(promise: nil) }
   }
 
@@ -102,7 +102,7 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
     if isFull { _ = connection?.channel.setOption(.autoRead, value: false) }
   }
 
-  func finish(_ result: Result<Void, EngineUnreachable>, keepingConnection: Bool = false) {
+  func finish(_ result: Result<Void, EngineUnreachableError>, keepingConnection: Bool = false) {
     if let connection = connection.take() {
       connection.exchange = nil
       _ = connection.channel.setOption(.autoRead, value: true)
@@ -130,7 +130,7 @@ final class ClientConnection: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) { exchange?.receive(unwrapInboundIn(data)) }
   func channelInactive(context: ChannelHandlerContext) { end("EOF") }
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    end((error as? TLSError)?.reason ?? (error as? EngineUnreachable)?.reason ?? "EOF")
+    end((error as? TLSError)?.reason ?? (error as? EngineUnreachableError)?.reason ?? "EOF")
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
@@ -138,7 +138,7 @@ final class ClientConnection: ChannelInboundHandler {
   }
 
   private func end(_ reason: String) {
-    exchange?.finish(http.isHijacked ? .success(()) : .failure(EngineUnreachable(reason: reason)))
+    exchange?.finish(http.isHijacked ? .success(()) : .failure(EngineUnreachableError(reason: reason)))
     channel.close(promise: nil)
   }
 }

@@ -120,9 +120,9 @@ final class ReplayingCLIHost: CLIHost {
 
   private func absolute(_ path: String) -> String { FileTree.absolute(path, from: command.directory) }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
-      throw EngineUnreachable(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
+      throw EngineUnreachableError(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
     }
     return ReplayingClient(self)
   }
@@ -137,18 +137,18 @@ private final class ReplayingClient: EngineClient {
 
   init(_ host: ReplayingCLIHost) { self.host = host }
 
-  func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse {
+  func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
     let socket = host.nextSocket()
     guard case .response(let response?)? = host.awaitReply(.answer(request, socket)) else {
-      throw EngineUnreachable(reason: ReplayingClient.unreachableReason)
+      throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
     }
     return response
   }
 
-  func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream {
+  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream {
     let socket = host.nextSocket()
     guard case .response(let head?)? = host.awaitReply(.head(request, socket)) else {
-      throw EngineUnreachable(reason: ReplayingClient.unreachableReason)
+      throw EngineUnreachableError(reason: ReplayingClient.unreachableReason)
     }
     return ReplayingStream(host, socket, head)
   }

@@ -22,7 +22,7 @@ package protocol ClusterBackend: SchedulerClock {
   var failure: LabError? { get }
 
   /// Starts an Engine API request to a node's or the laptop's engine.
-  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachable) -> any EngineExchange
+  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply
   /// Returns whether the command runs inside the cluster, through `ControlCommand.tool`.

@@ -60,11 +60,11 @@ public struct TarArchive: Sendable {
     bytes.reserveCapacity(items.reduce(1_024) { $0 + 1_024 + $1.size })
     for item in items {
       let name = item.path + (item.isDirectory ? "/" : "")
-      bytes += long(name, "L")
+      bytes += longNameEntry(name, "L")
       switch item.kind {
       case .directory: bytes += header(name, "5", item, size: 0)
-      case .link(let target): bytes += long(target, "K") + header(name, "2", item, size: 0, target: target)
-      case .hardLink(let target): bytes += long(target, "K") + header(name, "1", item, size: 0, target: target)
+      case .link(let target): bytes += longNameEntry(target, "K") + header(name, "2", item, size: 0, target: target)
+      case .hardLink(let target): bytes += longNameEntry(target, "K") + header(name, "1", item, size: 0, target: target)
       case .file(let content):
         bytes += header(name, "0", item, size: content.count)
         bytes += content
@@ -76,7 +76,7 @@ public struct TarArchive: Sendable {
   }
 
   /// Encodes a GNU long-name entry if the name does not fit in a header.
-  private func long(_ name: String, _ kind: Unicode.Scalar) -> [UInt8] {
+  private func longNameEntry(_ name: String, _ kind: Unicode.Scalar) -> [UInt8] {
     if name.utf8.count <= 100 { return [] }
     let item = Item(path: "", kind: .directory, mode: 0)
     let content = Array(name.utf8) + [0]
@@ -208,7 +208,7 @@ public struct TarArchive: Sendable {
   private static func item(
     _ records: Records, _ kind: Unicode.Scalar, _ block: [UInt8], _ content: [UInt8]
   ) -> Item? {
-    let path = normal(records.path ?? name(of: block))
+    let path = normalizedPath(records.path ?? name(of: block))
     let target = records.target ?? text(block[157..<257])
     let mode = UInt16(truncatingIfNeeded: number(block[100..<108]) ?? 0o644) & 0o7777
     var item = Item(path: path, kind: .directory, mode: mode, seconds: number(block[136..<148]) ?? 0)
@@ -216,7 +216,7 @@ public struct TarArchive: Sendable {
     item.group = records.group ?? owner(block[116..<124])
     switch kind {
     case "0", "7", "\0": item.kind = .file(content)
-    case "1": item.kind = .hardLink(normal(target))
+    case "1": item.kind = .hardLink(normalizedPath(target))
     case "2": item.kind = .link(target)
     case "5": break
     default: return nil
@@ -225,7 +225,7 @@ public struct TarArchive: Sendable {
   }
 
   /// Returns the path from the archive's root with `.` and `..` resolved. It cannot escape the root.
-  private static func normal(_ name: String) -> String {
+  private static func normalizedPath(_ name: String) -> String {
     var parts: [Substring] = []
     for part in name.split(separator: "/") where part != "." {
       if part == ".." { _ = parts.popLast() } else { parts.append(part) }

@@ -59,8 +59,8 @@ public struct CertificateDraft {
     // Certificate Sign, CRL Sign.
     let usage = DER.bitString([0x06], unusedBits: 1)
     return [
-      DER.sequence(DER.keyUsage, DER.yes, DER.octets(usage)),
-      DER.sequence(DER.basicConstraints, DER.yes, DER.octets(DER.sequence(DER.yes))),
+      DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octets(usage)),
+      DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octets(DER.sequence(DER.booleanTrue))),
       DER.sequence(DER.subjectKeyIdentifier, DER.octets(DER.octets(keyIdentifier(publicKey)))),
     ]
   }

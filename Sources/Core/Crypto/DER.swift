@@ -36,7 +36,7 @@ public enum DER {
   /// Encodes an OCTET STRING.
   public static func octets(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
   /// The encoding of the BOOLEAN true.
-  public static let yes: [UInt8] = [0x01, 1, 0xFF]
+  public static let booleanTrue: [UInt8] = [0x01, 1, 0xFF]
   /// Encodes a BIT STRING whose last `unusedBits` bits are padding.
   public static func bitString(_ bytes: [UInt8], unusedBits: UInt8 = 0) -> [UInt8] {
     tagged(0x03, [unusedBits] + bytes)

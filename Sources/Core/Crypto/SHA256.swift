@@ -21,7 +21,7 @@ public struct SHA256: Sendable {
 
   /// Adds bytes to the hash.
   public mutating func update(_ bytes: some Sequence<UInt8>) {
-    if bytes.withContiguousStorageIfAvailable({ take($0) }) == nil { Array(bytes).withUnsafeBufferPointer { take($0) } }
+    if bytes.withContiguousStorageIfAvailable({ absorb($0) }) == nil { Array(bytes).withUnsafeBufferPointer { absorb($0) } }
   }
 
   /// The 32 bytes of the digest.
@@ -54,7 +54,7 @@ public struct SHA256: Sendable {
   public static func hex(_ text: String) -> String { hexText(digest(text.utf8)) }
 
   /// Compresses all whole blocks and buffers the remainder.
-  private mutating func take(_ bytes: UnsafeBufferPointer<UInt8>) {
+  private mutating func absorb(_ bytes: UnsafeBufferPointer<UInt8>) {
     length += UInt64(bytes.count)
     var bytes = bytes[...]
     if !rest.isEmpty {

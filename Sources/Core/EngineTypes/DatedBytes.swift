@@ -23,7 +23,7 @@ public struct DatedBytes: Sendable, Equatable {
     case quotedGo
   }
 
-  private struct Hole: Sendable, Equatable {
+  private struct DatePlaceholder: Sendable, Equatable {
     var offset: Int
     var instant: Instant
     var form: Form
@@ -31,7 +31,7 @@ public struct DatedBytes: Sendable, Equatable {
 
   /// The bytes without the dates.
   public private(set) var bytes: [UInt8] = []
-  private var holes: [Hole] = []
+  private var holes: [DatePlaceholder] = []
 
   public init() {}
   /// Bytes without dates.
@@ -45,12 +45,12 @@ public struct DatedBytes: Sendable, Equatable {
   public mutating func append(_ byte: UInt8) { bytes.append(byte) }
   /// Adds a date.
   public mutating func append(_ instant: Instant, as form: Form) {
-    holes.append(Hole(offset: bytes.count, instant: instant, form: form))
+    holes.append(DatePlaceholder(offset: bytes.count, instant: instant, form: form))
   }
   /// Adds bytes with their dates.
   public mutating func append(_ other: DatedBytes) {
     for hole in other.holes {
-      holes.append(Hole(offset: hole.offset + bytes.count, instant: hole.instant, form: hole.form))
+      holes.append(DatePlaceholder(offset: hole.offset + bytes.count, instant: hole.instant, form: hole.form))
     }
     bytes.append(contentsOf: other.bytes)
   }

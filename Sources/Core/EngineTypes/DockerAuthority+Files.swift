@@ -17,7 +17,7 @@ extension DockerAuthority {
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
   public func files(names: [String], addresses: [IPv4Address]) -> [File] {
-    let all = DockerAuthority.alternatives(names, addresses)
+    let all = DockerAuthority.subjectAlternativeNames(names, addresses)
     let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
     let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
     return authority

@@ -68,14 +68,14 @@ public struct DockerAuthority: Sendable, Equatable {
   }
 
   /// Returns the server's subject alternative names.
-  static func alternatives(
+  static func subjectAlternativeNames(
     _ names: [String], _ addresses: [IPv4Address]
   ) -> (names: [String], addresses: [IPv4Address]) {
     (Set(names + ["docker", "localhost"]).sorted(), Set(addresses + [IPv4Address(127, 0, 0, 1)]).sorted())
   }
 
   private static func serverExtension(_ names: [String], _ addresses: [IPv4Address]) -> [UInt8] {
-    let (names, addresses) = alternatives(names, addresses)
+    let (names, addresses) = subjectAlternativeNames(names, addresses)
     let all = names.map { DER.tagged(0x82, Array($0.utf8)) } + addresses.map { DER.tagged(0x87, $0.octets) }
     return DER.sequence(DER.subjectAlternativeName, DER.octets(DER.sequence(all.flatMap { $0 })))
   }

@@ -62,7 +62,7 @@ public struct EngineResponse: Sendable, Equatable {
 }
 
 /// A failure to connect to an engine.
-public struct EngineUnreachable: Error, Sendable, Equatable {
+public struct EngineUnreachableError: Error, Sendable, Equatable {
   /// The message as Go's dialer words it: `dial unix /run/x.sock: connect: no such file or directory`.
   public var reason: String
 
@@ -73,11 +73,11 @@ public struct EngineUnreachable: Error, Sendable, Equatable {
 /// socket, it blocks.
 public protocol EngineClient: AnyObject {
   /// Sends a request and waits for the whole answer.
-  func send(_ request: EngineRequest) throws(EngineUnreachable) -> EngineResponse
+  func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse
   /// Sends a request whose answer is a stream: events, logs, and connections that are hijacked (exec, attach).
-  func open(_ request: EngineRequest) throws(EngineUnreachable) -> any EngineStream
+  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream
   /// Sends requests that need not wait for each other, and waits for all answers; they come in the requests' order.
-  func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>]
+  func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>]
   /// Sleeps. In process, this advances virtual time.
   func sleep(_ duration: Duration)
   /// The current time on the engine's clock, used to compute ages.
@@ -86,9 +86,9 @@ public protocol EngineClient: AnyObject {
 
 extension EngineClient {
   /// Sends the requests sequentially. This default is correct but not concurrent.
-  public func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachable>] {
+  public func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>] {
     requests.map { request in
-      do throws(EngineUnreachable) { return .success(try send(request)) } catch { return .failure(error) }
+      do throws(EngineUnreachableError) { return .success(try send(request)) } catch { return .failure(error) }
     }
   }
 }

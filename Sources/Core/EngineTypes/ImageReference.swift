@@ -14,7 +14,7 @@ public struct ImageReference: Hashable, Sendable {
   public var digest: String?
 
   /// A failure to parse an image reference.
-  public enum Refusal: Error, Hashable, Sendable {
+  public enum ParseError: Error, Hashable, Sendable {
     /// The reference has invalid syntax.
     case malformed
     /// The repository name contains upper-case letters.
@@ -33,7 +33,7 @@ public struct ImageReference: Hashable, Sendable {
   }
 
   /// Parses and normalizes a reference.
-  public init(_ text: String) throws(Refusal) {
+  public init(_ text: String) throws(ParseError) {
     if text.utf8.count == 64, text.utf8.allSatisfy({ 48...57 ~= $0 || 97...102 ~= $0 }) { throw .identifier(text) }
     var rest = text[...]
     if let at = rest.firstIndex(of: "@") {

@@ -26,7 +26,7 @@ extension JSON {
   public static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSON {
     var parser = JSONParser(bytes: bytes)
     let value = try parser.value()
-    parser.skipBlanks()
+    parser.skipWhitespace()
     if !parser.isAtEnd { throw .trailing }
     return value
   }
@@ -39,7 +39,7 @@ extension JSON {
     var parser = JSONParser(bytes: bytes)
     var values: [JSON] = []
     while true {
-      parser.skipBlanks()
+      parser.skipWhitespace()
       guard !parser.isAtEnd, let value = try? parser.value() else { return values }
       values.append(value)
     }
@@ -56,12 +56,12 @@ private struct JSONParser {
 
   var isAtEnd: Bool { offset >= bytes.count }
 
-  mutating func skipBlanks() {
+  mutating func skipWhitespace() {
     while offset < bytes.count, [0x20, 0x09, 0x0A, 0x0D].contains(bytes[offset]) { offset += 1 }
   }
 
   mutating func value() throws(JSONError) -> JSON {
-    skipBlanks()
+    skipWhitespace()
     guard offset < bytes.count else { throw .unexpectedEnd }
     depth += 1
     defer { depth -= 1 }
@@ -69,10 +69,10 @@ private struct JSONParser {
     switch bytes[offset] {
     case UInt8(ascii: "{"): return try object()
     case UInt8(ascii: "["): return try list()
-    case UInt8(ascii: "\""): return .string(try text())
-    case UInt8(ascii: "t"): return try word("true", .bool(true))
-    case UInt8(ascii: "f"): return try word("false", .bool(false))
-    case UInt8(ascii: "n"): return try word("null", .null)
+    case UInt8(ascii: "\""): return .string(try parseString())
+    case UInt8(ascii: "t"): return try parseLiteral("true", .bool(true))
+    case UInt8(ascii: "f"): return try parseLiteral("false", .bool(false))
+    case UInt8(ascii: "n"): return try parseLiteral("null", .null)
     case UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return try number()
     default: throw .invalidCharacter(character, context: "looking for beginning of value")
     }
@@ -84,7 +84,7 @@ private struct JSONParser {
     return String(rest.unicodeScalars.first.map { String($0) }?.goQuoted.dropFirst().dropLast() ?? "")
   }
 
-  private mutating func word(_ word: String, _ value: JSON) throws(JSONError) -> JSON {
+  private mutating func parseLiteral(_ word: String, _ value: JSON) throws(JSONError) -> JSON {
     for byte in word.utf8 {
       guard offset < bytes.count else { throw .unexpectedEnd }
       if bytes[offset] != byte {
@@ -99,46 +99,46 @@ private struct JSONParser {
   private mutating func object() throws(JSONError) -> JSON {
     offset += 1
     var fields: [JSON.Field] = []
-    skipBlanks()
+    skipWhitespace()
     if offset < bytes.count, bytes[offset] == UInt8(ascii: "}") {
       offset += 1
       return .object([])
     }
     while true {
-      skipBlanks()
+      skipWhitespace()
       guard offset < bytes.count else { throw .unexpectedEnd }
       guard bytes[offset] == UInt8(ascii: "\"") else {
         throw .invalidCharacter(character, context: "looking for beginning of object key string")
       }
-      let key = try text()
-      skipBlanks()
+      let key = try parseString()
+      skipWhitespace()
       guard offset < bytes.count else { throw .unexpectedEnd }
       guard bytes[offset] == UInt8(ascii: ":") else {
         throw .invalidCharacter(character, context: "after object key")
       }
       offset += 1
       fields.append(JSON.Field(key, try value()))
-      if try !more(closing: UInt8(ascii: "}"), context: "after object key:value pair") { return .object(fields) }
+      if try !consumeSeparator(closing: UInt8(ascii: "}"), context: "after object key:value pair") { return .object(fields) }
     }
   }
 
   private mutating func list() throws(JSONError) -> JSON {
     offset += 1
     var elements: [JSON] = []
-    skipBlanks()
+    skipWhitespace()
     if offset < bytes.count, bytes[offset] == UInt8(ascii: "]") {
       offset += 1
       return .array([])
     }
     while true {
       elements.append(try value())
-      if try !more(closing: UInt8(ascii: "]"), context: "after array element") { return .array(elements) }
+      if try !consumeSeparator(closing: UInt8(ascii: "]"), context: "after array element") { return .array(elements) }
     }
   }
 
   /// Steps over a comma (true) or the closing bracket (false).
-  private mutating func more(closing: UInt8, context: String) throws(JSONError) -> Bool {
-    skipBlanks()
+  private mutating func consumeSeparator(closing: UInt8, context: String) throws(JSONError) -> Bool {
+    skipWhitespace()
     guard offset < bytes.count else { throw .unexpectedEnd }
     defer { offset += 1 }
     if bytes[offset] == UInt8(ascii: ",") { return true }
@@ -156,7 +156,7 @@ private struct JSONParser {
     throw .invalidCharacter(character, context: "in numeric literal")
   }
 
-  private mutating func text() throws(JSONError) -> String {
+  private mutating func parseString() throws(JSONError) -> String {
     offset += 1
     var raw: [UInt8] = []
     // Most strings have no escapes, so they are decoded without an extra copy.

@@ -11,7 +11,7 @@ extension GoValue {
   }
 
   /// Whether the Go type has its own `String` method.
-  private var hasOwnText: Bool {
+  private var hasStringMethod: Bool {
     switch self {
     case .time, .duration, .fileMode: true
     default: false
@@ -45,7 +45,7 @@ extension GoValue {
         + zip(type.fields, values).map { (named ? $0.name + ":" : "") + $1.text(named: named) }.joined(separator: " ")
         + "}"
     // Times and durations use their `String` method even through a pointer.
-    case .pointer(_, let target?) where target.hasOwnText: target.text(named: named)
+    case .pointer(_, let target?) where target.hasStringMethod: target.text(named: named)
     // Go prints an address that varies between runs; a fixed one is printed instead.
     case .pointer(_, let target): target == nil ? "<nil>" : "0xc000010000"
     case .named(_, let value): value.text(named: named)

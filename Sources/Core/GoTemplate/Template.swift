@@ -63,7 +63,7 @@ private struct TemplateRun {
     depth += 1
     defer { depth -= 1 }
     if depth > InputLimits.nesting { throw error("exceeded maximum template depth (\(InputLimits.nesting))") }
-    try spend(1 + nodes.count)
+    try countSteps(1 + nodes.count)
     for node in nodes {
       try checkSize(of: output)
       switch node {
@@ -119,7 +119,7 @@ private struct TemplateRun {
     (name, variables) = outer
   }
 
-  private mutating func spend(_ more: Int) throws(TemplateError) {
+  private mutating func countSteps(_ more: Int) throws(TemplateError) {
     steps = steps.saturatingAdd(more)
     if steps > InputLimits.templateSteps {
       throw error("takes more than the limit of \(InputLimits.templateSteps) steps")
@@ -144,7 +144,7 @@ private struct TemplateRun {
     case .map(_, let entries): items = entries?.map { (.string($0.key), $0.value) } ?? []
     case .bytes(let bytes): items = bytes.enumerated().map { (.int(Int64($0)), .uint(UInt64($1))) }
     case .int(let count):
-      try spend(Int(clamping: max(0, count)))
+      try countSteps(Int(clamping: max(0, count)))
       items = (0..<max(0, count)).map { (.int($0), .int($0)) }
     case .none: break
     default: throw error("range can't iterate over \(value.printed)")
@@ -198,7 +198,7 @@ private struct TemplateRun {
       return try call(name, command, dot: dot, final: final)
     case .field(let names, _):
       place = (first.text, first.offset)
-      return try follow(names, from: dot, command, dot: dot, final: final)
+      return try evaluateFieldChain(names, from: dot, command, dot: dot, final: final)
     case .variable(let names, _):
       place = (first.text, first.offset)
       let value = variables.last { $0.name == names[0] }?.value ?? .none
@@ -206,7 +206,7 @@ private struct TemplateRun {
         if hasArguments { throw error("can't give argument to non-function \(first.text)") }
         return value
       }
-      return try follow(Array(names.dropFirst()), from: value, command, dot: dot, final: final)
+      return try evaluateFieldChain(Array(names.dropFirst()), from: value, command, dot: dot, final: final)
     case .nested(let pipeline, let fields, _):
       if fields.isEmpty {
         if hasArguments { throw error("can't give argument to non-function \(first.text)") }
@@ -214,7 +214,7 @@ private struct TemplateRun {
       }
       place = (first.text, first.offset)
       let value = try evaluate(pipeline, dot: dot) ?? .none
-      return try follow(fields, from: value, command, dot: dot, final: final)
+      return try evaluateFieldChain(fields, from: value, command, dot: dot, final: final)
     case .dot, .null, .constant:
       place = (first.text, first.offset)
       if hasArguments { throw error("can't give argument to non-function \(first.text)") }
@@ -231,7 +231,7 @@ private struct TemplateRun {
     var arguments: [GoValue] = []
     for word in command.words.dropFirst() { arguments.append(try evaluate(word, dot: dot)) }
     if let final { arguments.append(final) }
-    do throws(TemplateTrouble) {
+    do throws(TemplateFunctionError) {
       let call = TemplateCall(name, arguments, words: command.words.dropFirst().map(\.text))
       if TemplateBuiltins.names.contains(name) { return try TemplateBuiltins.result(of: call) }
       return try functions.result(of: call)
@@ -251,7 +251,7 @@ private struct TemplateRun {
   }
 
   private mutating func shortCircuit(
-    _ name: String, _ words: ArraySlice<TemplateNode.Word>, dot: GoValue, final: GoValue?
+    _ name: String, _ words: ArraySlice<TemplateNode.Operand>, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
     if words.isEmpty, final == nil { throw error("wrong number of args for \(name): want at least 1 got 0") }
     var result = GoValue.none
@@ -263,7 +263,7 @@ private struct TemplateRun {
   }
 
   /// An argument's value.
-  private mutating func evaluate(_ word: TemplateNode.Word, dot: GoValue) throws(TemplateError) -> GoValue {
+  private mutating func evaluate(_ word: TemplateNode.Operand, dot: GoValue) throws(TemplateError) -> GoValue {
     place = (word.text, word.offset)
     switch word {
     case .dot: return dot
@@ -277,7 +277,7 @@ private struct TemplateRun {
   }
 
   /// Follows a chain of names; the last may be given arguments.
-  private mutating func follow(
+  private mutating func evaluateFieldChain(
     _ names: [String], from start: GoValue, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
     var value = start

@@ -9,16 +9,16 @@ enum TemplateBuiltins {
     "html", "js", "urlquery", "call",
   ]
 
-  static func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
+  static func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     switch call.name {
     case "print": return .string(spaced(arguments))
     case "println": return .string(arguments.map(\.printed).joined(separator: " ") + "\n")
     case "printf":
-      guard let format = arguments.first?.string else { throw call.count(atLeast: 1) }
+      guard let format = arguments.first?.string else { throw call.argumentCountError(atLeast: 1) }
       return .string(goFormat(format, Array(arguments.dropFirst())))
-    case "not": return .bool(!(try call.one()).isTrue)
-    case "len": return .int(Int64(try length(try call.one())))
+    case "not": return .bool(!(try call.singleArgument()).isTrue)
+    case "len": return .int(Int64(try length(try call.singleArgument())))
     case "index": return try index(call)
     case "slice": return try slice(call)
     case "eq", "ne", "lt", "le", "gt", "ge": return try compare(call)
@@ -26,61 +26,61 @@ enum TemplateBuiltins {
     case "js": return .string(spaced(arguments).replacing("\\", with: "\\\\").replacing("'", with: "\\'"))
     case "urlquery": return .string(queryEscaped(spaced(arguments)))
     default:
-      guard let value = call.arguments.first else { throw call.count(atLeast: 1) }
+      guard let value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
       let word = call.words.first ?? ""
-      throw TemplateTrouble(message: "non-function \(word) of type \(value.typeName)")
+      throw TemplateFunctionError(message: "non-function \(word) of type \(value.typeName)")
     }
   }
 
-  private static func length(_ value: GoValue) throws(TemplateTrouble) -> Int {
+  private static func length(_ value: GoValue) throws(TemplateFunctionError) -> Int {
     switch value.target?.plain ?? .none {
     case .string(let text): return text.utf8.count
     case .bytes(let bytes): return bytes.count
     case .slice(_, let elements): return elements?.count ?? 0
     case .map(_, let entries): return entries?.count ?? 0
-    case .none: throw TemplateTrouble(message: "len of nil pointer")
-    default: throw TemplateTrouble(message: "len of type \(value.typeName)")
+    case .none: throw TemplateFunctionError(message: "len of nil pointer")
+    default: throw TemplateFunctionError(message: "len of type \(value.typeName)")
     }
   }
 
-  private static func index(_ call: TemplateCall) throws(TemplateTrouble) -> GoValue {
-    guard var value = call.arguments.first else { throw call.count(atLeast: 1) }
+  private static func index(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+    guard var value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
     for key in call.arguments.dropFirst() {
       switch value.target?.plain ?? .none {
       case .map(let element, let entries):
         guard case .string(let key) = key else {
-          throw TemplateTrouble(message: "value has type \(key.typeName); should be string")
+          throw TemplateFunctionError(message: "value has type \(key.typeName); should be string")
         }
         value = entries?[key] ?? element.zero
       case .slice(_, let elements):
         value = try at(key, of: elements ?? [])
       case .bytes(let bytes): value = try at(key, of: bytes.map { .uint(UInt64($0)) })
       case .string(let text): value = try at(key, of: text.utf8.map { .uint(UInt64($0)) })
-      case .none: throw TemplateTrouble(message: "index of untyped nil")
-      default: throw TemplateTrouble(message: "can't index item of type \(value.typeName)")
+      case .none: throw TemplateFunctionError(message: "index of untyped nil")
+      default: throw TemplateFunctionError(message: "can't index item of type \(value.typeName)")
       }
     }
     return value
   }
 
-  private static func at(_ key: GoValue, of elements: [GoValue]) throws(TemplateTrouble) -> GoValue {
+  private static func at(_ key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
     guard let place = key.integer else {
-      throw TemplateTrouble(message: "cannot index slice/array with type \(key.typeName)")
+      throw TemplateFunctionError(message: "cannot index slice/array with type \(key.typeName)")
     }
-    guard place >= 0, place < elements.count else { throw TemplateTrouble(message: "index out of range: \(place)") }
+    guard place >= 0, place < elements.count else { throw TemplateFunctionError(message: "index out of range: \(place)") }
     return elements[Int(place)]
   }
 
-  private static func slice(_ call: TemplateCall) throws(TemplateTrouble) -> GoValue {
-    guard let value = call.arguments.first else { throw call.count(atLeast: 1) }
+  private static func slice(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+    guard let value = call.arguments.first else { throw call.argumentCountError(atLeast: 1) }
     let bounds = call.arguments.dropFirst().compactMap(\.integer).map(Int.init)
-    func cut(_ size: Int) throws(TemplateTrouble) -> Range<Int> {
+    func cut(_ size: Int) throws(TemplateFunctionError) -> Range<Int> {
       let from = bounds.first ?? 0
       let to = bounds.count > 1 ? bounds[1] : size
       if let bad = bounds.first(where: { $0 < 0 || $0 > size }) {
-        throw TemplateTrouble(message: "index out of range: \(bad)")
+        throw TemplateFunctionError(message: "index out of range: \(bad)")
       }
-      if from > to { throw TemplateTrouble(message: "invalid slice index: \(from) > \(to)") }
+      if from > to { throw TemplateFunctionError(message: "invalid slice index: \(from) > \(to)") }
       return from..<to
     }
     switch value.plain {
@@ -89,15 +89,15 @@ enum TemplateBuiltins {
       return .string(String(decoding: bytes[try cut(bytes.count)], as: UTF8.self))
     case .slice(let type, let elements):
       return .slice(type, Array((elements ?? [])[try cut(elements?.count ?? 0)]))
-    default: throw TemplateTrouble(message: "can't slice item of type \(value.typeName)")
+    default: throw TemplateFunctionError(message: "can't slice item of type \(value.typeName)")
     }
   }
 
-  private static func compare(_ call: TemplateCall) throws(TemplateTrouble) -> GoValue {
+  private static func compare(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     guard arguments.count >= 2 else {
-      if arguments.count == 1 && call.name == "eq" { throw TemplateTrouble(message: "missing argument for comparison") }
-      throw call.count(atLeast: 2)
+      if arguments.count == 1 && call.name == "eq" { throw TemplateFunctionError(message: "missing argument for comparison") }
+      throw call.argumentCountError(atLeast: 2)
     }
     let first = arguments[0]
     switch call.name {
@@ -116,7 +116,7 @@ enum TemplateBuiltins {
     }
   }
 
-  private static func equal(_ a: GoValue, _ b: GoValue) throws(TemplateTrouble) -> Bool {
+  private static func equal(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
     switch (a.plain, b.plain) {
     case (.none, .none), (.none, .pointer(_, nil)), (.pointer(_, nil), .none): return true
     case (.none, _), (_, .none): return false
@@ -125,17 +125,17 @@ enum TemplateBuiltins {
     case (.float(let a), .float(let b)): return a == b
     default:
       if let a = a.integer, let b = b.integer { return a == b }
-      throw TemplateTrouble(message: "incompatible types for comparison")
+      throw TemplateFunctionError(message: "incompatible types for comparison")
     }
   }
 
-  private static func less(_ a: GoValue, _ b: GoValue) throws(TemplateTrouble) -> Bool {
+  private static func less(_ a: GoValue, _ b: GoValue) throws(TemplateFunctionError) -> Bool {
     switch (a.plain, b.plain) {
     case (.string(let a), .string(let b)): return a < b
     case (.float(let a), .float(let b)): return a < b
     default:
       if let a = a.integer, let b = b.integer { return a < b }
-      throw TemplateTrouble(message: "incompatible types for comparison")
+      throw TemplateFunctionError(message: "incompatible types for comparison")
     }
   }
 }

@@ -4,11 +4,11 @@ import SimBase
 public protocol TemplateFunctions: Sendable {
   var names: [String] { get }
   /// Calls one of the functions and returns its result.
-  func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue
+  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue
 }
 
 /// An error from calling a template function.
-public struct TemplateTrouble: Error {
+public struct TemplateFunctionError: Error {
   /// The error message as Go words it.
   public var message: String
   /// Whether the function ran and failed; otherwise its arguments did not fit it.
@@ -44,36 +44,36 @@ public struct TemplateCall: Sendable {
   }
 
   /// The only argument.
-  public func one() throws(TemplateTrouble) -> GoValue { try exactly(1)[0] }
+  public func singleArgument() throws(TemplateFunctionError) -> GoValue { try exactly(1)[0] }
 
   /// Returns the arguments, or throws unless there are exactly `n`.
-  public func exactly(_ n: Int) throws(TemplateTrouble) -> [GoValue] {
+  public func exactly(_ n: Int) throws(TemplateFunctionError) -> [GoValue] {
     if arguments.count == n { return arguments }
-    throw TemplateTrouble(
+    throw TemplateFunctionError(
       message: "wrong number of args for \(name): want \(n) got \(arguments.count)", isCallError: false)
   }
 
   /// Returns the error for too few arguments.
-  public func count(atLeast n: Int) -> TemplateTrouble {
-    TemplateTrouble(
+  public func argumentCountError(atLeast n: Int) -> TemplateFunctionError {
+    TemplateFunctionError(
       message: "wrong number of args for \(name): want at least \(n) got \(arguments.count)", isCallError: false)
   }
 
   /// Returns the error for an argument of the wrong type.
-  public func wrongType(_ wanted: String, at place: Int) -> TemplateTrouble {
-    TemplateTrouble(
+  public func wrongType(_ wanted: String, at place: Int) -> TemplateFunctionError {
+    TemplateFunctionError(
       message: "wrong type for value; expected \(wanted); got \(arguments[place].typeName)", isCallError: false,
       argument: place, wanted: wanted == "int" ? "integer" : wanted)
   }
 
   /// Returns a string argument, or throws if it has another type.
-  public func text(_ place: Int = 0) throws(TemplateTrouble) -> String {
+  public func text(_ place: Int = 0) throws(TemplateFunctionError) -> String {
     guard case .string(let text) = arguments[place] else { throw wrongType("string", at: place) }
     return text
   }
 
   /// Returns an integer argument, clamped to zero or more. Throws if it has another type.
-  public func whole(_ place: Int) throws(TemplateTrouble) -> Int {
+  public func nonNegativeInteger(_ place: Int) throws(TemplateFunctionError) -> Int {
     guard case .int(let number) = arguments[place] else { throw wrongType("int", at: place) }
     return Int(max(0, number))
   }

@@ -53,7 +53,7 @@ struct TemplateLexer: Sendable {
     if hasFailed { return TemplateToken(kind: .end, text: "", offset: offset) }
     while true {
       start = offset
-      if let token = isInAction ? insideAction() : outside() { return token }
+      if let token = isInAction ? insideAction() : scanText() { return token }
     }
   }
 
@@ -63,7 +63,7 @@ struct TemplateLexer: Sendable {
   // MARK: Text
 
   /// Scans text or an action's opening delimiter; nil if there is no token, as when trimming leaves the text empty.
-  private mutating func outside() -> TemplateToken? {
+  private mutating func scanText() -> TemplateToken? {
     guard !starts("{{") else { return opening() }
     while offset < bytes.count, !starts("{{") { offset += 1 }
     if offset >= bytes.count, start == offset { return emit(.end) }

@@ -28,13 +28,13 @@ indirect enum TemplateNode: Sendable {
 
   /// A function or operand, followed by its arguments.
   struct Command: Sendable {
-    var words: [Word]
+    var words: [Operand]
     var offset = 0
     var text: String { words.map(\.text).joined(separator: " ") }
   }
 
   /// One operand of a command, with its byte offset for error messages.
-  indirect enum Word: Sendable {
+  indirect enum Operand: Sendable {
     case dot(offset: Int)
     case null(offset: Int)
     case field([String], offset: Int)

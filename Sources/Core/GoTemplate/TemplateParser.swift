@@ -45,7 +45,7 @@ struct TemplateParser {
       }
       switch try parser.textOrAction() {
       case .node(let node): nodes.append(node)
-      case .ending(let ending): throw parser.trouble("unexpected {{\(ending.rawValue)}}")
+      case .ending(let ending): throw parser.parseError("unexpected {{\(ending.rawValue)}}")
       }
     }
     return (nodes, parser.definitions)
@@ -91,18 +91,18 @@ struct TemplateParser {
 
   private mutating func descend() throws(TemplateError) {
     depth += 1
-    if depth > InputLimits.nesting { throw trouble(InputLimits.tooDeep) }
+    if depth > InputLimits.nesting { throw parseError(InputLimits.tooDeep) }
   }
 
-  private func trouble(_ message: String) -> TemplateError {
+  private func parseError(_ message: String) -> TemplateError {
     TemplateError(message: "template: \(title):\(lexer.line(of: lastOffset)): \(message)")
   }
 
   private func unexpected(_ token: TemplateToken, _ context: String) -> TemplateError {
-    guard token.kind == .error else { return trouble("unexpected \(token.quoted) in \(context)") }
-    guard let actionLine, actionLine != lexer.line(of: token.offset) else { return trouble(token.text) }
+    guard token.kind == .error else { return parseError("unexpected \(token.quoted) in \(context)") }
+    guard let actionLine, actionLine != lexer.line(of: token.offset) else { return parseError(token.text) }
     let started = " started at \(title):\(actionLine)"
-    return trouble(token.text + (token.text.hasSuffix(" action") ? started : " in action" + started))
+    return parseError(token.text + (token.text.hasSuffix(" action") ? started : " in action" + started))
   }
 
   // MARK: Nodes
@@ -111,13 +111,13 @@ struct TemplateParser {
     let context = "define clause"
     let name = try templateName(context)
     try expect(.rightDelimiter, context)
-    let (nodes, ending) = try inner { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
-    if ending != .end { throw trouble("unexpected {{else}} in \(context)") }
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
+    if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
   }
 
   /// Parses a nested template in a fresh variable scope.
-  private mutating func inner<Result>(
+  private mutating func withFreshScope<Result>(
     _ read: (inout TemplateParser) throws(TemplateError) -> Result
   ) throws(TemplateError) -> Result {
     let (outer, depth) = (variables, rangeDepth)
@@ -141,7 +141,7 @@ struct TemplateParser {
       case .ending(let ending): return (nodes, ending)
       }
     }
-    throw trouble("unexpected EOF")
+    throw parseError("unexpected EOF")
   }
 
   private mutating func textOrAction() throws(TemplateError) -> Item {
@@ -173,7 +173,7 @@ struct TemplateParser {
     case "break", "continue":
       let end = nextNonSpace()
       if end.kind != .rightDelimiter { throw unexpected(end, "{{\(token.text)}}") }
-      if rangeDepth == 0 { throw trouble("{{\(token.text)}} outside {{range}}") }
+      if rangeDepth == 0 { throw parseError("{{\(token.text)}} outside {{range}}") }
       return .node(token.text == "break" ? .breakLoop : .continueLoop)
     case "template": return .node(try templateCall())
     case "block": return .node(try block(at: token.offset))
@@ -203,7 +203,7 @@ struct TemplateParser {
       return make(head, body, [inner])
     }
     let (other, last) = try list()
-    if last != .end { throw trouble("expected end; found {{else}}") }
+    if last != .end { throw parseError("expected end; found {{else}}") }
     return make(head, body, other)
   }
 
@@ -224,8 +224,8 @@ struct TemplateParser {
     let context = "block clause"
     let name = try templateName(context)
     let argument = try pipeline(context, end: .rightDelimiter)
-    let (nodes, ending) = try inner { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
-    if ending != .end { throw trouble("unexpected {{else}} in \(context)") }
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
+    if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
     return .call(name, argument, offset: place)
   }
@@ -242,9 +242,9 @@ struct TemplateParser {
       let token = nextNonSpace()
       switch token.kind {
       case end:
-        if result.commands.isEmpty { throw trouble("missing value for \(context)") }
+        if result.commands.isEmpty { throw parseError("missing value for \(context)") }
         for (place, command) in result.commands.enumerated().dropFirst() where !command.words[0].isCallable {
-          throw trouble("non executable command in pipeline stage \(place + 1)")
+          throw parseError("non executable command in pipeline stage \(place + 1)")
         }
         return result
       case .boolean, .characterConstant, .dot, .field, .identifier, .number, .null, .rawString, .string, .variable,
@@ -275,11 +275,11 @@ struct TemplateParser {
         result.variables.append(variable.text)
         variables.append(variable.text)
         guard context == "range", result.variables.count < 2 else {
-          throw trouble("too many declarations in \(context)")
+          throw parseError("too many declarations in \(context)")
         }
         switch peekNonSpace().kind {
         case .variable, .rightDelimiter, .rightParen: continue
-        default: throw trouble("range can only initialize variables")
+        default: throw parseError("range can only initialize variables")
         }
       default:
         if blank.kind == .space { ahead.append(blank) }
@@ -301,13 +301,13 @@ struct TemplateParser {
       case .pipe: break
       default: throw unexpected(token, "operand")
       }
-      if result.words.isEmpty { throw trouble("empty command") }
+      if result.words.isEmpty { throw parseError("empty command") }
       return result
     }
   }
 
   /// Parses a term and the fields that follow it; nil if no term starts here.
-  private mutating func operand() throws(TemplateError) -> TemplateNode.Word? {
+  private mutating func operand() throws(TemplateError) -> TemplateNode.Operand? {
     guard let term = try term() else { return nil }
     guard peek().kind == .field else { return term }
     let place = peek().offset
@@ -322,21 +322,21 @@ struct TemplateParser {
       let call = TemplateNode.Command(words: [.function(name, offset: offset)], offset: offset)
       let inner = TemplateNode.Pipeline(commands: [call], offset: offset)
       return .nested(inner, fields: names, offset: place)
-    case .dot, .null, .constant: throw trouble("unexpected . after term \(term.text.goQuoted)")
+    case .dot, .null, .constant: throw parseError("unexpected . after term \(term.text.goQuoted)")
     }
   }
 
-  private mutating func term() throws(TemplateError) -> TemplateNode.Word? {
+  private mutating func term() throws(TemplateError) -> TemplateNode.Operand? {
     let token = nextNonSpace()
     let (text, place) = (token.text, token.offset)
     switch token.kind {
     case .identifier:
-      guard functions.contains(text) else { throw trouble("function \(text.goQuoted) not defined") }
+      guard functions.contains(text) else { throw parseError("function \(text.goQuoted) not defined") }
       return .function(text, offset: place)
     case .dot: return .dot(offset: place)
     case .null: return .null(offset: place)
     case .variable:
-      guard variables.contains(text) else { throw trouble("undefined variable \(text.goQuoted)") }
+      guard variables.contains(text) else { throw parseError("undefined variable \(text.goQuoted)") }
       return .variable([text], offset: place)
     case .field: return .field([String(text.dropFirst())], offset: place)
     case .boolean: return .constant(.bool(text == "true"), text: text, offset: place)
@@ -371,18 +371,18 @@ struct TemplateParser {
       if let whole = Int64(digits.dropFirst(2), radix: radix) { return .int(plain.hasPrefix("-") ? -whole : whole) }
     }
     if let fraction = Double(plain), plain.last != "." || plain.count > 1 {
-      if !plain.contains(where: { ".ep".contains($0) }) { throw trouble("integer overflow: \(text.goQuoted)") }
+      if !plain.contains(where: { ".ep".contains($0) }) { throw parseError("integer overflow: \(text.goQuoted)") }
       return .float(fraction)
     }
-    throw trouble("illegal number syntax: \(text.goQuoted)")
+    throw parseError("illegal number syntax: \(text.goQuoted)")
   }
 
   private func character(_ token: TemplateToken) throws(TemplateError) -> GoValue {
     let content = token.text.dropFirst().dropLast()
-    guard let plain = String.goUnquoted(content, quote: "'") else { throw trouble("invalid syntax") }
+    guard let plain = String.goUnquoted(content, quote: "'") else { throw parseError("invalid syntax") }
     let scalars = plain.unicodeScalars
     guard scalars.count == 1, let scalar = scalars.first else {
-      throw trouble("malformed character constant: \(token.text)")
+      throw parseError("malformed character constant: \(token.text)")
     }
     return .int(Int64(scalar.value))
   }
@@ -390,7 +390,7 @@ struct TemplateParser {
   private func unquoted(_ token: TemplateToken) throws(TemplateError) -> String {
     let content = token.text.dropFirst().dropLast()
     if token.kind == .rawString { return String(content).replacing("\r", with: "") }
-    guard let plain = String.goUnquoted(content, quote: "\"") else { throw trouble("invalid syntax") }
+    guard let plain = String.goUnquoted(content, quote: "\"") else { throw parseError("invalid syntax") }
     return plain
   }
 }

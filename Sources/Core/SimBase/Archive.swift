@@ -49,7 +49,7 @@ public struct Archive: Sendable {
   }
 
   /// Whether all data read so far was valid.
-  public var isWhole: Bool { !isBroken }
+  public var isValid: Bool { !isBroken }
   /// Whether all bytes have been read.
   public var isAtEnd: Bool { unreadCount == 0 }
 
@@ -132,7 +132,7 @@ public struct Archive: Sendable {
   public mutating func field(_ value: inout [UInt8]) {
     var count = UInt64(value.count)
     field(&count)
-    if isReading { value = Array(take(count)) } else { bytes.append(contentsOf: value) }
+    if isReading { value = Array(readBytes(count)) } else { bytes.append(contentsOf: value) }
   }
 
   /// Archives length-prefixed bytes, sharing a large array's storage instead of copying it.
@@ -140,13 +140,13 @@ public struct Archive: Sendable {
     var count = UInt64(value.count)
     field(&count)
     guard isReading else { return append(value) }
-    let taken = take(count)
+    let taken = readBytes(count)
     value = taken.count == bytes.count ? bytes : Array(taken)
   }
 
   /// Appends raw bytes, sharing a large array's storage instead of copying it.
   public mutating func append(_ more: [UInt8]) {
-    if more.count < Archive.leastShared {
+    if more.count < Archive.minimumSharedBytes {
       bytes += more
       return
     }
@@ -156,14 +156,14 @@ public struct Archive: Sendable {
   }
 
   /// The minimum size of a shared array. Below it, a separate chunk costs more memory than it saves.
-  private static var leastShared: Int { 512 }
+  private static var minimumSharedBytes: Int { 512 }
 
   /// Archives a string as length-prefixed UTF-8.
   public mutating func field(_ value: inout String) {
     var count = UInt64(value.utf8.count)
     field(&count)
     if isReading {
-      value = String(decoding: take(count), as: UTF8.self)
+      value = String(decoding: readBytes(count), as: UTF8.self)
     } else {
       bytes.append(contentsOf: value.utf8)
     }
@@ -285,7 +285,7 @@ public struct Archive: Sendable {
   }
 
   /// Reads `count` bytes. If fewer remain, marks the archive as corrupt and returns none.
-  private mutating func take(_ count: UInt64) -> ArraySlice<UInt8> {
+  private mutating func readBytes(_ count: UInt64) -> ArraySlice<UInt8> {
     loadPiece()
     guard count <= UInt64(bytes.count - offset) else {
       isBroken = true
@@ -333,6 +333,6 @@ extension Archivable {
     self.init()
     var archive = Archive(reading: bytes)
     self.archive(&archive)
-    if !archive.isWhole || !archive.isAtEnd { return nil }
+    if !archive.isValid || !archive.isAtEnd { return nil }
   }
 }

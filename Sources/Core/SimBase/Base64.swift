@@ -40,7 +40,7 @@ public enum Base64 {
   }
 
   /// A base64 decoding error.
-  public struct Corruption: Error, Equatable {
+  public struct CorruptInputError: Error, Equatable {
     /// The byte offset of the invalid input.
     public let place: Int
   }
@@ -49,7 +49,7 @@ public enum Base64 {
   /// start of its last group of four characters.
   ///
   /// Source: Go `encoding/base64` (`decodeQuantum`).
-  public static func strictBytes(_ text: String) throws(Corruption) -> [UInt8] {
+  public static func strictBytes(_ text: String) throws(CorruptInputError) -> [UInt8] {
     let isBreak = { (byte: UInt8) in byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }
     let (text, pad) = (Array(text.utf8), UInt8(ascii: "="))
     var bytes: [UInt8] = []
@@ -68,20 +68,20 @@ public enum Base64 {
         }
         continue
       }
-      guard digit == pad, held >= 2 else { throw Corruption(place: next - 1) }
+      guard digit == pad, held >= 2 else { throw CorruptInputError(place: next - 1) }
       if held == 2 {
         while next < text.count, isBreak(text[next]) { next += 1 }
-        if next == text.count { throw Corruption(place: next) }
-        if text[next] != pad { throw Corruption(place: next - 1) }
+        if next == text.count { throw CorruptInputError(place: next) }
+        if text[next] != pad { throw CorruptInputError(place: next - 1) }
         next += 1
       }
       while next < text.count, isBreak(text[next]) { next += 1 }
-      if next < text.count { throw Corruption(place: next) }
+      if next < text.count { throw CorruptInputError(place: next) }
       bytes.append(UInt8(truncatingIfNeeded: held == 2 ? word >> 4 : word >> 10))
       if held == 3 { bytes.append(UInt8(truncatingIfNeeded: word >> 2)) }
       return bytes
     }
-    if held > 0 { throw Corruption(place: next - held) }
+    if held > 0 { throw CorruptInputError(place: next - held) }
     return bytes
   }
 

@@ -67,7 +67,7 @@ extension Duration: CustomStringConvertible {
   }
 
   /// Returns Go's error message for an invalid duration.
-  public static func goFault(of text: String) -> String {
+  public static func goParseErrorMessage(of text: String) -> String {
     if Duration(go: text + "s") != nil { return "time: missing unit in duration \(text.goQuoted)" }
     let unit = text.drop { $0.isNumber || $0 == "." || $0 == "-" || $0 == "+" }.prefix { !$0.isNumber && $0 != "." }
     if text.first?.isNumber == true, !unit.isEmpty {

@@ -9,10 +9,10 @@ public struct NetworkAddress: Equatable, Sendable {
 
   /// Reads an IPv4 or IPv6 address; nil for anything else, zones included.
   public init?(_ text: String) {
-    if let four = NetworkAddress.dotted(text) {
+    if let four = NetworkAddress.parseIPv4(text) {
       bits = NetworkAddress.mappedPrefix | UInt128(four)
       isDotted = true
-    } else if let six = NetworkAddress.coloned(text) {
+    } else if let six = NetworkAddress.parseIPv6(text) {
       bits = six
       isDotted = false
     } else {
@@ -47,7 +47,7 @@ public struct NetworkAddress: Equatable, Sendable {
 
   private static let mappedPrefix: UInt128 = 0xFFFF_0000_0000
 
-  private static func dotted(_ text: String) -> UInt32? {
+  private static func parseIPv4(_ text: String) -> UInt32? {
     let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     guard parts.count == 4 else { return nil }
     var address: UInt32 = 0
@@ -61,7 +61,7 @@ public struct NetworkAddress: Equatable, Sendable {
     return address
   }
 
-  private static func coloned(_ text: String) -> UInt128? {
+  private static func parseIPv6(_ text: String) -> UInt128? {
     guard let gap = gap(in: text) else {
       guard let groups = groups(text), groups.count == 8 else { return nil }
       return join(groups)
@@ -88,7 +88,7 @@ public struct NetworkAddress: Equatable, Sendable {
     var parts = text.split(separator: ":", omittingEmptySubsequences: false)
     var tail: [UInt32] = []
     if let last = parts.last, last.contains(".") {
-      guard let four = dotted(String(last)) else { return nil }
+      guard let four = parseIPv4(String(last)) else { return nil }
       tail = [four >> 16, four & 0xFFFF]
       parts.removeLast()
     }

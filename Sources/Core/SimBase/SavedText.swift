@@ -24,7 +24,7 @@ public struct SavedText: Sendable, Equatable {
 
   /// Reads a file's bytes.
   public init(_ bytes: [UInt8]) {
-    let (form, mark) = TextEncoding.announced(by: bytes)
+    let (form, mark) = TextEncoding.detected(by: bytes)
     self.mark = mark
     for (saved, end) in SavedText.split(bytes[mark.count...], form) {
       var text = form.text(of: saved)
@@ -101,7 +101,7 @@ public enum TextEncoding: Sendable, Equatable {
   }()
 
   /// Detects the encoding from the byte-order mark, or from the zero bytes of ASCII characters in UTF-16.
-  fileprivate static func announced(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
+  fileprivate static func detected(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
     for form in [TextEncoding.utf8, .utf16(isBigEndian: false), .utf16(isBigEndian: true)] {
       if let mark = form.bytes(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
     }

@@ -194,7 +194,7 @@ extension Table {
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
   public func changes(since old: Table, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if isShared(with: old) { return }
-    let (places, formerPlaces) = (Table.places(of: chunks), Table.places(of: old.chunks))
+    let (places, formerPlaces) = (Table.storageAddresses(of: chunks), Table.storageAddresses(of: old.chunks))
     let (current, former) = (Set(places), Set(formerPlaces))
     for (place, chunk) in zip(formerPlaces, old.chunks) where !current.contains(place) {
       for entry in chunk where !contains(entry.key) { body(entry.key, entry.value, nil) }
@@ -205,12 +205,12 @@ extension Table {
   }
 
   /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
-  public func isShared(with other: Table) -> Bool { Table.place(of: chunks) == Table.place(of: other.chunks) }
+  public func isShared(with other: Table) -> Bool { Table.storageAddress(of: chunks) == Table.storageAddress(of: other.chunks) }
 
-  private static func places(of chunks: [[Entry]]) -> [UnsafeRawPointer?] { chunks.map { place(of: $0) } }
+  private static func storageAddresses(of chunks: [[Entry]]) -> [UnsafeRawPointer?] { chunks.map { storageAddress(of: $0) } }
 
   /// Returns the address of an array's storage. Two live arrays have the same address only if they share storage.
-  private static func place<Element>(of list: [Element]) -> UnsafeRawPointer? {
+  private static func storageAddress<Element>(of list: [Element]) -> UnsafeRawPointer? {
     list.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
   }
 }

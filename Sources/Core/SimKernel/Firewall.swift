@@ -39,7 +39,7 @@ public struct Firewall: Sendable, Equatable {
   }
 }
 
-extension SimNetwork.Cables {
+extension SimNetwork.Connectivity {
   func action(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?) -> Firewall.Action {
     firewalls[host]?.map { $0.action(on: port, datagrams: datagrams, from: source) }.first { $0 != .allow } ?? .allow
   }
@@ -52,18 +52,18 @@ extension SimNetwork.Cables {
 extension SimNetwork {
   /// Replaces a host's firewalls. The new rules also apply to established connections.
   public mutating func setFirewalls(_ firewalls: [Firewall], of host: HostID, at now: Instant) {
-    cables.firewalls[host] = firewalls.isEmpty ? nil : firewalls
+    connectivity.firewalls[host] = firewalls.isEmpty ? nil : firewalls
     for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
   }
 
   /// Returns whether host `b`'s firewalls allow traffic from host `a` to a port.
   public func admits(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    cables.action(on: port, from: a, to: b, datagrams: datagrams) == .allow
+    connectivity.action(on: port, from: a, to: b, datagrams: datagrams) == .allow
   }
 
   public func firewallAction(on port: UInt16, at host: HostID, datagrams: Bool, from source: IPv4Address?)
     -> Firewall.Action
   {
-    cables.action(on: port, at: host, datagrams: datagrams, from: source)
+    connectivity.action(on: port, at: host, datagrams: datagrams, from: source)
   }
 }

@@ -4,7 +4,7 @@ extension SimNetwork {
   struct Side: Sendable {
     var host: HostID
     /// The number of messages in flight from this side.
-    var underWay = 0
+    var inFlight = 0
     /// Messages waiting for space in the send window or for the link to heal.
     var waiting: [Message] = []
     /// When the last message from this side arrives: the next may not overtake it.
@@ -33,21 +33,21 @@ extension SimNetwork {
   }
 
   /// The messages in flight, their scheduled events and the latency model.
-  struct Wires: Sendable {
+  struct Transport: Sendable {
     var link: Link
     var dice: Dice
     var messages = Slab<Message>()
     var schedule: [Schedule] = []
 
     /// The added latency and packet loss of each degraded host.
-    var badCables = Table<HostID, BadCable>()
+    var impairments = Table<HostID, LinkImpairment>()
     /// The number of messages lost on each degraded host's link.
     var lost = Table<HostID, UInt64>()
 
     mutating func delay(_ a: HostID, _ b: HostID) -> Duration {
       let spread = link.jitter
       let usual = link.latency + dice.duration(in: Duration.zero - spread..<spread)
-      if badCables.isEmpty || a == b { return usual }
+      if impairments.isEmpty || a == b { return usual }
       return usual + extraDelay(at: a) + extraDelay(at: b)
     }
 
@@ -57,7 +57,7 @@ extension SimNetwork {
 
     /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
     private mutating func extraDelay(at host: HostID) -> Duration {
-      guard let cable = badCables[host] else { return .zero }
+      guard let cable = impairments[host] else { return .zero }
       var (extra, wait) = (cable.slowness, SimNetwork.resendDelay)
       while cable.lossPercent > 0, wait < SimNetwork.resendLimit, dice.chance(cable.lossPercent, in: 100) {
         lost[host, default: 0] += 1
@@ -74,16 +74,16 @@ extension SimNetwork {
       let place = messages.insert(message)
       let arrival = Swift.max(now + delay(side.host, other), side.lastArrival)
       side.lastArrival = arrival
-      side.underWay += 1
+      side.inFlight += 1
       schedule.append((.deliver(id, message: place, toDialler: !fromDialler), arrival))
     }
 
     /// Sends one side's queued messages until the send window is full.
     mutating func flush(
-      _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Cables, at now: Instant
+      _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Connectivity, at now: Instant
     ) {
-      while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].underWay < SimNetwork.window,
-        cables.pass(connection), connection.isEstablished || !fromDialler
+      while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].inFlight < SimNetwork.window,
+        cables.allowsTraffic(connection), connection.isEstablished || !fromDialler
       {
         let (message, other) = (connection[fromDialler].waiting.removeFirst(), connection[!fromDialler].host)
         transmit(message, on: id, &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)

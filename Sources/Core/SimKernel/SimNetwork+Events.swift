@@ -3,7 +3,7 @@ import SimBase
 /// Handles the network's scheduled events when the kernel delivers them.
 extension SimNetwork {
   /// Clears `schedule` after the kernel has queued its events, keeping the capacity to avoid reallocation.
-  public mutating func forgetSchedule() { wires.schedule.removeAll(keepingCapacity: true) }
+  public mutating func clearSchedule() { transport.schedule.removeAll(keepingCapacity: true) }
 
   /// Handles a network event. Returns the host to notify and the notification, if any.
   public mutating func handle(
@@ -15,16 +15,16 @@ extension SimNetwork {
       guard let dialler = connections[id]?.dialler, !dialler.isClosed else { return nil }
       connections[existing: id].isEstablished = true
       connections[existing: id].generation += 1
-      wires.flush(id, &connections[existing: id], fromDialler: true, through: cables, at: now)
+      transport.flush(id, &connections[existing: id], fromDialler: true, through: connectivity, at: now)
       return (dialler.host, .connected(id))
     case .refused(let id):
       guard let connection = drop(id), !connection.dialler.isClosed else { return nil }
       return (connection.dialler.host, .failed(id, connection.isRoutable ? .refused : .noRoute))
     case .deliver(let id, let place, let toDialler):
-      let message = wires.messages.remove(place)
+      let message = transport.messages.remove(place)
       guard connections.contains(id) else { return nil }
       let host = SimNetwork.deliver(
-        message, on: id, &connections[existing: id], toDialler: toDialler, &cables, &wires, darkHosts, at: now)
+        message, on: id, &connections[existing: id], toDialler: toDialler, &connectivity, &transport, poweredOffHosts, at: now)
       return host.map { ($0, .received(id, message)) }
     case .reset(let id, let toDialler):
       guard let connection = drop(id) else { return nil }
@@ -39,18 +39,18 @@ extension SimNetwork {
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     guard let connection = connections[id], !connection.isAccepted, !connection.dialler.isClosed else { return nil }
     let (dialler, acceptor) = (connection.dialler.host, connection.acceptor.host)
-    guard cables.pass(connection) else { return nil }
-    if darkHosts.contains(acceptor) {
+    guard connectivity.allowsTraffic(connection) else { return nil }
+    if poweredOffHosts.contains(acceptor) {
       connections[existing: id].isRoutable = false
-      wires.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
+      transport.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
       return nil
     }
     guard listeners[connection.address] == acceptor else {
-      wires.schedule.append((.refused(id), now + wires.delay(on: connection)))
+      transport.schedule.append((.refused(id), now + transport.delay(on: connection)))
       return nil
     }
     connections[existing: id].isAccepted = true
-    wires.schedule.append((.established(id), now + wires.delay(on: connection)))
+    transport.schedule.append((.established(id), now + transport.delay(on: connection)))
     return (acceptor, .accepted(id, from: dialler))
   }
 
@@ -59,12 +59,12 @@ extension SimNetwork {
   /// Static, like `put`, so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliver(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
-    _ cables: inout Cables, _ wires: inout Wires, _ darkHosts: Table<HostID, Bool>, at now: Instant
+    _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: Table<HostID, Bool>, at now: Instant
   ) -> HostID? {
-    connection[!toDialler].underWay -= 1
+    connection[!toDialler].inFlight -= 1
     // A link cut while the message was in flight loses it; TCP retransmits after the link heals.
-    guard cables.pass(connection) else {
-      cables.noteStopped(connection.dialler.host, connection.acceptor.host)
+    guard cables.allowsTraffic(connection) else {
+      cables.recordBlockedTraffic(connection.dialler.host, connection.acceptor.host)
       connection[!toDialler].waiting.insert(message, at: 0)
       wires.startTimer(id, &connection, at: now)
       return nil
@@ -92,11 +92,11 @@ extension SimNetwork {
       || connection.dialler.isClosed || connection.acceptor.isClosed
     if !isStuck { return nil }
     if connection.generation != generation {
-      wires.startTimer(id, &connections[existing: id], at: now)
+      transport.startTimer(id, &connections[existing: id], at: now)
       return nil
     }
     drop(id)
-    noteStall(of: connection, at: now)
+    recordStall(of: connection, at: now)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
     if !connection.isEstablished {
@@ -106,36 +106,36 @@ extension SimNetwork {
     if !connection.acceptor.isClosed {
       connections[id] = connection
       connections[existing: id].dialler.isClosed = true
-      wires.schedule.append((.reset(id, toDialler: false), now))
+      transport.schedule.append((.reset(id, toDialler: false), now))
     }
     return (connection.dialler.host, .closed(id))
   }
 
   mutating func resume(_ id: ConnectionID, at now: Instant) {
-    guard let connection = connections[id], cables.pass(connection) else { return }
+    guard let connection = connections[id], connectivity.allowsTraffic(connection) else { return }
     if !connection.isEstablished {
       let arrival = arrivalOfDial(on: connection, at: now)
-      wires.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), arrival))
+      transport.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), arrival))
       return
     }
     if connection.dialler.isClosed || connection.acceptor.isClosed {
-      wires.schedule.append((.reset(id, toDialler: connection.acceptor.isClosed), now + wires.delay(on: connection)))
+      transport.schedule.append((.reset(id, toDialler: connection.acceptor.isClosed), now + transport.delay(on: connection)))
       return
     }
     for fromDialler in [true, false] {
-      wires.flush(id, &connections[existing: id], fromDialler: fromDialler, through: cables, at: now)
+      transport.flush(id, &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
     }
   }
 
   @discardableResult
   mutating func drop(_ id: ConnectionID) -> Connection? {
     guard let connection = connections.removeValue(id) else { return nil }
-    forget(id, connection.dialler.host)
-    forget(id, connection.acceptor.host)
+    removeFromHostIndex(id, connection.dialler.host)
+    removeFromHostIndex(id, connection.acceptor.host)
     return connection
   }
 
-  mutating func forget(_ id: ConnectionID, _ host: HostID) {
+  mutating func removeFromHostIndex(_ id: ConnectionID, _ host: HostID) {
     byHost.update(host) { $0[id] = nil }
   }
 }

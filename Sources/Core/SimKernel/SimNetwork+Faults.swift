@@ -3,7 +3,7 @@ import SimBase
 /// Fault injection for hosts and the links between them.
 extension SimNetwork {
   /// The partitions, blocked ports and firewalls between hosts, with counts of the traffic that they blocked.
-  struct Cables: Sendable {
+  struct Connectivity: Sendable {
     var cutHosts = Table<HostID, Bool>()
     var blocked = Table<UInt64, Bool>()
     /// Ordered pairs of which the first cannot open a connection to the second.
@@ -19,37 +19,37 @@ extension SimNetwork {
     /// Messages and dials that could not pass, by pair of hosts.
     var stopped = Table<UInt64, UInt64>()
 
-    func reach(_ a: HostID, _ b: HostID) -> Bool {
+    func isConnected(_ a: HostID, _ b: HostID) -> Bool {
       // Fast path: usually no link is cut.
       if cutHosts.isEmpty && blocked.isEmpty { return true }
-      return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pair(a, b)))
+      return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pairKey(a, b)))
     }
 
     /// Whether one host can begin an exchange with another.
-    func opens(_ a: HostID, _ b: HostID) -> Bool {
-      reach(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(direction(a, b)))
+    func canInitiate(_ a: HostID, _ b: HostID) -> Bool {
+      isConnected(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(a, b)))
     }
 
-    func direction(_ a: HostID, _ b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
+    func directedPairKey(_ a: HostID, _ b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
 
-    func pass(_ connection: Connection) -> Bool {
+    func allowsTraffic(_ connection: Connection) -> Bool {
       let (from, to, port) = (connection.dialler.host, connection.acceptor.host, connection.address.port)
-      if !opens(from, to) || action(on: port, from: from, to: to, datagrams: false) != .allow { return false }
+      if !canInitiate(from, to) || action(on: port, from: from, to: to, datagrams: false) != .allow { return false }
       return blockedPorts.isEmpty
-        || !(blockedPorts.contains(place(to, port)) || blockedPorts.contains(place(from, port)))
+        || !(blockedPorts.contains(portKey(to, port)) || blockedPorts.contains(portKey(from, port)))
     }
 
-    mutating func noteStopped(_ a: HostID, _ b: HostID) { stopped[pair(a, b), default: 0] += 1 }
+    mutating func recordBlockedTraffic(_ a: HostID, _ b: HostID) { stopped[pairKey(a, b), default: 0] += 1 }
 
-    func place(_ host: HostID, _ port: UInt16) -> UInt64 { UInt64(host.number) << 16 | UInt64(port) }
+    func portKey(_ host: HostID, _ port: UInt16) -> UInt64 { UInt64(host.number) << 16 | UInt64(port) }
 
-    func pair(_ a: HostID, _ b: HostID) -> UInt64 {
+    func pairKey(_ a: HostID, _ b: HostID) -> UInt64 {
       UInt64(Swift.min(a.number, b.number)) << 32 | UInt64(Swift.max(a.number, b.number))
     }
   }
 
   /// The added latency and packet loss of a link that still delivers eventually.
-  struct BadCable: Sendable, Equatable {
+  struct LinkImpairment: Sendable, Equatable {
     /// The added latency in each direction.
     var slowness = Duration.zero
     /// The percentage of messages lost in each direction.
@@ -60,14 +60,14 @@ extension SimNetwork {
   /// get no reset and time out instead.
   public mutating func crash(_ host: HostID, silently: Bool, at now: Instant) {
     for (address, listener) in listeners where listener == host { listeners[address] = nil }
-    if silently { darkHosts[host] = true }
+    if silently { poweredOffHosts[host] = true }
     for (key, stall) in stalls where stall.dialler == host || stall.acceptor == host { stalls[key] = nil }
     for id in byHost[host]?.keys ?? [] {
       if silently {
         guard let connection = connections[id] else { continue }
         if connection.dialler.host == host { connections[existing: id].dialler.isClosed = true }
         if connection.acceptor.host == host { connections[existing: id].acceptor.isClosed = true }
-        wires.startTimer(id, &connections[existing: id], at: now)
+        transport.startTimer(id, &connections[existing: id], at: now)
       } else {
         close(id, from: host, at: now)
       }
@@ -76,72 +76,72 @@ extension SimNetwork {
   }
 
   /// Powers a host on. Peers that still use its old connections get a reset.
-  public mutating func powerOn(_ host: HostID) { darkHosts[host] = nil }
+  public mutating func powerOn(_ host: HostID) { poweredOffHosts[host] = nil }
 
   /// Disconnects a host from the network.
-  public mutating func cut(_ host: HostID) { cables.cutHosts[host] = true }
+  public mutating func cut(_ host: HostID) { connectivity.cutHosts[host] = true }
 
   /// Reconnects a host and resumes its stalled connections.
   public mutating func heal(_ host: HostID, at now: Instant) {
-    cables.cutHosts[host] = nil
+    connectivity.cutHosts[host] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[host]?.keys ?? [] { resume(id, at: now) }
   }
 
   /// Blocks traffic between two hosts in both directions.
-  public mutating func block(_ a: HostID, _ b: HostID) { cables.blocked[cables.pair(a, b)] = true }
+  public mutating func block(_ a: HostID, _ b: HostID) { connectivity.blocked[connectivity.pairKey(a, b)] = true }
 
   /// Unblocks traffic between two hosts.
   public mutating func unblock(_ a: HostID, _ b: HostID, at now: Instant) {
-    cables.blocked[cables.pair(a, b)] = nil
+    connectivity.blocked[connectivity.pairKey(a, b)] = nil
     scheduleRetransmissions(at: now)
     for id in byHost[a]?.keys ?? [] { resume(id, at: now) }
   }
 
   /// Blocks or unblocks connections initiated by `a` to `b`, like a stateful firewall.
   public mutating func blockOneWay(from a: HostID, to b: HostID, _ isBlocked: Bool, at now: Instant) {
-    cables.blockedOneWay[cables.direction(a, b)] = isBlocked ? true : nil
+    connectivity.blockedOneWay[connectivity.directedPairKey(a, b)] = isBlocked ? true : nil
     if !isBlocked { for id in byHost[a]?.keys ?? [] where connections[id]?.dialler.host == a { resume(id, at: now) } }
   }
 
   /// Returns whether traffic between two hosts is blocked.
-  public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { cables.blocked.contains(cables.pair(a, b)) }
+  public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { connectivity.blocked.contains(connectivity.pairKey(a, b)) }
 
   /// Blocks a port of a host: connections to it get nothing through, either way.
   public mutating func blockPort(_ port: UInt16, of host: HostID, rejecting: Bool = false) {
-    cables.rejectingPorts[cables.place(host, port)] = rejecting ? true : nil
-    cables.blockedPorts[cables.place(host, port)] = true
+    connectivity.rejectingPorts[connectivity.portKey(host, port)] = rejecting ? true : nil
+    connectivity.blockedPorts[connectivity.portKey(host, port)] = true
   }
 
   /// Unblocks a host's port.
   public mutating func unblockPort(_ port: UInt16, of host: HostID, at now: Instant) {
-    cables.blockedPorts[cables.place(host, port)] = nil
-    cables.rejectingPorts[cables.place(host, port)] = nil
+    connectivity.blockedPorts[connectivity.portKey(host, port)] = nil
+    connectivity.rejectingPorts[connectivity.portKey(host, port)] = nil
     for id in byHost[host]?.keys ?? [] where connections[id]?.address.port == port { resume(id, at: now) }
   }
 
   /// Blocks or unblocks UDP traffic to and from a host's port.
   public mutating func blockDatagrams(_ port: UInt16, of host: HostID, _ isBlocked: Bool) {
-    cables.blockedDatagrams[cables.place(host, port)] = isBlocked ? true : nil
+    connectivity.blockedDatagrams[connectivity.portKey(host, port)] = isBlocked ? true : nil
   }
 
   /// Adds latency and packet loss to a host's link, in both directions.
-  public mutating func spoilCable(of host: HostID, by slowness: Duration, lossPercent: Int) {
-    let cable = BadCable(slowness: slowness, lossPercent: UInt64(Swift.max(0, Swift.min(lossPercent, 100))))
-    wires.badCables[host] = cable == BadCable() ? nil : cable
+  public mutating func degradeLink(of host: HostID, by slowness: Duration, lossPercent: Int) {
+    let cable = LinkImpairment(slowness: slowness, lossPercent: UInt64(Swift.max(0, Swift.min(lossPercent, 100))))
+    transport.impairments[host] = cable == LinkImpairment() ? nil : cable
   }
 
   /// Returns how many messages have been lost on these hosts' degraded links.
-  public func lost(at hosts: [HostID]) -> UInt64 { hosts.reduce(0) { $0 + (wires.lost[$1] ?? 0) } }
+  public func lostMessageCount(at hosts: [HostID]) -> UInt64 { hosts.reduce(0) { $0 + (transport.lost[$1] ?? 0) } }
 
   /// Returns how many messages and connection attempts involving these hosts have been blocked.
-  public func stopped(at hosts: [HostID]) -> UInt64 {
-    cables.stopped.reduce(0) { sum, entry in
+  public func blockedMessageCount(at hosts: [HostID]) -> UInt64 {
+    connectivity.stopped.reduce(0) { sum, entry in
       let (a, b) = (HostID(Int(entry.key >> 32)), HostID(Int(entry.key & 0xFFFF_FFFF)))
       return hosts.contains(a) || hosts.contains(b) ? sum + entry.value : sum
     }
   }
 
   /// Whether packets pass between two hosts.
-  public func canReach(_ a: HostID, _ b: HostID) -> Bool { cables.reach(a, b) }
+  public func canReach(_ a: HostID, _ b: HostID) -> Bool { connectivity.isConnected(a, b) }
 }

@@ -19,17 +19,17 @@ extension SimNetwork {
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
   /// Records a connection that timed out in a partition while its dialler still had data to send.
-  mutating func noteStall(of connection: Connection, at now: Instant) {
+  mutating func recordStall(of connection: Connection, at now: Instant) {
     let (a, b) = (connection.dialler, connection.acceptor)
-    guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty, !cables.reach(a.host, b.host) else {
+    guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty, !connectivity.isConnected(a.host, b.host) else {
       return
     }
-    stalls[cables.direction(a.host, b.host)] = Stall(dialler: a.host, acceptor: b.host, since: now - Self.patience)
+    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(dialler: a.host, acceptor: b.host, since: now - Self.patience)
   }
 
   /// Sets the next retransmission time of each stalled connection whose link has healed.
   mutating func scheduleRetransmissions(at now: Instant) {
-    for (key, stall) in stalls where stall.end == nil && cables.reach(stall.dialler, stall.acceptor) {
+    for (key, stall) in stalls where stall.end == nil && connectivity.isConnected(stall.dialler, stall.acceptor) {
       var (next, wait, tries) = (stall.since, Self.resendDelay, 0)
       while next < now, tries < 36 {
         (next, wait, tries) = (next + wait, min(wait * 2, Self.longestRetransmissionWait), tries + 1)
@@ -40,10 +40,10 @@ extension SimNetwork {
 
   /// Returns when a connection request arrives over an open path. A blocked request retries at 1, 3, 7 and 15 s.
   mutating func arrivalOfDial(on connection: Connection, at now: Instant) -> Instant {
-    let key = cables.direction(connection.dialler.host, connection.acceptor.host)
+    let key = connectivity.directedPairKey(connection.dialler.host, connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }
     let tries = [0, 1, 3, 7, 15].map { connection.dialledAt + .seconds($0) }
     let departure = max(tries.first { $0 >= now } ?? now, stalls[key]?.end ?? now)
-    return departure + wires.delay(on: connection)
+    return departure + transport.delay(on: connection)
   }
 }

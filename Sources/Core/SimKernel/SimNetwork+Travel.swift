@@ -5,45 +5,45 @@ extension SimNetwork {
   /// Returns whether TCP or UDP traffic from `a` reaches a port of `b`. A blocked port applies in both directions, so
   /// blocking it on either host stops the traffic.
   public func isOpen(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    cables.opens(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
+    connectivity.canInitiate(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
   }
 
   /// Returns whether a host's port is blocked.
   public func isBlocked(_ port: UInt16, at host: HostID, datagrams: Bool) -> Bool {
-    (datagrams ? cables.blockedDatagrams : cables.blockedPorts).contains(cables.place(host, port))
+    (datagrams ? connectivity.blockedDatagrams : connectivity.blockedPorts).contains(connectivity.portKey(host, port))
   }
 
   /// Returns whether a connection attempt reaches a firewall that rejects it. `a` is nil for an external client.
   public func rejects(_ port: UInt16, from a: HostID?, at b: HostID) -> Bool {
-    cables.rejectingPorts.contains(cables.place(b, port))
-      && a.map { cables.opens($0, b) } ?? !cables.cutHosts.contains(b)
+    connectivity.rejectingPorts.contains(connectivity.portKey(b, port))
+      && a.map { connectivity.canInitiate($0, b) } ?? !connectivity.cutHosts.contains(b)
   }
 
   /// Returns the packet loss percentage of a host's link.
-  public func lossPercent(at host: HostID) -> Int { Int(wires.badCables[host]?.lossPercent ?? 0) }
+  public func lossPercent(at host: HostID) -> Int { Int(transport.impairments[host]?.lossPercent ?? 0) }
 
   /// Returns the one-way delay between two hosts, with retransmissions. It uses the caller's RNG so that the timing
   /// of Swarm's control messages is unaffected.
   public mutating func travelTime(from a: HostID, to b: HostID, dice: inout Dice) -> Duration {
-    swap(&wires.dice, &dice)
-    defer { swap(&wires.dice, &dice) }
-    return wires.delay(a, b)
+    swap(&transport.dice, &dice)
+    defer { swap(&transport.dice, &dice) }
+    return transport.delay(a, b)
   }
 
   /// Returns the injected one-way latency between two hosts.
-  public func slowness(between a: HostID, _ b: HostID) -> Duration {
-    slowness(at: a) + slowness(at: b)
+  public func addedLatency(between a: HostID, _ b: HostID) -> Duration {
+    addedLatency(at: a) + addedLatency(at: b)
   }
 
   /// Returns the injected one-way latency of a host's link.
-  public func slowness(at host: HostID) -> Duration { wires.badCables[host]?.slowness ?? .zero }
+  public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.slowness ?? .zero }
 
   /// Whether a single packet between two hosts is lost.
   public mutating func losesPacket(from a: HostID, to b: HostID, dice: inout Dice) -> Bool {
     for host in a == b ? [] : [a, b] {
-      guard let cable = wires.badCables[host], cable.lossPercent > 0 else { continue }
+      guard let cable = transport.impairments[host], cable.lossPercent > 0 else { continue }
       if dice.chance(cable.lossPercent, in: 100) {
-        wires.lost[host, default: 0] += 1
+        transport.lost[host, default: 0] += 1
         return true
       }
     }
@@ -51,5 +51,5 @@ extension SimNetwork {
   }
 
   /// Counts blocked traffic between two hosts, so that a fault's effect can be reported.
-  public mutating func noteStopped(_ a: HostID, _ b: HostID) { cables.noteStopped(a, b) }
+  public mutating func recordBlockedTraffic(_ a: HostID, _ b: HostID) { connectivity.recordBlockedTraffic(a, b) }
 }

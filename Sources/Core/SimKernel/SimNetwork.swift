@@ -34,16 +34,16 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var hosts = Table<String, HostID>()
   var listeners = Table<NetAddress, HostID>()
   /// Powered-off hosts, which send nothing, not even resets.
-  var darkHosts = Table<HostID, Bool>()
+  var poweredOffHosts = Table<HostID, Bool>()
   var lastConnection: UInt64 = 0
-  var cables = Cables()
+  var connectivity = Connectivity()
   var stalls: Table<UInt64, Stall> = [:]
-  var wires: Wires
+  var transport: Transport
   /// The machine's addresses if all hosts are processes on one machine; nil if each host is its own machine.
   public var sharedAddresses: [String]?
 
   /// The events to schedule. The kernel reads them after each call and then calls `clearSchedule`.
-  public var schedule: [Schedule] { _read { yield wires.schedule } }
+  public var schedule: [Schedule] { _read { yield transport.schedule } }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
   /// How long a connection lives without progress while something waits.
@@ -57,14 +57,14 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   /// A network without hosts.
   public init(link: Link, dice: Dice) {
-    wires = Wires(link: link, dice: dice)
+    transport = Transport(link: link, dice: dice)
   }
 
   // MARK: Socket operations
 
   /// Assigns an IP address to a host. The first host with an address refuses connections to its closed ports.
   public mutating func attach(_ host: HostID, ip: String) {
-    cables.addresses[host] = IPv4Address(ip)
+    connectivity.addresses[host] = IPv4Address(ip)
     if hosts.contains(ip) { return }
     hosts[ip] = host
     for address in listeners.keys where sharedAddresses == nil && address.ip == ip { listeners[address] = nil }
@@ -93,25 +93,25 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     guard let to = listeners[address] ?? hosts[address.ip] else {
       connections[id] = Connection(
         dialler: Side(host: from), acceptor: Side(host: from), address: address, isRoutable: false)
-      wires.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
+      transport.schedule.append((.refused(id), now + SimNetwork.noRouteDelay))
       return id
     }
     var connection = Connection(dialler: Side(host: from), acceptor: Side(host: to), address: address, dialledAt: now)
     byHost[from, default: [:]][id] = true
     byHost[to, default: [:]][id] = true
-    if cables.pass(connection) {
+    if connectivity.allowsTraffic(connection) {
       let arrival = arrivalOfDial(on: connection, at: now)
-      wires.schedule.append((.arrive(id), arrival))
+      transport.schedule.append((.arrive(id), arrival))
     } else {
-      cables.noteStopped(from, to)
+      connectivity.recordBlockedTraffic(from, to)
       let action =
-        cables.opens(from, to) ? cables.action(on: address.port, from: from, to: to, datagrams: false) : .drop
+        connectivity.canInitiate(from, to) ? connectivity.action(on: address.port, from: from, to: to, datagrams: false) : .drop
       if rejects(address.port, from: from, at: to) || action == .refuse || action == .prohibit {
         connection.isRoutable = action == .refuse
-        wires.schedule.append((.refused(id), now + wires.delay(on: connection)))
+        transport.schedule.append((.refused(id), now + transport.delay(on: connection)))
       }
     }
-    wires.startTimer(id, &connection, at: now)
+    transport.startTimer(id, &connection, at: now)
     connections[id] = connection
     return id
   }
@@ -126,19 +126,19 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Sends a message from one side of a connection; it is dropped if the connection is gone.
   public mutating func send(_ message: Message, on id: ConnectionID, from host: HostID, at now: Instant) {
     guard connections.contains(id) else { return }
-    SimNetwork.put(message, on: id, &connections[existing: id], from: host, &cables, &wires, at: now)
+    SimNetwork.put(message, on: id, &connections[existing: id], from: host, &connectivity, &transport, at: now)
   }
 
   private static func put(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, from host: HostID,
-    _ cables: inout Cables, _ wires: inout Wires, at now: Instant
+    _ cables: inout Connectivity, _ wires: inout Transport, at now: Instant
   ) {
     let fromDialler = connection.dialler.host == host
     if connection[fromDialler].isClosed { return }
     let isOpen = connection.isEstablished || !fromDialler
-    let isStopped = !cables.pass(connection)
-    if isStopped { cables.noteStopped(connection.dialler.host, connection.acceptor.host) }
-    let isFull = connection[fromDialler].underWay >= window || !connection[fromDialler].waiting.isEmpty
+    let isStopped = !cables.allowsTraffic(connection)
+    if isStopped { cables.recordBlockedTraffic(connection.dialler.host, connection.acceptor.host) }
+    let isFull = connection[fromDialler].inFlight >= window || !connection[fromDialler].waiting.isEmpty
     if !isOpen || isFull || isStopped {
       connection[fromDialler].waiting.append(message)
       wires.startTimer(id, &connection, at: now)
@@ -159,13 +159,13 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     guard let connection = connections[id] else { return }
     let isDialler = connection.dialler.host == host
     connections[existing: id][isDialler].isClosed = true
-    forget(id, host)
-    if cables.pass(connection), connection.isEstablished || isDialler {
+    removeFromHostIndex(id, host)
+    if connectivity.allowsTraffic(connection), connection.isEstablished || isDialler {
       let last = connection[isDialler].lastArrival
-      wires.schedule.append((.reset(id, toDialler: !isDialler), Swift.max(last, now + wires.delay(on: connection))))
+      transport.schedule.append((.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.delay(on: connection))))
     } else {
       // The peer is unreachable and will time out by itself.
-      wires.startTimer(id, &connections[existing: id], at: now)
+      transport.startTimer(id, &connections[existing: id], at: now)
     }
   }
 }

@@ -49,10 +49,10 @@ public struct Uplink<Message: Sendable>: Sendable {
 
 extension SimNetwork {
   /// Gives an uplink the current connection counter before its host handles an event.
-  public func lend(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
+  public func prepare(_ uplink: inout Uplink<Message>) { uplink.lastConnection = lastConnection }
 
   /// Performs the network actions that a host has queued.
-  public mutating func carryOut(_ uplink: inout Uplink<Message>, of host: HostID, at now: Instant) {
+  public mutating func performActions(_ uplink: inout Uplink<Message>, of host: HostID, at now: Instant) {
     if uplink.orders.isEmpty { return }
     for order in uplink.orders {
       switch order {

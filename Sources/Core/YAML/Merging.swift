@@ -1,23 +1,23 @@
 import SimBase
 
 /// Resolves `<<` merge keys in a YAML document and detects duplicate keys.
-struct Merging {
+struct MergeKeyResolver {
   private var repeated: [(key: String, line: Int, first: Int)] = []
 
   /// Returns the document with its merge keys resolved. Throws an error that lists all duplicate keys.
-  static func settled(_ root: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
-    var merging = Merging()
-    let node = try merging.settled(root)
+  static func resolve(_ root: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
+    var merging = MergeKeyResolver()
+    let node = try merging.resolve(root)
     if !merging.repeated.isEmpty { throw YAMLTrouble(repeated: merging.repeated) }
     return node
   }
 
-  private mutating func settled(_ node: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
+  private mutating func resolve(_ node: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
     var node = node
     switch node.content {
     case .scalar: break
     case .sequence(var elements):
-      for place in elements.indices { elements[place] = try settled(elements[place]) }
+      for place in elements.indices { elements[place] = try resolve(elements[place]) }
       node.content = .sequence(elements)
     case .mapping(let pairs): if isUnique(pairs) { node.content = .mapping(try merged(pairs)) }
     }
@@ -47,7 +47,7 @@ struct Merging {
       if case .scalar("<<", isPlain: true) = pair.key.content, pair.key.tag == nil || pair.key.tag == "!!merge" {
         if case .sequence(let several) = pair.value.content { sources = several } else { sources = [pair.value] }
       } else {
-        pair.value = try settled(pair.value)
+        pair.value = try resolve(pair.value)
         own.append(pair)
       }
     }
@@ -55,7 +55,7 @@ struct Merging {
     var known = Table<String, Bool>()
     for pair in own { if let key = pair.key.text { known[key] = true } }
     for source in sources {
-      guard case .mapping(let others) = try settled(source).content else {
+      guard case .mapping(let others) = try resolve(source).content else {
         throw YAMLTrouble("map merge requires map or sequence of maps as the value", line: source.line)
       }
       for pair in others where pair.key.text.map({ known[$0] == nil }) ?? true {

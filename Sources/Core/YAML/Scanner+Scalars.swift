@@ -1,13 +1,13 @@
 // Scanning of plain, quoted and block scalars.
 
 /// Whitespace between two words of a scalar. One line break folds to a space, and n breaks fold to n - 1 breaks.
-private struct Gap {
+private struct FoldedWhitespace {
   var blanks: [UInt8] = []
   var firstBreak: [UInt8] = []
   var moreBreaks: [UInt8] = []
   var hasBreak = false
 
-  mutating func take(from source: inout Source) {
+  mutating func consume(from source: inout Source) {
     if source.isBreak() {
       if hasBreak {
         moreBreaks += source.skipBreak()
@@ -24,7 +24,7 @@ private struct Gap {
   }
 
   /// The bytes that the whitespace folds to.
-  var meaning: [UInt8] {
+  var folded: [UInt8] {
     if !hasBreak { return blanks }
     if firstBreak != [0x0A] { return firstBreak + moreBreaks }
     return moreBreaks.isEmpty ? [0x20] : moreBreaks
@@ -39,20 +39,20 @@ extension Scanner {
     let start = source.mark
     var end = start
     var text: [UInt8] = []
-    var gap = Gap()
+    var gap = FoldedWhitespace()
     while !source.isAtDocumentMark("-"), !source.isAtDocumentMark("."), source[0] != UInt8(ascii: "#") {
-      while !source.isGap(), !endsPlainScalar {
-        text += gap.meaning
-        gap = Gap()
+      while !source.isBlankOrLineEnd(), !endsPlainScalar {
+        text += gap.folded
+        gap = FoldedWhitespace()
         source.copy(to: &text)
         end = source.mark
       }
       guard source.isBlank() || source.isBreak() else { break }
       while source.isBlank() || source.isBreak() {
         if gap.hasBreak, source.mark.column <= indent, source[0] == UInt8(ascii: "\t") {
-          throw trouble("found a tab character that violates indentation", since: start)
+          throw scanError("found a tab character that violates indentation", since: start)
         }
-        gap.take(from: &source)
+        gap.consume(from: &source)
       }
       if !isInFlow, source.mark.column <= indent { break }
     }
@@ -63,7 +63,7 @@ extension Scanner {
 
   private var endsPlainScalar: Bool {
     switch Unicode.Scalar(source[0]) {
-    case ":": source.isGap(1)
+    case ":": source.isBlankOrLineEnd(1)
     case ",", "?", "[", "]", "{", "}": isInFlow
     default: false
     }
@@ -78,11 +78,11 @@ extension Scanner {
     var text: [UInt8] = []
     while true {
       if source.isAtDocumentMark("-") || source.isAtDocumentMark(".") {
-        throw trouble("found unexpected document indicator", since: start)
+        throw scanError("found unexpected document indicator", since: start)
       }
-      if source.isAtEnd { throw trouble("found unexpected end of stream", since: start) }
-      var gap = Gap()
-      while !source.isGap() {
+      if source.isAtEnd { throw scanError("found unexpected end of stream", since: start) }
+      var gap = FoldedWhitespace()
+      while !source.isBlankOrLineEnd() {
         if source[0] == quote {
           guard quote == UInt8(ascii: "'"), source[1] == quote else { break }
           source.skip()
@@ -101,8 +101,8 @@ extension Scanner {
         }
       }
       if source[0] == quote { break }
-      while source.isBlank() || source.isBreak() { gap.take(from: &source) }
-      text += gap.meaning
+      while source.isBlank() || source.isBreak() { gap.consume(from: &source) }
+      text += gap.folded
     }
     source.skip()
     return Token(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: source.mark)
@@ -123,19 +123,19 @@ extension Scanner {
       return
     }
     guard let length = ["x": 2, "u": 4, "U": 8][letter] else {
-      throw trouble("found unknown escape character", since: start)
+      throw scanError("found unknown escape character", since: start)
     }
     source.skip()
     source.skip()
     var value: UInt32 = 0
     for place in 0..<length {
       guard let digit = source.digit(place, radix: 16) else {
-        throw trouble("did not find expected hexdecimal number", since: start)
+        throw scanError("did not find expected hexdecimal number", since: start)
       }
       value = value << 4 | UInt32(digit)
     }
     guard let character = Unicode.Scalar(value) else {
-      throw trouble("found invalid Unicode character escape code", since: start)
+      throw scanError("found invalid Unicode character escape code", since: start)
     }
     text += Array(String(character).utf8)
     for _ in 0..<length { source.skip() }
@@ -179,7 +179,7 @@ extension Scanner {
       if chomping == nil, source[0] == UInt8(ascii: "+") || source[0] == UInt8(ascii: "-") {
         chomping = source[0]
       } else if depth == nil, let digit = source.digit() {
-        if digit == 0 { throw trouble("found an indentation indicator equal to 0", since: start) }
+        if digit == 0 { throw scanError("found an indentation indicator equal to 0", since: start) }
         depth = digit
       } else {
         break
@@ -188,7 +188,7 @@ extension Scanner {
     }
     source.skipBlanks()
     source.skipComment()
-    if !source.isLineEnd() { throw trouble("did not find expected comment or line break", since: start) }
+    if !source.isLineEnd() { throw scanError("did not find expected comment or line break", since: start) }
     source.skipBreak()
     return (chomping, depth)
   }
@@ -204,7 +204,7 @@ extension Scanner {
       while source[0] == UInt8(ascii: " "), source.mark.column < column ?? .max { source.skip() }
       deepest = max(deepest, source.mark.column)
       if source[0] == UInt8(ascii: "\t"), source.mark.column < column ?? .max {
-        throw trouble("found a tab character where an indentation space is expected", since: start)
+        throw scanError("found a tab character where an indentation space is expected", since: start)
       }
       guard source.isBreak() else { break }
       breaks += source.skipBreak()

@@ -85,11 +85,11 @@ struct Scanner {
       try dropPossibleKey()
       mayBeginKey = true
       return append(.flowEntry)
-    case "-" where source.isGap(1): return try blockEntry()
-    case "?" where isInFlow || source.isGap(1): return try explicitKey()
-    case ":" where isInFlow || source.isGap(1): return try value()
+    case "-" where source.isBlankOrLineEnd(1): return try blockEntry()
+    case "?" where isInFlow || source.isBlankOrLineEnd(1): return try explicitKey()
+    case ":" where isInFlow || source.isBlankOrLineEnd(1): return try value()
     case "*", "&", "!":
-      try notePossibleKey()
+      try savePossibleKey()
       mayBeginKey = false
       return tokens.append(next == UInt8(ascii: "!") ? try tag() : try anchor())
     case "|" where !isInFlow, ">" where !isInFlow:
@@ -97,15 +97,15 @@ struct Scanner {
       mayBeginKey = true
       return tokens.append(try blockScalar(folds: next == UInt8(ascii: ">")))
     case "'", "\"":
-      try notePossibleKey()
+      try savePossibleKey()
       mayBeginKey = false
       return tokens.append(try quotedScalar())
     default: break
     }
     guard beginsPlainScalar else {
-      throw trouble("found character that cannot start any token", since: source.mark)
+      throw scanError("found character that cannot start any token", since: source.mark)
     }
-    try notePossibleKey()
+    try savePossibleKey()
     mayBeginKey = false
     let (token, endsLine) = try plainScalar()
     if endsLine { mayBeginKey = true }
@@ -116,9 +116,9 @@ struct Scanner {
   private var beginsPlainScalar: Bool {
     switch Unicode.Scalar(source[0]) {
     case "-": !source.isBlank(1)
-    case "?", ":": !isInFlow && !source.isGap(1)
+    case "?", ":": !isInFlow && !source.isBlankOrLineEnd(1)
     case ",", "[", "]", "{", "}", "#", "&", "*", "!", "|", ">", "'", "\"", "%", "@", "`": false
-    default: !source.isGap()
+    default: !source.isBlankOrLineEnd()
     }
   }
 
@@ -140,7 +140,7 @@ struct Scanner {
   }
 
   /// Returns an error at the current position, within a construct that began at `context`.
-  func trouble(_ problem: String, since context: Mark) -> YAMLTrouble {
+  func scanError(_ problem: String, since context: Mark) -> YAMLTrouble {
     YAMLTrouble(scanning: problem, since: context, at: source.mark)
   }
 
@@ -163,7 +163,7 @@ struct Scanner {
   }
 
   private mutating func openFlow(_ kind: Token.Kind) throws(YAMLTrouble) {
-    try notePossibleKey()
+    try savePossibleKey()
     possibleKeys.append(PossibleKey())
     mayBeginKey = true
     append(kind)
@@ -190,12 +190,12 @@ struct Scanner {
     let key = possibleKeys[place]
     guard key.isPossible else { return false }
     if key.mark.line == source.mark.line, key.mark.index + 1024 >= source.mark.index { return true }
-    if key.isRequired { throw trouble("could not find expected ':'", since: key.mark) }
+    if key.isRequired { throw scanError("could not find expected ':'", since: key.mark) }
     possibleKeys[place].isPossible = false
     return false
   }
 
-  private mutating func notePossibleKey() throws(YAMLTrouble) {
+  private mutating func savePossibleKey() throws(YAMLTrouble) {
     guard mayBeginKey else { return }
     try dropPossibleKey()
     possibleKeys[possibleKeys.count - 1] = PossibleKey(
@@ -205,14 +205,14 @@ struct Scanner {
 
   private mutating func dropPossibleKey() throws(YAMLTrouble) {
     let key = possibleKeys[possibleKeys.count - 1]
-    if key.isPossible, key.isRequired { throw trouble("could not find expected ':'", since: key.mark) }
+    if key.isPossible, key.isRequired { throw scanError("could not find expected ':'", since: key.mark) }
     possibleKeys[possibleKeys.count - 1].isPossible = false
   }
 
   private mutating func blockEntry() throws(YAMLTrouble) {
     if !isInFlow {
       if !mayBeginKey {
-        throw trouble("block sequence entries are not allowed in this context", since: source.mark)
+        throw scanError("block sequence entries are not allowed in this context", since: source.mark)
       }
       openBlock(.blockSequenceStart, at: source.mark)
     }
@@ -223,7 +223,7 @@ struct Scanner {
 
   private mutating func explicitKey() throws(YAMLTrouble) {
     if !isInFlow {
-      if !mayBeginKey { throw trouble("mapping keys are not allowed in this context", since: source.mark) }
+      if !mayBeginKey { throw scanError("mapping keys are not allowed in this context", since: source.mark) }
       openBlock(.blockMappingStart, at: source.mark)
     }
     try dropPossibleKey()
@@ -242,7 +242,7 @@ struct Scanner {
       mayBeginKey = false
     } else {
       if !isInFlow {
-        if !mayBeginKey { throw trouble("mapping values are not allowed in this context", since: source.mark) }
+        if !mayBeginKey { throw scanError("mapping values are not allowed in this context", since: source.mark) }
         openBlock(.blockMappingStart, at: source.mark)
       }
       mayBeginKey = !isInFlow

@@ -55,7 +55,7 @@ struct Source {
   func isLineEnd(_ ahead: Int = 0) -> Bool { self[ahead] == 0 || isBreak(ahead) }
 
   /// Returns whether whitespace, a line break or the end of the text is at the offset.
-  func isGap(_ ahead: Int = 0) -> Bool { isBlank(ahead) || isLineEnd(ahead) }
+  func isBlankOrLineEnd(_ ahead: Int = 0) -> Bool { isBlank(ahead) || isLineEnd(ahead) }
 
   /// Whether the current character is a letter, a digit, `_` or `-`.
   var isWordCharacter: Bool {
@@ -75,7 +75,7 @@ struct Source {
   /// `---` or `...`, alone at the start of a line.
   func isAtDocumentMark(_ character: Unicode.Scalar) -> Bool {
     let byte = UInt8(ascii: character)
-    return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isGap(3)
+    return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isBlankOrLineEnd(3)
   }
 
   // MARK: Advancing

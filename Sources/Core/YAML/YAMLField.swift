@@ -16,11 +16,11 @@ package struct YAMLField {
     } catch {
       throw YAMLFileError(file, line: error.line, "not YAML: \(error.problem).")
     }
-    return documents.filter { !$0.isNothing }
+    return documents.filter { !$0.isNull }
   }
 
   /// Returns an error with this value's location.
-  package func trouble(_ message: String) -> YAMLFileError {
+  package func validationError(_ message: String) -> YAMLFileError {
     YAMLFileError(file, line: node.line, path.isEmpty ? message : "`\(path)`: \(message)")
   }
 
@@ -30,7 +30,7 @@ package struct YAMLField {
   package var isText: Bool { node.text != nil }
 
   /// Whether the value is null, as after a key whose lines are all commented out.
-  package var isNothing: Bool { (try? node.scalar()) == .null }
+  package var isNull: Bool { (try? node.scalar()) == .null }
 
   /// Whether the value is an unquoted integer.
   package var isBareNumber: Bool {
@@ -39,7 +39,7 @@ package struct YAMLField {
 
   /// Returns the scalar as a string. A number or Boolean is returned as written.
   package func text() throws(YAMLFileError) -> String {
-    guard let text = node.text else { throw trouble("expected a string.") }
+    guard let text = node.text else { throw validationError("expected a string.") }
     return text
   }
 
@@ -47,13 +47,13 @@ package struct YAMLField {
   package func choice<Value>(_ choices: [(word: String, value: Value)]) throws(YAMLFileError) -> Value {
     let word = try text()
     if let choice = choices.first(where: { $0.word == word }) { return choice.value }
-    throw trouble("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
+    throw validationError("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
   }
 
   /// `true` or `false`, in any of YAML's three spellings.
   package func flag() throws(YAMLFileError) -> Bool {
     let word = try text()
-    guard case .bool(let value) = YAMLScalar(plain: word) else { throw trouble("'\(word)' is none of true, false.") }
+    guard case .bool(let value) = YAMLScalar(plain: word) else { throw validationError("'\(word)' is none of true, false.") }
     return value
   }
 
@@ -61,7 +61,7 @@ package struct YAMLField {
   package func number(in range: ClosedRange<Int>) throws(YAMLFileError) -> Int {
     let text = try text()
     guard let number = Int(text), range.contains(number) else {
-      throw trouble("'\(text)' is not an integer from \(range.lowerBound) to \(range.upperBound).")
+      throw validationError("'\(text)' is not an integer from \(range.lowerBound) to \(range.upperBound).")
     }
     return number
   }
@@ -72,7 +72,7 @@ package struct YAMLField {
   /// Parses part of this value as a duration, reporting errors at this value's location.
   package func span(_ text: String) throws(YAMLFileError) -> Duration {
     guard let span = Duration(span: text), span >= .zero else {
-      throw trouble("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
+      throw validationError("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
     }
     return span
   }
@@ -83,7 +83,7 @@ package struct YAMLField {
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(digits.count).drop { $0 == " " }
     guard let count = Double(digits), let scale = YAMLField.units[String(unit)], count * scale < 1e15 else {
-      throw trouble("'\(text)' is no size; write 48MB, 1.5GiB or 4096.")
+      throw validationError("'\(text)' is no size; write 48MB, 1.5GiB or 4096.")
     }
     return UInt64(count * scale)
   }
@@ -101,8 +101,8 @@ package struct YAMLField {
       // A dash with nothing after it is no element.
       elements.enumerated().map { YAMLField(node: $0.element, path: "\(path)[\($0.offset)]", file: file) }
         .filter { $0.node.content != .scalar("", isPlain: true) }
-    case .scalar: isNothing ? [] : [self]
-    default: throw trouble("expected a list.")
+    case .scalar: isNull ? [] : [self]
+    default: throw validationError("expected a list.")
     }
   }
 
@@ -115,17 +115,17 @@ package struct YAMLField {
 
   /// Parses a command as in a Dockerfile: a list is the arguments, and a string is run by the shell.
   package func command() throws(YAMLFileError) -> [String] {
-    if let line = node.text, !isNothing { return ["/bin/sh", "-c", line] }
+    if let line = node.text, !isNull { return ["/bin/sh", "-c", line] }
     return try texts()
   }
 
   /// The keys and values of a mapping, in order.
   package func pairs() throws(YAMLFileError) -> [(key: String, value: YAMLField)] {
-    if isNothing { return [] }
-    guard case .mapping(let mapping) = node.content else { throw trouble("expected a mapping of keys to values.") }
+    if isNull { return [] }
+    guard case .mapping(let mapping) = node.content else { throw validationError("expected a mapping of keys to values.") }
     var pairs: [(key: String, value: YAMLField)] = []
     for pair in mapping {
-      guard let key = pair.key.text else { throw trouble("a key must be a string.") }
+      guard let key = pair.key.text else { throw validationError("a key must be a string.") }
       pairs.append((key, YAMLField(node: pair.value, path: path.isEmpty ? key : "\(path).\(key)", file: file)))
     }
     return pairs
@@ -147,7 +147,7 @@ package struct YAMLField {
   }
 
   /// Returns the error for an unknown key, listing the valid keys.
-  package func unknown(_ known: [String]) -> YAMLFileError {
-    trouble("there is no such key; there are \(known.joined(separator: ", ")).")
+  package func unknownKeyError(_ known: [String]) -> YAMLFileError {
+    validationError("there is no such key; there are \(known.joined(separator: ", ")).")
   }
 }

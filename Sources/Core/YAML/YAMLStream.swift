@@ -16,7 +16,7 @@ public struct YAMLStream {
   private var anchors = Table<String, (number: Int, node: YAMLNode?)>()
   private var anchorCount = 0
   /// A semantic error, deferred until the whole document has been checked for syntax errors.
-  private var troubleOfMeaning: YAMLTrouble?
+  private var deferredError: YAMLTrouble?
   /// How many values there are, and how many of them an alias repeated.
   private var (weight, repeatedWeight) = (0, 0)
 
@@ -34,7 +34,7 @@ public struct YAMLStream {
   /// The next document, its merge keys filled in; nil at the end.
   public mutating func next() throws(YAMLTrouble) -> YAMLNode? {
     var token = try scanner.peek()
-    while !isAtStart, token.kind == .documentEnd { token = try following() }
+    while !isAtStart, token.kind == .documentEnd { token = try advanceAndPeek() }
     if token.kind == .streamEnd { return nil }
     var hasMark = false
     tagPrefixes = ["!": "!", "!!": "tag:yaml.org,2002:"]
@@ -42,7 +42,7 @@ public struct YAMLStream {
     switch token.kind {
     case .version, .tagPrefix, .documentStart:
       try directives()
-      _ = try following()
+      _ = try advanceAndPeek()
       hasMark = true
     default: if !isAtStart { throw YAMLTrouble(parsing: "did not find expected <document start>", at: token.start) }
     }
@@ -50,8 +50,8 @@ public struct YAMLStream {
     let isEmpty = try isAtDocumentsEnd()
     let root = try hasMark && isEmpty ? empty(at: token.start) : node()
     if try scanner.peek().kind == .documentEnd { scanner.advance() }
-    if let troubleOfMeaning { throw troubleOfMeaning }
-    return try Merging.settled(root)
+    if let troubleOfMeaning = deferredError { throw troubleOfMeaning }
+    return try MergeKeyResolver.resolve(root)
   }
 
   private mutating func isAtDocumentsEnd() throws(YAMLTrouble) -> Bool {
@@ -78,12 +78,12 @@ public struct YAMLStream {
         tagPrefixes[handle] = prefix
       default: throw YAMLTrouble(parsing: "did not find expected <document start>", at: token.start)
       }
-      token = try following()
+      token = try advanceAndPeek()
     }
   }
 
   /// Consumes the current token and returns the next one.
-  private mutating func following() throws(YAMLTrouble) -> Token {
+  private mutating func advanceAndPeek() throws(YAMLTrouble) -> Token {
     scanner.advance()
     return try scanner.peek()
   }
@@ -117,7 +117,7 @@ public struct YAMLStream {
       } else {
         break
       }
-      token = try following()
+      token = try advanceAndPeek()
     }
     anchorCount += 1
     let number = anchorCount
@@ -159,7 +159,7 @@ public struct YAMLStream {
       throw YAMLTrouble("unknown anchor '\(name)' referenced", line: mark.line + 1)
     }
     guard let node = anchor.node else {
-      troubleOfMeaning = troubleOfMeaning ?? YAMLTrouble("anchor '\(name)' value contains itself", line: mark.line + 1)
+      deferredError = deferredError ?? YAMLTrouble("anchor '\(name)' value contains itself", line: mark.line + 1)
       return empty(at: mark)
     }
     if depth + node.height > YAMLStream.depthLimit {
@@ -178,10 +178,10 @@ public struct YAMLStream {
 
   private mutating func blockSequence(since start: Mark) throws(YAMLTrouble) -> [YAMLNode] {
     var elements: [YAMLNode] = []
-    var token = try following()
+    var token = try advanceAndPeek()
     while token.kind == .blockEntry {
       let dash = token.end
-      token = try following()
+      token = try advanceAndPeek()
       let isEmpty = token.kind == .blockEntry || token.kind == .blockEnd
       elements.append(try isEmpty ? empty(at: dash) : node())
       token = try scanner.peek()
@@ -199,7 +199,7 @@ public struct YAMLStream {
     var token = try scanner.peek()
     while token.kind == .blockEntry {
       let dash = token.end
-      token = try following()
+      token = try advanceAndPeek()
       let isEmpty = [.blockEntry, .key, .value, .blockEnd].contains(token.kind)
       elements.append(try isEmpty ? empty(at: dash) : node())
       token = try scanner.peek()
@@ -209,7 +209,7 @@ public struct YAMLStream {
 
   private mutating func blockMapping(since start: Mark) throws(YAMLTrouble) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
-    var token = try following()
+    var token = try advanceAndPeek()
     while token.kind == .key {
       let key = try blockPart(after: token)
       token = try scanner.peek()
@@ -225,7 +225,7 @@ public struct YAMLStream {
 
   /// Parses the possibly empty key or value that follows a key or value token.
   private mutating func blockPart(after token: Token) throws(YAMLTrouble) -> YAMLNode {
-    let isEmpty = [.key, .value, .blockEnd].contains(try following().kind)
+    let isEmpty = [.key, .value, .blockEnd].contains(try advanceAndPeek().kind)
     return try isEmpty ? empty(at: token.end) : node(mayStandBelowKey: true)
   }
 
@@ -233,13 +233,13 @@ public struct YAMLStream {
 
   private mutating func flowSequence(since start: Mark) throws(YAMLTrouble) -> [YAMLNode] {
     var elements: [YAMLNode] = []
-    var token = try following()
+    var token = try advanceAndPeek()
     while token.kind != .flowSequenceEnd {
       if !elements.isEmpty {
         if token.kind != .flowEntry {
           throw YAMLTrouble(parsing: "did not find expected ',' or ']'", since: start, at: token.start)
         }
-        token = try following()
+        token = try advanceAndPeek()
         if token.kind == .flowSequenceEnd { break }
       }
       if token.kind == .key {
@@ -256,13 +256,13 @@ public struct YAMLStream {
 
   private mutating func flowMapping(since start: Mark) throws(YAMLTrouble) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
-    var token = try following()
+    var token = try advanceAndPeek()
     while token.kind != .flowMappingEnd {
       if !pairs.isEmpty {
         if token.kind != .flowEntry {
           throw YAMLTrouble(parsing: "did not find expected ',' or '}'", since: start, at: token.start)
         }
-        token = try following()
+        token = try advanceAndPeek()
         if token.kind == .flowMappingEnd { break }
       }
       if token.kind == .key {
@@ -278,12 +278,12 @@ public struct YAMLStream {
   }
 
   private mutating func flowPair(_ key: Token, end: Token.Kind) throws(YAMLTrouble) -> YAMLNode.Pair {
-    var token = try following()
+    var token = try advanceAndPeek()
     let isBare = [.value, .flowEntry, end].contains(token.kind)
     let name = try isBare ? empty(at: token.start) : node(inFlow: true)
     token = try scanner.peek()
     guard token.kind == .value else { return .init(key: name, value: empty(at: token.start)) }
-    token = try following()
+    token = try advanceAndPeek()
     let isEmpty = token.kind == .flowEntry || token.kind == end
     return .init(key: name, value: try isEmpty ? empty(at: token.start) : node(inFlow: true))
   }

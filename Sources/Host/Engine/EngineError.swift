@@ -33,7 +33,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// Neither the image nor the request specifies a command.
   case noCommand
   /// The image reference is malformed.
-  case invalidReference(ImageReference.Refusal)
+  case invalidReference(ImageReference.ParseError)
   /// A container setting is invalid.
   case invalidConfig(ConfigFault)
   /// Two mounts have the same target.

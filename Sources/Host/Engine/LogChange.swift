@@ -27,7 +27,7 @@ struct LogChange: Archivable, Equatable {
     for segment in segments {
       var (archive, lines) = (Archive(reading: segment), [LogLine]())
       archive.field(lines: &lines)
-      if archive.isWhole { for line in lines { log.append(line) } }
+      if archive.isValid { for line in lines { log.append(line) } }
     }
     if let lineCount { log.drop(before: log.endNumber - Int(clamping: lineCount)) }
   }

@@ -21,15 +21,15 @@ package final class ConnectionLimiter {
   private let log: (String) -> Void
   private var endpoints: [ObjectIdentifier: any Channel] = [:]
   private var isFull = false
-  private var toldAt: NIODeadline?
+  private var lastWarningTime: NIODeadline?
 
   /// Creates a limiter that logs a warning when the limit is reached.
-  package init(fileLimit: Int = ProcessFacts.descriptorLimit, log: @escaping (String) -> Void) {
+  package init(fileLimit: Int = CurrentProcess.descriptorLimit, log: @escaping (String) -> Void) {
     (self.fileLimit, self.log) = (fileLimit, log)
   }
 
   /// The maximum number of client connections.
-  private var room: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
+  private var maxConnections: Int { fileLimit - endpoints.count - max(32, fileLimit / 8) }
 
   fileprivate func opened(_ endpoint: any Channel) {
     endpoints[ObjectIdentifier(endpoint)] = endpoint
@@ -38,38 +38,38 @@ package final class ConnectionLimiter {
 
   fileprivate func closed(_ endpoint: any Channel) { endpoints[ObjectIdentifier(endpoint)] = nil }
 
-  fileprivate func entered() {
+  fileprivate func connectionOpened() {
     count += 1
-    if count >= room { fill("it may have \(fileLimit) files open, and \(count) clients have one each") }
+    if count >= maxConnections { pauseAccepting("it may have \(fileLimit) files open, and \(count) clients have one each") }
   }
 
-  fileprivate func left() {
+  fileprivate func connectionClosed() {
     count -= 1
-    if isFull && count < room { open() }
+    if isFull && count < maxConnections { resumeAccepting() }
   }
 
   /// Handles a failed `accept` by pausing the listener briefly, because an immediate retry would spin the event loop.
-  fileprivate func refused(_ code: Int32, at endpoint: any Channel) {
-    fill(systemText(code))
+  fileprivate func acceptFailed(_ code: Int32, at endpoint: any Channel) {
+    pauseAccepting(systemText(code))
     listen(at: endpoint, false)
     endpoint.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
-      if isFull && count < room { open() }
+      if isFull && count < maxConnections { resumeAccepting() }
       if endpoints[ObjectIdentifier(endpoint)] == nil || !isFull { listen(at: endpoint, true) }
     }
   }
 
-  private func fill(_ reason: String) {
+  private func pauseAccepting(_ reason: String) {
     if !isFull { for endpoint in endpoints.values { listen(at: endpoint, false) } }
     isFull = true
     let now = NIODeadline.now()
-    if let toldAt, now - toldAt < .minutes(1) { return }
-    toldAt = now
+    if let toldAt = lastWarningTime, now - toldAt < .minutes(1) { return }
+    lastWarningTime = now
     log(
       "clients have to wait until others leave: this process has no room for more (\(reason)). `ulimit -n` before "
         + "`swarmlab up` makes room.")
   }
 
-  private func open() {
+  private func resumeAccepting() {
     isFull = false
     for endpoint in endpoints.values { listen(at: endpoint, true) }
   }
@@ -97,13 +97,13 @@ package final class AcceptCounter: ChannelInboundHandler {
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    limiter.entered()
-    unwrapInboundIn(data).closeFuture.assumeIsolated().whenComplete { [limiter] _ in limiter.left() }
+    limiter.connectionOpened()
+    unwrapInboundIn(data).closeFuture.assumeIsolated().whenComplete { [limiter] _ in limiter.connectionClosed() }
     context.fireChannelRead(data)
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
     guard let code = (error as? IOError)?.errnoCode else { return context.fireErrorCaught(error) }
-    limiter.refused(code, at: context.channel)
+    limiter.acceptFailed(code, at: context.channel)
   }
 }

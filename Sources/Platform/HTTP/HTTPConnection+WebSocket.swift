@@ -15,7 +15,7 @@ extension HTTPConnection {
         let decoder = ByteToMessageHandler(WebSocketFrameDecoder(maxFrameSize: 16 << 20))
         try channel.pipeline.syncOperations.addHandlers(
           [WebSocketFrameEncoder(), decoder, WebSocketProtocolErrorHandler(), handler], position: .after(self))
-        begin(EngineResponse(status: 101, headers: headers.map { HTTPHeader($0.name, $0.value) }))
+        beginStreaming(EngineResponse(status: 101, headers: headers.map { HTTPHeader($0.name, $0.value) }))
       }
       .whenFailure { [self] _ in refuse(400, message) }
   }

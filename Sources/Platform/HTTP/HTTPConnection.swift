@@ -66,9 +66,9 @@ package final class HTTPConnection: ChannelInboundHandler {
   package static func install(on channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService) throws {
     let gate = EarlyBytesGate()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)
-    gate.changed = { [weak connection] in connection?.listen() }
+    gate.changed = { [weak connection] in connection?.updateAutoRead() }
     let pipeline = channel.pipeline.syncOperations
-    try pipeline.addHandlers([gate, connection.decoder, connection, RawBytes(of: connection)])
+    try pipeline.addHandlers([gate, connection.decoder, connection, HijackedBytesHandler(of: connection)])
   }
 
   // MARK: Reading
@@ -99,10 +99,10 @@ package final class HTTPConnection: ChannelInboundHandler {
       context.fireChannelRead(data)
       return
     }
-    take(unwrapInboundIn(data))
+    handleRequestPart(unwrapInboundIn(data))
   }
 
-  private func take(_ part: HTTPServerRequestPart) {
+  private func handleRequestPart(_ part: HTTPServerRequestPart) {
     switch (state, part) {
     case (.idle, .head(let head)): begin(head)
     case (.receiving, .body(let buffer)):
@@ -114,7 +114,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     case (.receiving, .end): dispatch()
     case (.waiting, _), (.streaming, _):
       queued.append(part)
-      listen()
+      updateAutoRead()
     case (.idle, _), (.receiving, _), (.hijacked, _), (.closing, _): break
     }
   }
@@ -182,7 +182,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     case .waiting: break  // A half-closed client can still read: send the response, then close.
     case .streaming:
       // Like Go's server, treat a half-close during a stream as the client disconnecting.
-      service.hungUp(self)
+      service.clientDisconnected(self)
       context.close(promise: nil)
     case .hijacked: service.closedWriting(self)
     }
@@ -195,8 +195,8 @@ package final class HTTPConnection: ChannelInboundHandler {
       case .idle, .receiving, .closing: false
       }
     state = .closing
-    note(isBehind: false)
-    if wasAnswering { service.hungUp(self) }
+    updateBackpressure(isBehind: false)
+    if wasAnswering { service.clientDisconnected(self) }
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -214,7 +214,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     if context.channel.isWritable && output.isBehind {
-      carry { () throws(LabError) in try output.goOn() }
+      performWrite { () throws(LabError) in try output.goOn() }
       // Close now if the response ended while output was still queued.
       if case .closing = state, !output.isBehind, held == nil { closeAfterFlush() }
     }
@@ -222,7 +222,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Pauses reading while too many requests or too much input or output is queued, and resumes it otherwise.
-  private func listen() {
+  private func updateAutoRead() {
     let listens = queued.count < HTTPConnection.queueLimit && !output.isFull && !gate.isFull
     if listens == isListening { return }
     isListening = listens
@@ -252,7 +252,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Writes the head of a streaming response. Status 101 hijacks the connection.
-  package func begin(_ response: EngineResponse) {
+  package func beginStreaming(_ response: EngineResponse) {
     guard case .waiting = state else { return }
     streamsJSON = response.header("Content-Type") == "application/json"
     if response.status == 101 {
@@ -332,8 +332,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     state = .idle
     let parts = queued
     queued = []
-    listen()
-    for part in parts { take(part) }
+    updateAutoRead()
+    for part in parts { handleRequestPart(part) }
   }
 
   private func headBytes(_ status: Int, _ headers: [HTTPHeader], isLast: Bool) -> [UInt8] {
@@ -386,22 +386,22 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   private func write(_ bytes: [UInt8]) {
-    if context != nil { carry { () throws(LabError) in try output.write(bytes) } }
+    if context != nil { performWrite { () throws(LabError) in try output.write(bytes) } }
   }
 
   /// Runs a write. If it fails, logs the reason and closes the connection.
-  private func carry(_ sending: () throws(LabError) -> Void) {
+  private func performWrite(_ sending: () throws(LabError) -> Void) {
     do throws(LabError) {
       try sending()
-      note(isBehind: output.isBehind)
-      listen()
+      updateBackpressure(isBehind: output.isBehind)
+      updateAutoRead()
     } catch {
       service.log("a client was disconnected during \(head.method) \(head.uri): \(error)")
       context?.close(promise: nil)
     }
   }
 
-  private func note(isBehind: Bool) {
+  private func updateBackpressure(isBehind: Bool) {
     if isBehind == self.isBehind { return }
     self.isBehind = isBehind
     service.fellBehind(self, isBehind)

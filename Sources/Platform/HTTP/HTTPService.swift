@@ -10,7 +10,7 @@ package protocol HTTPService: AnyObject {
   /// Called when the client of a hijacked connection closes its write side.
   func closedWriting(_ connection: HTTPConnection)
   /// Called when the client disconnects before the response is complete.
-  func hungUp(_ connection: HTTPConnection)
+  func clientDisconnected(_ connection: HTTPConnection)
   /// Called when output for a slow client starts or stops being buffered on disk.
   func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool)
   /// The maximum number of unread bytes buffered for one client.

@@ -51,7 +51,7 @@ final class EarlyBytesGate: ChannelInboundHandler {
 }
 
 /// The last handler in the pipeline, which receives the raw bytes of a hijacked connection.
-final class RawBytes: ChannelInboundHandler {
+final class HijackedBytesHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   private weak var connection: HTTPConnection?
 

@@ -16,7 +16,7 @@ package enum Loopback {
 
   /// Whether only 127.0.0.1 is usable. Detected at run time; `SWARMLAB_LOOPBACK=single` forces it.
   package static let isSingleAddress: Bool =
-    ProcessFacts.environment("SWARMLAB_LOOPBACK") == "single"
+    CurrentProcess.environment("SWARMLAB_LOOPBACK") == "single"
     || bindError("127.99.0.1", port: 0) == EADDRNOTAVAIL
 
   /// The port to ask for in place of a well-known one; 0 lets the system pick.

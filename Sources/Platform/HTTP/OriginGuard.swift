@@ -24,7 +24,7 @@ package struct OriginGuard: Sendable {
 
   /// Returns the reason for rejecting a request; nil if it is allowed.
   func refusal(of headers: HTTPHeaders) -> String? {
-    if let host = headers["Host"].first(where: { !isOurs($0) && !OriginGuard.isAddress($0) }) {
+    if let host = headers["Host"].first(where: { !isLocalName($0) && !OriginGuard.isAddress($0) }) {
       return
         "the name \(host) does not lead to this lab: a web page may have been given it to get in. Use localhost, or the "
         + "address that `swarmlab ports` shows"
@@ -32,7 +32,7 @@ package struct OriginGuard: Sendable {
     let origins = headers["Origin"]
     // Allow same-origin requests.
     let own = headers["Host"].map { "http://" + $0 }
-    if let origin = origins.first(where: { !isOurs($0) && !own.contains($0) }) {
+    if let origin = origins.first(where: { !isLocalName($0) && !own.contains($0) }) {
       return
         "pages of \(origin) may not reach this lab: they could start containers. Use a program, or a page of this machine"
     }
@@ -43,7 +43,7 @@ package struct OriginGuard: Sendable {
   }
 
   /// Returns whether a host or origin names this machine or one of the lab's nodes.
-  private func isOurs(_ authority: String) -> Bool {
+  private func isLocalName(_ authority: String) -> Bool {
     let name = OriginGuard.name(in: authority)
     return name.hasPrefix("127.") && OriginGuard.isAddress(name) || name == "[::1]" || name.hasSuffix(".localhost")
       || OriginGuard.names.contains(name) || nodes.contains(name)

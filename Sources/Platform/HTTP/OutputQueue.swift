@@ -9,8 +9,8 @@ import OSSupport
 package final class OutputQueue {
   /// Above this many buffered bytes, reading from the client pauses: an echoing program such as `cat` would only
   /// add more.
-  private static let patience = 16 << 20
-  private static let piece = 256 << 10
+  private static let readPauseThresholdBytes = 16 << 20
+  private static let chunkBytes = 256 << 10
 
   private let channel: any Channel
   /// Where bytes enter the pipeline; at its end if nil. Handlers after it, such as a WebSocket's, may take no bytes.
@@ -27,14 +27,14 @@ package final class OutputQueue {
   /// Whether any output is buffered on disk.
   package var isBehind: Bool { waiting != nil }
   /// Whether so much output is buffered that reading from the client should pause.
-  package var isFull: Bool { (waiting?.count ?? 0) > OutputQueue.patience }
+  package var isFull: Bool { (waiting?.count ?? 0) > OutputQueue.readPauseThresholdBytes }
 
   /// Sends bytes, or buffers them until the client has read the earlier output.
   package func write(_ bytes: [UInt8]) throws(LabError) {
     var rest = bytes[...]
     while !rest.isEmpty && waiting == nil && channel.isWritable {
-      send(channel.allocator.buffer(bytes: rest.prefix(OutputQueue.piece)))
-      rest = rest.dropFirst(OutputQueue.piece)
+      send(channel.allocator.buffer(bytes: rest.prefix(OutputQueue.chunkBytes)))
+      rest = rest.dropFirst(OutputQueue.chunkBytes)
     }
     if rest.isEmpty { return }
     if waiting == nil { waiting = try SpillFile(in: folder, limit: limit) }
@@ -54,7 +54,7 @@ package final class OutputQueue {
   /// Sends buffered output while the channel is writable.
   package func goOn() throws(LabError) {
     while let waiting, channel.isWritable {
-      send(try waiting.next(OutputQueue.piece))
+      send(try waiting.next(OutputQueue.chunkBytes))
       if waiting.count == 0 { self.waiting = nil }
     }
   }

@@ -18,7 +18,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   /// Buffers the first five bytes, which distinguish TLS from plain HTTP; nil afterwards.
   private var beginning: ByteBuffer? = ByteBuffer()
   /// Whether further input is discarded.
-  private var isDeaf = false
+  private var isDiscardingInput = false
   /// Whether later handlers have been notified that the peer's input ended.
   private var hasPassedEnd = false
   private var isClient: Bool = false
@@ -33,7 +33,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   }
 
   package func handlerAdded(context: ChannelHandlerContext) {
-    if isClient, case .success(let session) = session { passOn(session, context) }
+    if isClient, case .success(let session) = session { processSession(session, context) }
   }
 
   package func handlerRemoved(context: ChannelHandlerContext) { handshake.take()?.fail(TLSError(reason: "EOF")) }
@@ -41,7 +41,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   // MARK: Reading
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if isDeaf { return }
+    if isDiscardingInput { return }
     var bytes = unwrapInboundIn(data)
     if var start = beginning {
       start.writeBuffer(&bytes)
@@ -56,16 +56,16 @@ package final class TLSHandler: ChannelDuplexHandler {
     }
     guard case .success(let session) = session else { return }
     bytes.withUnsafeReadableBytes { session.receive($0) }
-    passOn(session, context)
+    processSession(session, context)
   }
 
   private static let httpBeginnings: Set<String> = ["GET /", "HEAD ", "POST ", "PUT /", "OPTIO"]
 
   /// Forwards decrypted input to the next handler and sends the session's pending TLS records.
-  private func passOn(_ session: TLSSession, _ context: ChannelHandlerContext) {
-    while !isDeaf {
-      var plain = context.channel.allocator.buffer(capacity: TLSHandler.record)
-      plain.writeWithUnsafeMutableBytes(minimumWritableBytes: TLSHandler.record) { session.read(into: $0) }
+  private func processSession(_ session: TLSSession, _ context: ChannelHandlerContext) {
+    while !isDiscardingInput {
+      var plain = context.channel.allocator.buffer(capacity: TLSHandler.maxRecordBytes)
+      plain.writeWithUnsafeMutableBytes(minimumWritableBytes: TLSHandler.maxRecordBytes) { session.read(into: $0) }
       if plain.readableBytes == 0 { break }
       context.fireChannelRead(wrapInboundOut(plain))
     }
@@ -73,23 +73,23 @@ package final class TLSHandler: ChannelDuplexHandler {
     if let failure = session.failure {
       handshake.take()?.fail(failure)
       if isClient { context.fireErrorCaught(failure) }
-      return endDeaf(context)
+      return discardInputAndClose(context)
     }
     if session.isOpen { handshake.take()?.succeed() }
-    if session.peerHasFinished { passEnd(context) }
+    if session.peerHasFinished { forwardInputClosed(context) }
   }
 
   /// The maximum payload of a TLS record, in bytes.
-  private static let record = 16_384
+  private static let maxRecordBytes = 16_384
 
   package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard case .inputClosed? = event as? ChannelEvent else { return context.fireUserInboundEventTriggered(event) }
-    if isDeaf { return context.channel.closeAfterFlush(isHalfClosed: true) }
+    if isDiscardingInput { return context.channel.closeAfterFlush(isHalfClosed: true) }
     // A peer that closes before the handshake completes has nothing to read, so close fully.
-    if case .success(let session) = session, session.isOpen { passEnd(context) } else { context.close(promise: nil) }
+    if case .success(let session) = session, session.isOpen { forwardInputClosed(context) } else { context.close(promise: nil) }
   }
 
-  private func passEnd(_ context: ChannelHandlerContext) {
+  private func forwardInputClosed(_ context: ChannelHandlerContext) {
     if hasPassedEnd { return }
     hasPassedEnd = true
     context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
@@ -125,12 +125,12 @@ package final class TLSHandler: ChannelDuplexHandler {
   private func refuse(_ status: String, _ words: String, _ context: ChannelHandlerContext) {
     let answer = "HTTP/1.0 \(status)\r\n\r\n\(words)\n"
     context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(string: answer)), promise: nil)
-    endDeaf(context)
+    discardInputAndClose(context)
   }
 
   /// Discards further input and closes the channel after flushing.
-  private func endDeaf(_ context: ChannelHandlerContext) {
-    isDeaf = true
+  private func discardInputAndClose(_ context: ChannelHandlerContext) {
+    isDiscardingInput = true
     context.channel.closeAfterFlush(isHalfClosed: false)
   }
 }

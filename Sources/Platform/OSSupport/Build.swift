@@ -16,7 +16,7 @@ public enum Build {
   /// Identifies this build by its version and the binary's size and date. A journal records the build that wrote it.
   public static let identity: String = {
     var facts = stat()
-    if stat(ProcessFacts.executable, &facts) != 0 { return version }
+    if stat(CurrentProcess.executable, &facts) != 0 { return version }
     #if canImport(Darwin)
       let date = facts.st_mtimespec.tv_sec
     #else
@@ -27,7 +27,7 @@ public enum Build {
 }
 
 /// Information about the current process.
-public enum ProcessFacts {
+public enum CurrentProcess {
   public static var pid: Int32 { getpid() }
 
   package static var coreCount: Int { max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))) }
@@ -97,7 +97,7 @@ public enum ProcessFacts {
   }
 }
 
-extension ProcessFacts {
+extension CurrentProcess {
   /// How many files the process may have open.
   package static var descriptorLimit: Int {
     var limit = rlimit()

@@ -96,7 +96,7 @@ public enum ChildProcess {
   }
 
   /// Kills a child process if it is still running, and reaps it.
-  package static func end(_ child: pid_t) {
+  package static func killAndReap(_ child: pid_t) {
     kill(child, SIGKILL)
     while waitpid(child, nil, 0) < 0 && errno == EINTR {}
   }

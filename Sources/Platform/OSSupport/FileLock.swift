@@ -40,7 +40,7 @@ public final class FileLock: Sendable {
   }
 
   /// Whether the locked file is the one at this path.
-  package func isOf(_ path: String) -> Bool { FileIdentity(of: descriptor) == FileIdentity(at: path) }
+  package func refersTo(_ path: String) -> Bool { FileIdentity(of: descriptor) == FileIdentity(at: path) }
 
   /// Whether the locked file has been removed.
   package var isRemoved: Bool {
@@ -50,7 +50,7 @@ public final class FileLock: Sendable {
 
   /// Replaces the locked file's contents with a line; returns false on failure. A concurrent reader of the first line
   /// sees either the old line or the new one.
-  package func note(_ line: String) -> Bool {
+  package func replaceContents(_ line: String) -> Bool {
     let text = line + "\n"
     return pwrite(descriptor, text, text.utf8.count, 0) == text.utf8.count
       && ftruncate(descriptor, off_t(text.utf8.count)) == 0

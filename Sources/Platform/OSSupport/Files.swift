@@ -10,7 +10,7 @@ import SystemPackage
 public enum Files {
   /// Reads a whole file.
   public static func read(_ path: String) throws(LabError) -> [UInt8] {
-    try naming("read", path) {
+    try withPathInErrors("read", path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       return try file.closeAfter {
         var bytes: [UInt8] = []
@@ -33,7 +33,7 @@ public enum Files {
     throws(LabError)
   {
     let draft = path + ".new"
-    try naming("write", path) {
+    try withPathInErrors("write", path) {
       var isRenamed = false
       defer { if !isRenamed { unlink(draft) } }
       let file = try FileDescriptor.open(
@@ -51,7 +51,7 @@ public enum Files {
   }
 
   /// Runs `body` and converts a system error into a `LabError` that names the file.
-  private static func naming<Result>(_ action: String, _ path: String, _ body: () throws -> Result) throws(LabError)
+  private static func withPathInErrors<Result>(_ action: String, _ path: String, _ body: () throws -> Result) throws(LabError)
     -> Result
   {
     do { return try body() } catch { throw .system(doing: action, path, (error as? Errno)?.rawValue ?? EIO) }
@@ -76,7 +76,7 @@ public enum Files {
 
   /// Waits until the file's bytes are on the disk.
   package static func sync(_ path: String) throws(LabError) {
-    try naming("sync", path) {
+    try withPathInErrors("sync", path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       try file.closeAfter { if fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) } }
     }
@@ -144,7 +144,7 @@ public enum Files {
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR && facts.st_uid == getuid()
   }
 
-  package static func isPlain(_ path: String) -> Bool {
+  package static func isRegularFile(_ path: String) -> Bool {
     var facts = stat()
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG
   }
@@ -156,11 +156,11 @@ public enum Files {
   }
 
   /// Removes an empty folder, or a link to one. If it is not empty, returns its remaining entries.
-  package static func removeEmpty(_ folder: String) throws(LabError) -> Remainder? {
+  package static func removeEmpty(_ folder: String) throws(LabError) -> LeftoverFolder? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
     let names = allNames(in: folder).sorted()
-    if !names.isEmpty { return Remainder(folder: folder, names: names) }
+    if !names.isEmpty { return LeftoverFolder(folder: folder, names: names) }
     if failure == ENOTDIR && unlink(folder) == 0 { return nil }
     throw .system(doing: "remove", folder, failure)
   }
@@ -205,7 +205,7 @@ public enum Files {
 }
 
 /// A folder that was not removed because it holds files that do not belong to the lab.
-public struct Remainder: Sendable, Equatable, CustomStringConvertible {
+public struct LeftoverFolder: Sendable, Equatable, CustomStringConvertible {
   public var folder: String
   /// The remaining entries; empty if the lab did not create the folder.
   public var names: [String]

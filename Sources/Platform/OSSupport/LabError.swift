@@ -60,7 +60,7 @@ public enum LabError: Error, Sendable, Equatable {
 
 extension LabError: CustomStringConvertible {
   /// Returns the system's message for an `errno` value: `no such file or directory`.
-  public static func words(of code: Int32) -> String { systemText(code) }
+  public static func systemMessage(of code: Int32) -> String { systemText(code) }
 
   /// The message shown to the user.
   public var description: String {
@@ -93,14 +93,14 @@ extension LabError: CustomStringConvertible {
     case .cannotListen(let address, let reason):
       return "cannot listen on \(address): \(reason)."
     case .system(let doing, let what, let code):
-      return "cannot \(doing) \(located(what)): \(systemText(code)).\(remedy(code))"
+      return "cannot \(doing) \(displayPath(what)): \(systemText(code)).\(remedy(code))"
     case .damaged(let path, let why):
       return
-        "\(located(path)) does not read as a lab's file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
+        "\(displayPath(path)) does not read as a lab's file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
         + "remove the whole lab."
     case .laterFormat(let path, let format):
       return
-        "\(located(path)) is of format \(format), which a later swarmlab wrote; this one (\(Build.version)) knows formats up to "
+        "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(Build.version)) knows formats up to "
         + "\(Build.folderFormat). Open the lab with that version or a newer one."
     case .serverEnded(let lab, let words):
       return words.isEmpty
@@ -113,7 +113,7 @@ extension LabError: CustomStringConvertible {
   }
 
   /// Makes a path absolute for display, because the server uses paths relative to its lab's folder.
-  private func located(_ path: String) -> String { path.hasPrefix("./") ? Files.absolute(path) : path }
+  private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolute(path) : path }
 
   /// Returns advice for a file system error.
   private func remedy(_ code: Int32) -> String {

@@ -1,7 +1,7 @@
 /// The default lab name and the rules for valid names.
 public enum LabName {
   /// The default lab name. Inside `swarmlab shell`, it is that shell's lab.
-  public static let standard: String = ProcessFacts.environment("SWARMLAB_LAB") ?? "lab"
+  public static let standard: String = CurrentProcess.environment("SWARMLAB_LAB") ?? "lab"
 
   /// Checks a lab's or a node's name: it becomes a folder, a socket's name and a host name.
   public static func check(_ name: String, _ kind: String) throws(LabError) {

@@ -10,62 +10,62 @@
 /// Versions 1.1.1 and 3 have all of these functions in the same form. docs/adr/0023 explains why it is not linked.
 struct OpenSSL: Sendable {
   /// An opaque OpenSSL object, such as a context, a connection or a certificate.
-  typealias Thing = OpaquePointer
+  typealias Handle = OpaquePointer
 
   // Contexts and connections. Many header macros wrap `ctrl`; the command numbers come from those headers.
-  let anyMethod: @Sendable @convention(c) () -> Thing?
-  let newContext: @Sendable @convention(c) (Thing?) -> Thing?
-  let freeContext: @Sendable @convention(c) (Thing?) -> Void
-  let controlContext: @Sendable @convention(c) (Thing?, Int32, Int, UnsafeMutableRawPointer?) -> Int
-  let setOptions: @Sendable @convention(c) (Thing?, UInt64) -> UInt64
-  let setTickets: @Sendable @convention(c) (Thing?, Int) -> Int32
-  let useCertificate: @Sendable @convention(c) (Thing?, Thing?) -> Int32
-  let useKey: @Sendable @convention(c) (Thing?, Thing?) -> Int32
-  let addClientAuthority: @Sendable @convention(c) (Thing?, Thing?) -> Int32
-  let trustSystem: @Sendable @convention(c) (Thing?) -> Int32
-  let store: @Sendable @convention(c) (Thing?) -> Thing?
-  let addToStore: @Sendable @convention(c) (Thing?, Thing?) -> Int32
-  let setVerify: @Sendable @convention(c) (Thing?, Int32, UnsafeMutableRawPointer?) -> Void
-  let newConnection: @Sendable @convention(c) (Thing?) -> Thing?
-  let freeConnection: @Sendable @convention(c) (Thing?) -> Void
-  let controlConnection: @Sendable @convention(c) (Thing?, Int32, Int, UnsafeMutableRawPointer?) -> Int
-  let setPipes: @Sendable @convention(c) (Thing?, Thing?, Thing?) -> Void
-  let accept: @Sendable @convention(c) (Thing?) -> Void
-  let connect: @Sendable @convention(c) (Thing?) -> Void
-  let handshake: @Sendable @convention(c) (Thing?) -> Int32
-  let read: @Sendable @convention(c) (Thing?, UnsafeMutableRawPointer?, Int32) -> Int32
-  let write: @Sendable @convention(c) (Thing?, UnsafeRawPointer?, Int32) -> Int32
-  let shutDown: @Sendable @convention(c) (Thing?) -> Int32
-  let outcome: @Sendable @convention(c) (Thing?, Int32) -> Int32
-  let verdict: @Sendable @convention(c) (Thing?) -> Int
-  let peerCertificate: @Sendable @convention(c) (Thing?) -> Thing?
+  let anyMethod: @Sendable @convention(c) () -> Handle?
+  let newContext: @Sendable @convention(c) (Handle?) -> Handle?
+  let freeContext: @Sendable @convention(c) (Handle?) -> Void
+  let controlContext: @Sendable @convention(c) (Handle?, Int32, Int, UnsafeMutableRawPointer?) -> Int
+  let setOptions: @Sendable @convention(c) (Handle?, UInt64) -> UInt64
+  let setTickets: @Sendable @convention(c) (Handle?, Int) -> Int32
+  let useCertificate: @Sendable @convention(c) (Handle?, Handle?) -> Int32
+  let useKey: @Sendable @convention(c) (Handle?, Handle?) -> Int32
+  let addClientAuthority: @Sendable @convention(c) (Handle?, Handle?) -> Int32
+  let trustSystem: @Sendable @convention(c) (Handle?) -> Int32
+  let store: @Sendable @convention(c) (Handle?) -> Handle?
+  let addToStore: @Sendable @convention(c) (Handle?, Handle?) -> Int32
+  let setVerify: @Sendable @convention(c) (Handle?, Int32, UnsafeMutableRawPointer?) -> Void
+  let newConnection: @Sendable @convention(c) (Handle?) -> Handle?
+  let freeConnection: @Sendable @convention(c) (Handle?) -> Void
+  let controlConnection: @Sendable @convention(c) (Handle?, Int32, Int, UnsafeMutableRawPointer?) -> Int
+  let setPipes: @Sendable @convention(c) (Handle?, Handle?, Handle?) -> Void
+  let accept: @Sendable @convention(c) (Handle?) -> Void
+  let connect: @Sendable @convention(c) (Handle?) -> Void
+  let handshake: @Sendable @convention(c) (Handle?) -> Int32
+  let read: @Sendable @convention(c) (Handle?, UnsafeMutableRawPointer?, Int32) -> Int32
+  let write: @Sendable @convention(c) (Handle?, UnsafeRawPointer?, Int32) -> Int32
+  let shutDown: @Sendable @convention(c) (Handle?) -> Int32
+  let errorCode: @Sendable @convention(c) (Handle?, Int32) -> Int32
+  let verifyResult: @Sendable @convention(c) (Handle?) -> Int
+  let peerCertificate: @Sendable @convention(c) (Handle?) -> Handle?
 
   // Memory BIOs and errors.
-  let memory: @Sendable @convention(c) () -> Thing?
-  let newPipe: @Sendable @convention(c) (Thing?) -> Thing?
-  let freePipe: @Sendable @convention(c) (Thing?) -> Int32
-  let readPipe: @Sendable @convention(c) (Thing?, UnsafeMutableRawPointer?, Int32) -> Int32
-  let writePipe: @Sendable @convention(c) (Thing?, UnsafeRawPointer?, Int32) -> Int32
-  let waiting: @Sendable @convention(c) (Thing?) -> Int
+  let memory: @Sendable @convention(c) () -> Handle?
+  let newPipe: @Sendable @convention(c) (Handle?) -> Handle?
+  let freePipe: @Sendable @convention(c) (Handle?) -> Int32
+  let readPipe: @Sendable @convention(c) (Handle?, UnsafeMutableRawPointer?, Int32) -> Int32
+  let writePipe: @Sendable @convention(c) (Handle?, UnsafeRawPointer?, Int32) -> Int32
+  let pendingBytes: @Sendable @convention(c) (Handle?) -> Int
   let nextError: @Sendable @convention(c) () -> UInt
-  let forgetErrors: @Sendable @convention(c) () -> Void
+  let clearErrors: @Sendable @convention(c) () -> Void
   let errorText: @Sendable @convention(c) (UInt) -> UnsafePointer<CChar>?
 
   // Certificates and keys.
   typealias PEMReader =
     @Sendable @convention(c) (
-      Thing?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
-    ) -> Thing?
+      Handle?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?, UnsafeMutableRawPointer?
+    ) -> Handle?
   let readCertificate: PEMReader
   let readKey: PEMReader
-  let freeCertificate: @Sendable @convention(c) (Thing?) -> Void
-  let freeKey: @Sendable @convention(c) (Thing?) -> Void
-  typealias Place = UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>
-  let encodeCertificate: @Sendable @convention(c) (Thing?, Place?) -> Int32
-  let checkAddress: @Sendable @convention(c) (Thing?, UnsafePointer<CChar>?, UInt32) -> Int32
+  let freeCertificate: @Sendable @convention(c) (Handle?) -> Void
+  let freeKey: @Sendable @convention(c) (Handle?) -> Void
+  typealias OutputPointer = UnsafeMutablePointer<UnsafeMutablePointer<UInt8>?>
+  let encodeCertificate: @Sendable @convention(c) (Handle?, OutputPointer?) -> Int32
+  let checkAddress: @Sendable @convention(c) (Handle?, UnsafePointer<CChar>?, UInt32) -> Int32
   let checkName:
-    @Sendable @convention(c) (Thing?, UnsafePointer<CChar>?, Int, UInt32, UnsafeMutableRawPointer?) -> Int32
-  let verdictText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
+    @Sendable @convention(c) (Handle?, UnsafePointer<CChar>?, Int, UInt32, UnsafeMutableRawPointer?) -> Int32
+  let verifyErrorText: @Sendable @convention(c) (Int) -> UnsafePointer<CChar>?
 
   /// Returns the library, loading it on first use. Throws if OpenSSL is not installed.
   static func opened() throws(TLSError) -> OpenSSL { try shared.get() }
@@ -114,17 +114,17 @@ struct OpenSSL: Sendable {
     read = try find("SSL_read")
     write = try find("SSL_write")
     shutDown = try find("SSL_shutdown")
-    outcome = try find("SSL_get_error")
-    verdict = try find("SSL_get_verify_result")
+    errorCode = try find("SSL_get_error")
+    verifyResult = try find("SSL_get_verify_result")
     peerCertificate = try find("SSL_get1_peer_certificate", "SSL_get_peer_certificate")
     memory = try find("BIO_s_mem")
     newPipe = try find("BIO_new")
     freePipe = try find("BIO_free")
     readPipe = try find("BIO_read")
     writePipe = try find("BIO_write")
-    waiting = try find("BIO_ctrl_pending")
+    pendingBytes = try find("BIO_ctrl_pending")
     nextError = try find("ERR_get_error")
-    forgetErrors = try find("ERR_clear_error")
+    clearErrors = try find("ERR_clear_error")
     errorText = try find("ERR_reason_error_string")
     readCertificate = try find("PEM_read_bio_X509")
     readKey = try find("PEM_read_bio_PrivateKey")
@@ -133,7 +133,7 @@ struct OpenSSL: Sendable {
     encodeCertificate = try find("i2d_X509")
     checkAddress = try find("X509_check_ip_asc")
     checkName = try find("X509_check_host")
-    verdictText = try find("X509_verify_cert_error_string")
+    verifyErrorText = try find("X509_verify_cert_error_string")
     let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try find("OPENSSL_init_ssl")
     // OPENSSL_INIT_NO_LOAD_CONFIG: ignore openssl.cnf, so that listeners behave the same on every machine.
     _ = begin(0x80, nil)

@@ -14,7 +14,7 @@ package final class TLSContext {
 
   let library: OpenSSL
   package let role: Role
-  let handle: OpenSSL.Thing
+  let handle: OpenSSL.Handle
 
   /// Loads the credentials. Throws Docker's error messages for invalid certificates and keys.
   package init(_ role: Role, _ credentials: DockerCredentials) throws(TLSError) {
@@ -30,7 +30,7 @@ package final class TLSContext {
     _ = library.setOptions(handle, 1 << 14 | 1 << 30)
     _ = library.setTickets(handle, 0)
     _ = library.controlContext(handle, 44, 0, nil)  // SSL_CTRL_SET_SESS_CACHE_MODE: none
-    try show(credentials)
+    try loadCertificate(credentials)
     try trust(credentials.authority)
     switch role {
     case .server: library.setVerify(handle, 3, nil)  // SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
@@ -41,7 +41,7 @@ package final class TLSContext {
 
   deinit { library.freeContext(handle) }
 
-  private func show(_ credentials: DockerCredentials) throws(TLSError) {
+  private func loadCertificate(_ credentials: DockerCredentials) throws(TLSError) {
     if credentials.certificate.isEmpty { return }
     var chain = certificates(credentials.certificate)[...]
     defer { for certificate in chain { library.freeCertificate(certificate) } }
@@ -53,7 +53,7 @@ package final class TLSContext {
     defer { for key in keys { library.freeKey(key) } }
     guard let key = keys.first else { throw TLSError(reason: "no valid private key found") }
     guard library.useCertificate(handle, own) == 1, library.useKey(handle, key) == 1 else {
-      library.forgetErrors()
+      library.clearErrors()
       throw TLSError(credentials: "tls: private key does not match public key")
     }
     // SSL_CTRL_EXTRA_CHAIN_CERT: the context takes ownership of the certificate.
@@ -75,20 +75,20 @@ package final class TLSContext {
     }
   }
 
-  private func certificates(_ text: String) -> [OpenSSL.Thing] { read(text, library.readCertificate) }
+  private func certificates(_ text: String) -> [OpenSSL.Handle] { read(text, library.readCertificate) }
 
   /// Reads all objects of one type from a PEM text.
-  private func read(_ text: String, _ reader: OpenSSL.PEMReader) -> [OpenSSL.Thing] {
+  private func read(_ text: String, _ reader: OpenSSL.PEMReader) -> [OpenSSL.Handle] {
     let pipe = library.newPipe(library.memory())
     defer {
       _ = library.freePipe(pipe)
-      library.forgetErrors()
+      library.clearErrors()
     }
     let bytes = Array(text.utf8)
     _ = library.writePipe(pipe, bytes, Int32(bytes.count))
     // An empty pass phrase: without one, an encrypted key would have OpenSSL ask for it on the terminal.
     let phrase = UnsafeMutableRawPointer(mutating: ("" as StaticString).utf8Start)
-    var found: [OpenSSL.Thing] = []
+    var found: [OpenSSL.Handle] = []
     while let next = reader(pipe, nil, nil, phrase) { found.append(next) }
     return found
   }

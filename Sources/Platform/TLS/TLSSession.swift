@@ -9,9 +9,9 @@ import SimBase
 package final class TLSSession {
   private let context: TLSContext
   private let library: OpenSSL
-  private let handle: OpenSSL.Thing
-  private let incoming: OpenSSL.Thing
-  private let outgoing: OpenSSL.Thing
+  private let handle: OpenSSL.Handle
+  private let incoming: OpenSSL.Handle
+  private let outgoing: OpenSSL.Handle
   /// For a client, the server's expected host name or IP address.
   private let peer: String
   /// The first bytes received from the peer, used to recognize a peer that does not speak TLS.
@@ -42,7 +42,7 @@ package final class TLSSession {
         _ = peer.withCString { library.controlConnection(handle, 55, 0, UnsafeMutableRawPointer(mutating: $0)) }
       }
       library.connect(handle)
-      greet()
+      continueHandshake()
     }
   }
 
@@ -55,11 +55,11 @@ package final class TLSSession {
   package func receive(_ bytes: UnsafeRawBufferPointer) {
     if beginning.isEmpty { beginning = Array(bytes.prefix(5)) }
     _ = library.writePipe(incoming, bytes.baseAddress, Int32(bytes.count))
-    if !isOpen { greet() }
+    if !isOpen { continueHandshake() }
   }
 
   /// The number of encrypted bytes waiting to be sent.
-  package var outgoingCount: Int { library.waiting(outgoing) }
+  package var outgoingCount: Int { library.pendingBytes(outgoing) }
 
   /// Moves pending encrypted bytes into the buffer and returns their count.
   package func takeOutgoing(into room: UnsafeMutableRawBufferPointer) -> Int {
@@ -78,10 +78,10 @@ package final class TLSSession {
   /// Reads decrypted bytes into the buffer and returns their count; 0 if none are available.
   package func read(into room: UnsafeMutableRawBufferPointer) -> Int {
     guard isOpen, failure == nil, !peerHasFinished else { return 0 }
-    library.forgetErrors()
+    library.clearErrors()
     let count = library.read(handle, room.baseAddress, Int32(room.count))
     if count > 0 { return Int(count) }
-    judge(count)
+    handleResult(count)
     return 0
   }
 
@@ -89,9 +89,9 @@ package final class TLSSession {
   package func write(_ bytes: UnsafeRawBufferPointer) {
     precondition(isOpen, "\(bytes.count) bytes were written to a TLS connection before its handshake was over")
     if bytes.isEmpty || failure != nil { return }
-    library.forgetErrors()
+    library.clearErrors()
     let count = library.write(handle, bytes.baseAddress, Int32(bytes.count))
-    if count <= 0 { judge(count) }
+    if count <= 0 { handleResult(count) }
   }
 
   /// Closes the write direction by sending `close_notify`.
@@ -99,28 +99,28 @@ package final class TLSSession {
     if isOpen && failure == nil { _ = library.shutDown(handle) }
   }
 
-  private func greet() {
+  private func continueHandshake() {
     if failure != nil { return }
-    library.forgetErrors()
+    library.clearErrors()
     let result = library.handshake(handle)
-    if result != 1 { return judge(result) }
+    if result != 1 { return handleResult(result) }
     isOpen = true
-    if context.role == .client(verifies: true) { failure = nameTrouble }
+    if context.role == .client(verifies: true) { failure = hostnameError }
   }
 
   /// Interprets an OpenSSL call that made no progress: more input is needed, the peer closed, or the session failed.
-  private func judge(_ result: Int32) {
-    switch library.outcome(handle, result) {
+  private func handleResult(_ result: Int32) {
+    switch library.errorCode(handle, result) {
     case 2, 3: break  // SSL_ERROR_WANT_READ, SSL_ERROR_WANT_WRITE
     case 6: peerHasFinished = true  // SSL_ERROR_ZERO_RETURN
-    default: failure = trouble
+    default: failure = lastError
     }
   }
 
   // MARK: Failures
 
   /// The last OpenSSL error, worded like Go's for the errors that users commonly meet.
-  private var trouble: TLSError {
+  private var lastError: TLSError {
     let code = library.nextError()
     let reason = Int(code & 0xFFF)
     // SSL_AD_REASON_OFFSET: the other side has sent an alert.
@@ -133,19 +133,19 @@ package final class TLSSession {
         reason: beginning == Array("HTTP/".utf8)
           ? "http: server gave HTTP response to HTTPS client" : "tls: first record does not look like a TLS handshake")
     }
-    let verdict = isOpen ? 0 : library.verdict(handle)
+    let verdict = isOpen ? 0 : library.verifyResult(handle)
     if verdict == 0 {
       return TLSError(reason: "tls: " + (library.errorText(code).map { String(cString: $0) } ?? "error \(code)"))
     }
     // Verify results 18 to 21 mean that the chain does not end at a trusted authority.
     let words =
       (18...21).contains(verdict)
-      ? "certificate signed by unknown authority" : library.verdictText(verdict).map { String(cString: $0) }
+      ? "certificate signed by unknown authority" : library.verifyErrorText(verdict).map { String(cString: $0) }
     return TLSError(reason: "tls: failed to verify certificate: x509: \(words ?? "error \(verdict)")")
   }
 
   /// The error if the server's certificate does not match `peer`; otherwise nil.
-  private var nameTrouble: TLSError? {
+  private var hostnameError: TLSError? {
     let certificate = library.peerCertificate(handle)
     defer { library.freeCertificate(certificate) }
     let isRight =

@@ -24,7 +24,7 @@ struct CallReader {
     -> ServiceCall
   {
     if name.contains(where: { !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_" }) {
-      throw field.trouble("a call's name is one word, for templates: `visits`.")
+      throw field.validationError("a call's name is one word, for templates: `visits`.")
     }
     var line = field
     var place = host
@@ -33,7 +33,7 @@ struct CallReader {
     if !field.isText {
       let pairs = try field.pairs()
       guard let does = pairs.first(where: { $0.key == "do" }) else {
-        throw field.trouble("`do` is missing: what it asks, as `INCR hits`.")
+        throw field.validationError("`do` is missing: what it asks, as `INCR hits`.")
       }
       line = does.value
       for (key, value) in pairs {
@@ -42,7 +42,7 @@ struct CallReader {
         case "at": place = value
         case "else": otherwise = try value.template(scope)
         case "within": patience = try value.span()
-        default: throw value.unknown(["do", "at", "else", "within"])
+        default: throw value.unknownKeyError(["do", "at", "else", "within"])
         }
       }
     }
@@ -54,7 +54,7 @@ struct CallReader {
       if let patience { call.patience = patience }
       return call
     } catch {
-      throw line.trouble(error.sentence)
+      throw line.validationError(error.sentence)
     }
   }
 
@@ -66,14 +66,14 @@ struct CallReader {
     let pairs = try field.pairs()
     func value(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
     for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
-      throw value.unknown(["takes", "calls", "at", "says"])
+      throw value.unknownKeyError(["takes", "calls", "at", "says"])
     }
     guard let takes = value("takes") else {
-      throw field.trouble("`takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`.")
+      throw field.validationError("`takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`.")
     }
     let jobs = try CallReader(takes).calls(scope)
     guard let job = jobs.first, jobs.count == 1 else {
-      throw takes.trouble("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
+      throw takes.validationError("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
     }
     scope.names.append(job.name)
     var worker = QueueWorker(job: job, work: [])

@@ -21,7 +21,7 @@ struct PersonaReader {
 
   consuming func entry() throws(YAMLFileError) -> PersonaFile.Entry {
     let pairs = try document.pairs()
-    for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknown(PersonaReader.keys) }
+    for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknownKeyError(PersonaReader.keys) }
     // The fields are read in a fixed order, whatever their order in the file.
     let fields = Fields(pairs: pairs)
     try readIdentity(fields)
@@ -35,11 +35,11 @@ struct PersonaReader {
   // MARK: Name, base image and layers
 
   private mutating func readIdentity(_ fields: Fields) throws(YAMLFileError) {
-    guard let image = fields["image"] else { throw document.trouble("`image` is missing: which name it stands for.") }
+    guard let image = fields["image"] else { throw document.validationError("`image` is missing: which name it stands for.") }
     let reference = try self.reference(image)
     if let base = fields["from"] {
       do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.reference(base)) } catch {
-        throw base.trouble(
+        throw base.validationError(
           "no built-in image is called so; there are \(PersonaLibrary.builtInNames.joined(separator: ", ")).")
       }
     }
@@ -70,7 +70,7 @@ struct PersonaReader {
 
   private func reference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
     let text = try field.text()
-    do { return try ImageReference(text) } catch { throw field.trouble("'\(text)': \(error.sentence).") }
+    do { return try ImageReference(text) } catch { throw field.validationError("'\(text)': \(error.sentence).") }
   }
 
   // MARK: Image configuration
@@ -108,7 +108,7 @@ struct PersonaReader {
     persona.config.labels.sort { $0.key < $1.key }
     if let signal = fields["stop-signal"] {
       let name = try signal.text()
-      if Signal(name) == nil { throw signal.trouble("'\(name)' is no signal; write SIGTERM or 15.") }
+      if Signal(name) == nil { throw signal.validationError("'\(name)' is no signal; write SIGTERM or 15.") }
       persona.config.stopSignal = name
     }
     if let health = fields["health"] { persona.config.healthCheck = try healthCheck(health) }
@@ -116,7 +116,7 @@ struct PersonaReader {
 
   private func healthCheck(_ field: YAMLField) throws(YAMLFileError) -> HealthCheck {
     var check = HealthCheck()
-    for (key, value) in try field.pairs() where !value.isNothing || key == "test" {
+    for (key, value) in try field.pairs() where !value.isNull || key == "test" {
       switch key {
       case "test":
         if value.isText {
@@ -129,16 +129,16 @@ struct PersonaReader {
       case "start-period": check.startPeriod = try value.span()
       case "start-interval": check.startInterval = try value.span()
       case "retries": check.retries = try value.number(in: 1...1_000)
-      default: throw value.unknown(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
+      default: throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
       }
     }
-    if check.test.isEmpty { throw field.trouble("`test` is missing: the command that tells whether it is well.") }
+    if check.test.isEmpty { throw field.validationError("`test` is missing: the command that tells whether it is well.") }
     return check
   }
 
   private func port(_ text: String, at field: YAMLField) throws(YAMLFileError) -> ContainerPort {
     if let port = ContainerPort(text), port.number > 0 { return port }
-    throw field.trouble("'\(text)' is no port; write 8080 or 53/udp.")
+    throw field.validationError("'\(text)' is no port; write 8080 or 53/udp.")
   }
 
   // MARK: Tools and files
@@ -150,7 +150,7 @@ struct PersonaReader {
     persona.extraTools += try fields["extra-tools"]?.texts() ?? []
     persona.wrappers += try fields["wrappers"]?.texts() ?? []
     for (path, value) in try fields["files"]?.pairs() ?? [] {
-      if !path.hasPrefix("/") { throw value.trouble("a file's path begins with '/'.") }
+      if !path.hasPrefix("/") { throw value.validationError("a file's path begins with '/'.") }
       persona.files.removeAll { $0.path == path }
       persona.files.append(.init(path, try value.text()))
     }
@@ -181,7 +181,7 @@ struct PersonaReader {
       persona.wrappers.contains($0)
     }
     guard let first = words.first else {
-      if let does = fields["does"] { throw does.trouble("it has no `entrypoint` and no `command`, so nothing runs.") }
+      if let does = fields["does"] { throw does.validationError("it has no `entrypoint` and no `command`, so nothing runs.") }
       return
     }
     let name = String(first.split(separator: "/").last ?? "")
@@ -202,5 +202,5 @@ struct PersonaReader {
 private struct Fields {
   let pairs: [(key: String, value: YAMLField)]
   /// Returns the value of a key. A key with a null value counts as absent.
-  subscript(key: String) -> YAMLField? { pairs.first { $0.key == key && !$0.value.isNothing }?.value }
+  subscript(key: String) -> YAMLField? { pairs.first { $0.key == key && !$0.value.isNull }?.value }
 }

@@ -10,17 +10,17 @@ struct ProgramReader {
 
   func program() throws(YAMLFileError) -> Program {
     var program = Program()
-    for (key, value) in try field.pairs() where !value.isNothing {
+    for (key, value) in try field.pairs() where !value.isNull {
       switch key {
       case "start": program.prologue = try steps(value)
       case "loop": program.rounds = try steps(value)
       case "exit": program.ending = .exit(Int32(try value.number(in: 0...255)))
       case "on-stop": program.onStop = try stopReaction(value)
-      default: throw value.unknown(["start", "loop", "exit", "on-stop"])
+      default: throw value.unknownKeyError(["start", "loop", "exit", "on-stop"])
       }
     }
     if case .exit = program.ending, !program.rounds.isEmpty {
-      throw field.trouble("it cannot both `loop` for ever and `exit`.")
+      throw field.validationError("it cannot both `loop` for ever and `exit`.")
     }
     return program
   }
@@ -35,7 +35,7 @@ struct ProgramReader {
       case "say": steps.append(.print(rest))
       case "complain": steps.append(.complain(rest))
       case "wait": steps.append(.pause(try step.span(rest)))
-      default: throw step.trouble("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
+      default: throw step.validationError("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
       }
     }
     return steps
@@ -45,11 +45,11 @@ struct ProgramReader {
     if field.isText { return try field.choice([("ignore", .none)]) }
     var code: Int32 = 0
     var span = Duration.zero
-    for (key, value) in try field.pairs() where !value.isNothing {
+    for (key, value) in try field.pairs() where !value.isNull {
       switch key {
       case "exit": code = Int32(try value.number(in: 0...255))
       case "after": span = try value.span()
-      default: throw value.unknown(["exit", "after"])
+      default: throw value.unknownKeyError(["exit", "after"])
       }
     }
     return .exits(code, after: span)

@@ -23,7 +23,7 @@ struct RouteReader {
       let shape =
         parts.map { $0.hasPrefix("{") ? "{}" : String($0) }.joined(separator: "/") + (path.hasSuffix("/") ? "/" : "")
       for method in methods.isEmpty ? ["*"] : methods where !seen.insert("\(method) /\(shape)").inserted {
-        throw value.trouble("another path fits the same requests already.")
+        throw value.validationError("another path fits the same requests already.")
       }
       var route = try self.route(value, WebPath(path), names: names)
       route.methods = methods
@@ -46,12 +46,12 @@ struct RouteReader {
   private func address(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
     var words = key.split { $0 == " " || $0 == "," }.map(String.init)
     guard let path = words.popLast(), path.hasPrefix("/") else {
-      throw value.trouble("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
+      throw value.validationError("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
     }
-    if path.contains("?") { throw value.trouble("a path ends before the '?'; templates have {query:NAME}.") }
+    if path.contains("?") { throw value.validationError("a path ends before the '?'; templates have {query:NAME}.") }
     let methods = words.map { $0.uppercased() }
     for method in methods where !RouteReader.methods.contains(method) {
-      throw value.trouble("'\(method)' is none of \(RouteReader.methods.joined(separator: ", ")).")
+      throw value.validationError("'\(method)' is none of \(RouteReader.methods.joined(separator: ", ")).")
     }
     return (methods, path)
   }
@@ -61,7 +61,7 @@ struct RouteReader {
   /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
   private func name(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
     if part == "*", isLast { return nil }
-    if part.contains("*") { throw value.trouble("'*' stands for all that follows: alone, after the last '/'.") }
+    if part.contains("*") { throw value.validationError("'*' stands for all that follows: alone, after the last '/'.") }
     if !part.contains("{"), !part.contains("}") { return nil }
     let name = part.dropFirst().dropLast()
     if part.hasPrefix("{"), part.hasSuffix("}"), !name.isEmpty,
@@ -69,7 +69,7 @@ struct RouteReader {
     {
       return String(name)
     }
-    throw value.trouble("'\(part)' is no part of a path; {NAME} stands alone between two '/'.")
+    throw value.validationError("'\(part)' is no part of a path; {NAME} stands alone between two '/'.")
   }
 
   // MARK: Responses
@@ -96,12 +96,12 @@ struct RouteReader {
       case "delay": route.delay = try value.span()
       case "failure": route.failure = try reply(value, status: 502, scope)
       case "calls": break
-      case "at": if route.calls.isEmpty { throw value.trouble("it says where `calls` go, and there are none.") }
+      case "at": if route.calls.isEmpty { throw value.validationError("it says where `calls` go, and there are none.") }
       default: break
       }
     }
     if let failure = pairs.first(where: { $0.key == "failure" }), route.calls.isEmpty {
-      throw failure.value.trouble("it answers where one of `calls` fails, and there are none.")
+      throw failure.value.validationError("it answers where one of `calls` fails, and there are none.")
     }
     route.reply = try reply(field, status: 200, scope, besides: own)
     return route
@@ -118,7 +118,7 @@ struct RouteReader {
     if field.isText {
       text = try field.text()
       if field.isBareNumber, text.count == 3 {
-        throw field.trouble("write {status: \(text)}, or \"\(text)\" in quotes if that is the text.")
+        throw field.validationError("write {status: \(text)}, or \"\(text)\" in quotes if that is the text.")
       }
       reply.body = try field.template(scope)
     } else {
@@ -138,7 +138,7 @@ struct RouteReader {
               reply.headers.append(.init(name, try value.template(scope)))
             }
           }
-        default: throw value.unknown(["status", "type", "headers", "body", "says"] + others)
+        default: throw value.unknownKeyError(["status", "type", "headers", "body", "says"] + others)
         }
       }
     }

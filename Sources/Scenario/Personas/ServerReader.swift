@@ -17,19 +17,19 @@ struct ServerReader {
     if field.isText {
       let word = try field.text()
       if let known = ServerReader.known.first(where: { $0.word == word }) { return known.value }
-      throw field.trouble(
+      throw field.validationError(
         "'\(word)' is none of \(ServerReader.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
     }
     var values: [String: YAMLField] = [:]
     for (key, value) in try field.pairs() {
-      if !ServerReader.keys.contains(key) { throw value.unknown(ServerReader.keys) }
+      if !ServerReader.keys.contains(key) { throw value.unknownKeyError(ServerReader.keys) }
       values[key] = value
     }
     guard case .site(var site) = try plainServer(values) else { return .opaque }
     if let paths = values["paths"] { site.routes = try RouteReader(paths).routes() + site.routes }
     if let folder = values["folder"] {
       let path = try folder.text()
-      if !path.hasPrefix("/") { throw folder.trouble("a folder's path begins with '/'.") }
+      if !path.hasPrefix("/") { throw folder.validationError("a folder's path begins with '/'.") }
       site.folder = WebFolder(path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path)
     }
     if let like = values["like"] { (site.style, site.log) = try like.choice(ServerReader.styles) }
@@ -44,9 +44,9 @@ struct ServerReader {
     if let page = values["page"] {
       return .page(Template(try page.text()), type: try values["type"]?.text() ?? RouteReader.plainText)
     }
-    if let type = values["type"] { throw type.trouble("it goes with `page`; under `paths` each answer has its own.") }
+    if let type = values["type"] { throw type.validationError("it goes with `page`; under `paths` each answer has its own.") }
     if values["paths"] == nil, values["folder"] == nil {
-      throw field.trouble("it answers nothing yet; write `page: TEXT`, `paths` or `folder`.")
+      throw field.validationError("it answers nothing yet; write `page: TEXT`, `paths` or `folder`.")
     }
     return .site(WebSite())
   }
@@ -67,7 +67,7 @@ struct ServerReader {
     if let known = ServerReader.logs.first(where: { $0.word == text }) { return known.value }
     if !text.contains("{") {
       let names = ServerReader.logs.map(\.word).joined(separator: ", ")
-      throw field.trouble("'\(text)' is none of \(names), and no line such as \"{method} {path} {status}\".")
+      throw field.validationError("'\(text)' is none of \(names), and no line such as \"{method} {path} {status}\".")
     }
     return WebLog(try field.template())
   }
@@ -78,10 +78,10 @@ struct ServerReader {
       switch key {
       case "after": crash.requests = try value.number(in: 1...1_000_000_000)
       case "exit": crash.code = Int32(try value.number(in: 0...255))
-      default: throw value.unknown(["after", "exit"])
+      default: throw value.unknownKeyError(["after", "exit"])
       }
     }
-    if crash.requests == 0 { throw field.trouble("`after` is missing: the number of the last answer.") }
+    if crash.requests == 0 { throw field.validationError("`after` is missing: the number of the last answer.") }
     return crash
   }
 }

@@ -13,8 +13,8 @@ extension YAMLField {
   /// Throws if the template has a placeholder that is unknown in the scope, which usually is a typo.
   func check(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
     guard let slip = template.firstUnknownPlaceholder(in: scope) else { return }
-    if let meant = slip.suggestion { throw trouble("there is no {\(slip.word)}; write {\(meant)}.") }
+    if let meant = slip.suggestion { throw validationError("there is no {\(slip.word)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "
-    throw trouble("there is no {\(slip.word)} here; \(names)braces that are to stay need a blank: { \(slip.word) }.")
+    throw validationError("there is no {\(slip.word)} here; \(names)braces that are to stay need a blank: { \(slip.word) }.")
   }
 }

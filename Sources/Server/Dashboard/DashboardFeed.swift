@@ -31,7 +31,7 @@ final class DashboardFeed {
     viewers.append(viewer)
     var head = EngineResponse.page("text/event-stream")
     head.headers.append(HTTPHeader("X-Accel-Buffering", "no"))  // nginx would hold events back.
-    viewer.begin(head)
+    viewer.beginStreaming(head)
     viewer.send(
       Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", server.world.scene().json)
         + event("clock", clock)

@@ -114,10 +114,10 @@ package final class DashboardServer: HTTPService {
     for desk in relays { desk.close() }
   }
 
-  package func hungUp(_ connection: HTTPConnection) {
+  package func clientDisconnected(_ connection: HTTPConnection) {
     feed.dismiss(connection)
     past.forget(connection)
-    server.hungUp(connection)
+    server.clientDisconnected(connection)
   }
 
   package func received(_ bytes: [UInt8], from connection: HTTPConnection) {}

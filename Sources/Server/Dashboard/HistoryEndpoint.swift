@@ -53,7 +53,7 @@ final class HistoryEndpoint {
     defer { close(writing) }
     let words = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
     do throws(LabError) {
-      running = (asker, try ChildProcess.start(ProcessFacts.executable, words, files: [nil, writing, STDERR_FILENO]))
+      running = (asker, try ChildProcess.start(CurrentProcess.executable, words, files: [nil, writing, STDERR_FILENO]))
     } catch {
       close(reading)
       throw error
@@ -69,7 +69,7 @@ final class HistoryEndpoint {
 
   private func finish() {
     guard let (asker, child) = running.take() else { return }
-    ChildProcess.end(child)
+    ChildProcess.killAndReap(child)
     if asker.isWaiting {
       asker.refuse(500, "the journal could not be replayed: `swarmlab replay` says why")
     } else {
@@ -87,7 +87,7 @@ private final class Relay: ChannelInboundHandler {
   init(to asker: HTTPConnection) { self.asker = asker }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    if asker.isWaiting { asker.begin(.page("application/json")) }
+    if asker.isWaiting { asker.beginStreaming(.page("application/json")) }
     asker.send(Array(unwrapInboundIn(data).readableBytesView))
   }
 }

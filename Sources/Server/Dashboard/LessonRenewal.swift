@@ -44,9 +44,9 @@ final class LessonRenewal {
     let child: pid_t
     do {
       defer { close(writing) }
-      child = try ChildProcess.start(ProcessFacts.executable, words, files: [nil, nil, writing])
+      child = try ChildProcess.start(CurrentProcess.executable, words, files: [nil, nil, writing])
     }
-    defer { ChildProcess.end(child) }
+    defer { ChildProcess.killAndReap(child) }
     var text: [UInt8] = []
     while let more = try? Files.readSome(reading), !more.isEmpty { text += more }
     return String(decoding: text, as: UTF8.self).trimmed()

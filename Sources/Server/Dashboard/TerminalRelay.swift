@@ -60,7 +60,7 @@ final class TerminalRelay: ChannelInboundHandler {
   func close() {
     if isClosed { return }
     isClosed = true
-    if let child = child.take() { ChildProcess.end(child.id) }
+    if let child = child.take() { ChildProcess.killAndReap(child.id) }
     var reason = ByteBuffer()
     reason.write(webSocketErrorCode: .normalClosure)
     send(.connectionClose, reason)
@@ -86,7 +86,7 @@ final class TerminalRelay: ChannelInboundHandler {
       let output = try ChildProcess.makePipe()
       unclaimed += [output.reading, output.writing]
       let id = try ChildProcess.start(
-        ProcessFacts.executable, ["swarmlab", "desk"], files: [input.reading, output.writing, STDERR_FILENO])
+        CurrentProcess.executable, ["swarmlab", "desk"], files: [input.reading, output.writing, STDERR_FILENO])
       unclaimed = [input.reading, output.writing]
       let relay = NIOLoopBound(self, eventLoop: loop)
       let pipes = NIOPipeBootstrap(group: loop)
@@ -99,7 +99,7 @@ final class TerminalRelay: ChannelInboundHandler {
       child = (id, pipes)
       pipes.flatMap(\.closeFuture).whenComplete { _ in relay.value.close() }
     } catch {
-      ProcessFacts.log("a page's terminals could not be started: \(error)")
+      CurrentProcess.log("a page's terminals could not be started: \(error)")
       close()
     }
   }

@@ -56,10 +56,10 @@ struct CertificateFiles {
       publicKey: key.publicKey,
       extensions: [
         // Digital Signature, Key Encipherment.
-        DER.sequence(DER.keyUsage, DER.yes, DER.octets(DER.bitString([0xA0], unusedBits: 5))),
+        DER.sequence(DER.keyUsage, DER.booleanTrue, DER.octets(DER.bitString([0xA0], unusedBits: 5))),
         DER.sequence(
           DER.extendedKeyUsage, DER.octets(DER.sequence(Self.serverAuthentication, DER.clientAuthentication))),
-        DER.sequence(DER.basicConstraints, DER.yes, DER.octets(DER.sequence())),
+        DER.sequence(DER.basicConstraints, DER.booleanTrue, DER.octets(DER.sequence())),
         DER.sequence(DER.subjectAlternativeName, DER.octets(DER.sequence(names))),
       ])
   }

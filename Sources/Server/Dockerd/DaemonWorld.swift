@@ -57,7 +57,7 @@ public final class DaemonWorld {
     signal(SIGPIPE, SIG_IGN)
     // `pkill dockerd` may match this process too, but it must outlive the daemons.
     for number in [SIGINT, SIGTERM, SIGHUP] { signal(number, SIG_IGN) }
-    ProcessFacts.raiseDescriptorLimit()
+    CurrentProcess.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let world = try loop.submit { NIOLoopBound(try DaemonWorld(on: loop), eventLoop: loop) }.wait()
     loop.scheduleRepeatedTask(initialDelay: .zero, delay: pause) { _ in world.value.lookAround() }
@@ -156,7 +156,7 @@ extension DaemonWorld: HTTPService {
     }
   }
 
-  package func hungUp(_ connection: HTTPConnection) {
+  package func clientDisconnected(_ connection: HTTPConnection) {
     guard let node = nodes.values.first(where: { $0.daemon === connection }) else { return }
     server.pump()
     node.releaseDaemon()

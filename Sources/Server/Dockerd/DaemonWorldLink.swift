@@ -61,7 +61,7 @@ struct DaemonWorldLink {
     let log = open("log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder + "/log", errno) }
     defer { close(log) }
-    let world = try ChildProcess.start(ProcessFacts.executable, [DaemonWorld.programName], files: [nil, log, log])
+    let world = try ChildProcess.start(CurrentProcess.executable, [DaemonWorld.programName], files: [nil, log, log])
     while !SocketProbe.isListening(DaemonWorld.socket) {
       if waitpid(world, nil, WNOHANG) != 0 { throw loss }
       usleep(2_000)

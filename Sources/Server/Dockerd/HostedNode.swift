@@ -75,7 +75,7 @@ final class HostedNode {
     endpoints.open { [self] result in
       switch result {
       case .success(let places):
-        daemon.begin(EngineResponse(status: 200))
+        daemon.beginStreaming(EngineResponse(status: 200))
         log(.info, "Daemon has completed initialization")
         for place in places { log(.info, "API listen on \(place)") }
       case .failure(let error):

@@ -21,7 +21,7 @@ extension LabFolder {
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
-  public func clear() throws(LabError) -> [Remainder] {
+  public func clear() throws(LabError) -> [LeftoverFolder] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
       try end(patience: LabFolder.patienceToClear)

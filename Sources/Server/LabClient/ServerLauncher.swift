@@ -111,7 +111,7 @@ public struct ServerLauncher {
     let log = open(folder.logPath, O_WRONLY | O_CREAT | O_APPEND, 0o600)
     if log < 0 { throw .system(doing: "write", folder.logPath, errno) }
     defer { close(log) }
-    let program = ProcessFacts.executable
+    let program = CurrentProcess.executable
     return try ChildProcess.start(
       program, [program] + words, files: [nil, log, log, report, hold.file])
   }

@@ -16,7 +16,7 @@ extension LabServer {
     case .upgrade:
       let endpoint = buildKits[node] ?? BuildKitServer(NodeBuilds(server: self, node: node))
       buildKits[node] = endpoint
-      connection.begin(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
+      connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.open(
         request, write: { [weak connection] in connection?.send($0) },
         hangUp: { [weak connection] in connection?.end() })

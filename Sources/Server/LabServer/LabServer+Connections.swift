@@ -73,7 +73,7 @@ extension LabServer: HTTPService {
     if let id = connection.request { submit(.closeWriting(id)) }
   }
 
-  package func hungUp(_ connection: HTTPConnection) {
+  package func clientDisconnected(_ connection: HTTPConnection) {
     connection.receiver.take()?.close()
     waiting.removeAll { $0.connection === connection }
     if jump?.connection === connection { endJump() }  // ^C ends an `advance` where it has got to.

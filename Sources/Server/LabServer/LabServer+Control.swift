@@ -92,7 +92,7 @@ extension LabServer: DashboardHost {
     noteBugs()
     return json {
       $0.field("name", plan.name)
-      $0.field("pid", Int(ProcessFacts.pid))
+      $0.field("pid", Int(CurrentProcess.pid))
       $0.field("build", Build.identity)
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)

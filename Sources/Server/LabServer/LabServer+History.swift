@@ -102,7 +102,7 @@ extension LabServer {
 
   /// Builds the warning for an unsaved journal. It omits the error's advice to retry, which would rewind further.
   private static func historyWarning(_ error: LabError) -> String {
-    let reason = if case .system(_, _, let code) = error { LabError.words(of: code) } else { error.description }
+    let reason = if case .system(_, _, let code) = error { LabError.systemMessage(of: code) } else { error.description }
     return
       "the lab is rewound and its state is stored, but not its history (\(reason)). Further rewinds may be refused, "
       + "and after a kill its nodes start from their disks."

@@ -12,7 +12,7 @@ extension LabServer {
   package func open(_ engine: RealEngine) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
-    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { ProcessFacts.log($0) }) {
+    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }) {
       [loop] node, report in
       loop.execute { server.value.gather(.real(node: node, report)) }
     }
@@ -79,7 +79,7 @@ extension HTTPConnection {
   fileprivate func say(_ piece: RealRequest.Piece) -> Bool {
     if receiver == nil { return false }
     switch piece {
-    case .head(let head): begin(head)
+    case .head(let head): beginStreaming(head)
     case .bytes(let bytes): send(bytes)
     case .end:
       receiver.take()?.close()

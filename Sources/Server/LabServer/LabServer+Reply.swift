@@ -34,7 +34,7 @@ extension LabServer {
 
     func begin(_ head: EngineResponse) {
       switch self {
-      case .connection(let connection): connection.begin(head)
+      case .connection(let connection): connection.beginStreaming(head)
       case .local(let answer): answer.response = head
       case .caller, .command: break
       }

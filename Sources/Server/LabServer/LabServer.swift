@@ -48,9 +48,9 @@ package final class LabServer {
   /// The open requests that the rewinder has recorded as changes.
   var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
   /// Logs a bug in swarmlab itself.
-  var tellBug: (String) -> Void = { ProcessFacts.log($0) }
+  var tellBug: (String) -> Void = { CurrentProcess.log($0) }
   /// Writes a line into the server's log.
-  package var log: (String) -> Void = { ProcessFacts.log($0) }
+  package var log: (String) -> Void = { CurrentProcess.log($0) }
   /// Counts and limits client connections.
   package private(set) lazy var limiter = ConnectionLimiter { [unowned self] in log($0) }
   /// The maximum number of bytes buffered on disk for a client that has stopped reading.

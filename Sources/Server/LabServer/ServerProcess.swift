@@ -36,7 +36,7 @@ public struct ServerProcess: Sendable {
     hold.note(.starting)
     let plan = try folder.plan()
     StudentLimits.limitProcess(for: plan, isServer: true)
-    ProcessFacts.raiseDescriptorLimit()
+    CurrentProcess.raiseDescriptorLimit()
     var signals = sigset_t()
     sigemptyset(&signals)
     sigaddset(&signals, SIGTERM)
@@ -62,7 +62,7 @@ public struct ServerProcess: Sendable {
       server.value.page?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
-    ProcessFacts.returnFreeMemory()
+    CurrentProcess.returnFreeMemory()
     try Files.remove(folder.beforeStartPath)
     for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)

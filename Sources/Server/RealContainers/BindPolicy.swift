@@ -76,9 +76,9 @@ public struct BindPolicy: Sendable {
 
   private var protectedPaths: [String] {
     let runtimeFolders = Files.names(in: "/run/user").map { "/run/user/" + $0 }
-    let runtime = ProcessFacts.environment("XDG_RUNTIME_DIR").map { [$0] } ?? []
+    let runtime = CurrentProcess.environment("XDG_RUNTIME_DIR").map { [$0] } ?? []
     let rootless = (runtimeFolders + runtime).flatMap { [$0 + "/docker.sock", $0 + "/podman/podman.sock"] }
-    let home = ProcessFacts.environment("HOME") ?? "/root"
+    let home = CurrentProcess.environment("HOME") ?? "/root"
     let desktop = [home + "/.docker/run/docker.sock", home + "/.docker/desktop/docker.sock"]
     return ownPaths + Self.systemPaths + (rootless + desktop).filter(Files.exists)
   }

@@ -73,7 +73,7 @@ struct InstructionFlags {
 
   private func parseDuration(_ text: String, _ name: String) throws(DockerfileFault) -> Duration {
     if text.isEmpty { return .zero }
-    guard let span = Duration(go: text) else { throw DockerfileFault(Duration.goFault(of: text)) }
+    guard let span = Duration(go: text) else { throw DockerfileFault(Duration.goParseErrorMessage(of: text)) }
     if span != .zero, span < .milliseconds(1) {
       throw DockerfileFault("Interval \(name.goQuoted) cannot be less than 1ms")
     }

@@ -31,7 +31,7 @@ extension Simulation {
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func call(
     _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, patience: Duration = Simulation.patience
-  ) throws(EngineUnreachable) -> JSONResponse {
+  ) throws(EngineUnreachableError) -> JSONResponse {
     JSONResponse(try send(Simulation.request(method, path, body), to: host, patience: patience))
   }
 

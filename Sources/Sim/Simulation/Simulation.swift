@@ -127,16 +127,16 @@ public struct Simulation: Sendable {
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func send(
     _ request: EngineRequest, to host: HostID, patience: Duration = Simulation.patience
-  ) throws(EngineUnreachable) -> EngineResponse {
+  ) throws(EngineUnreachableError) -> EngineResponse {
     let id = open(request, at: host)
     let limit = world.now + patience
     while streams[id]?.isEnded == false {
       if !stepTowards(limit) { break }
     }
-    guard let stream = streams.removeValue(id) else { throw EngineUnreachable(reason: "the request was lost") }
+    guard let stream = streams.removeValue(id) else { throw EngineUnreachableError(reason: "the request was lost") }
     if !stream.isEnded { accept(.hangUp(id)) }
     guard var response = stream.head, stream.isEnded, !stream.wasCut else {
-      throw EngineUnreachable(reason: stream.isEnded ? "connection reset by peer" : "no answer")
+      throw EngineUnreachableError(reason: stream.isEnded ? "connection reset by peer" : "no answer")
     }
     response.body = stream.body
     return response

@@ -66,7 +66,7 @@ extension KeptNode {
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
       archive(half, &a, since: KeptNode())
-      return a.isWhole && a.isAtEnd
+      return a.isValid && a.isAtEnd
     }
   }
 

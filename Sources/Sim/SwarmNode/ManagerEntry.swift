@@ -63,6 +63,6 @@ public struct ManagerEntry: Sendable, Archivable {
       inner.field(&peer)
       body = .member(peer)
     }
-    if !inner.isWhole { a.markBroken() }
+    if !inner.isValid { a.markBroken() }
   }
 }

@@ -98,12 +98,12 @@ public struct KeptWorld: Sendable {
       nodes[host.index].archiveChanges(&a, since: KeptNode())
     }
     // Up to format 2 the record ends here.
-    if a.isAtEnd { return a.isWhole }
+    if a.isAtEnd { return a.isValid }
     var hasOtherFleet = false
     a.field(&hasOtherFleet)
     if hasOtherFleet { fleet.archive(&a) }
     if !a.isAtEnd { outsideFiles.archiveChanges(&a, since: FileTree()) }
-    return a.isWhole && a.isAtEnd
+    return a.isValid && a.isAtEnd
   }
 
   /// An upper bound on the machines that one delta can add; a larger number means corrupt data.

@@ -471,9 +471,9 @@ public struct World: Sendable {
   /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
   mutating func connected<Result>(_ host: HostID, _ body: (inout Site) -> Result) -> Result {
-    network.lend(&sites[host].node.uplink)
+    network.prepare(&sites[host].node.uplink)
     let result = body(&sites[host])
-    network.carryOut(&sites[host].node.uplink, of: host, at: now)
+    network.performActions(&sites[host].node.uplink, of: host, at: now)
     return result
   }
 
@@ -491,7 +491,7 @@ public struct World: Sendable {
   mutating func scheduleNetwork(cause: UInt64) {
     if network.schedule.isEmpty { return }
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: cause) }
-    network.forgetSchedule()
+    network.clearSchedule()
   }
 
   private mutating func publish(_ out: inout Outbox<EngineOutput>) {

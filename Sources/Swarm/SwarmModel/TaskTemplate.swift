@@ -144,11 +144,11 @@ public struct TaskTemplate: Sendable {
 private struct TaskTemplateFunctions: TemplateFunctions {
   let names = ["join"]
 
-  func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
+  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     var texts: [String] = []
     for index in call.arguments.indices { texts.append(try call.text(index)) }
     guard let separator = texts.first else {
-      throw TemplateTrouble(message: "runtime error: slice bounds out of range [1:0]")
+      throw TemplateFunctionError(message: "runtime error: slice bounds out of range [1:0]")
     }
     return .string(texts.dropFirst().joined(separator: separator))
   }
@@ -170,9 +170,9 @@ public struct TaskPayloadFunctions: TemplateFunctions {
   public let names = ["join", "secret", "config", "env"]
 
   /// Evaluates a call: returns a secret's or config's data, or a variable's value (empty if it is not set).
-  public func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
+  public func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     if call.name == "join" { return try TaskTemplateFunctions().result(of: call) }
-    _ = try call.one()
+    _ = try call.singleArgument()
     let name = try call.text()
     if call.name == "env" {
       let value = environment.first { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1)
@@ -180,7 +180,7 @@ public struct TaskPayloadFunctions: TemplateFunctions {
     }
     let files = call.name == "secret" ? secrets : configs
     guard let file = files.first(where: { $0.target == name }) else {
-      throw TemplateTrouble(message: "\(call.name) target \(name) not found")
+      throw TemplateFunctionError(message: "\(call.name) target \(name) not found")
     }
     return .string(String(decoding: file.data, as: UTF8.self))
   }

@@ -79,7 +79,7 @@ package struct Lesson: Equatable, Sendable {
     try folder.create(plan)
     try remember(in: folder)
     try prepare()
-    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: ProcessFacts.log)
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: CurrentProcess.log)
   }
 
   /// The lesson's file name.

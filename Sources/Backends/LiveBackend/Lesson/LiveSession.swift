@@ -24,7 +24,7 @@ package final class LiveSession: ProgressStore {
   /// The error of the last attempt to write the progress file; nil if it succeeded.
   private(set) var storeError: LabError?
   /// Tells the user that progress could not be stored.
-  var warn: (String) -> Void = ProcessFacts.log
+  var warn: (String) -> Void = CurrentProcess.log
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)

@@ -40,7 +40,7 @@ struct StoredProgress: Equatable {
     for prompt in kept["seats"].array ?? [] {
       var files = FileTree()
       files.archive(&archive)
-      if !archive.isWhole { return }
+      if !archive.isValid { return }
       var state = PromptState()
       (state.files, state.directory) = (files == FileTree() ? nil : files, prompt["directory"].string)
       (state.variables, state.functions) = (prompt["variables"].string ?? "", prompt["functions"].strings)

@@ -190,6 +190,6 @@ extension LiveSession {
         $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
         change(&$0)
       }
-    } catch { ProcessFacts.log("the results could not be stored: \(error)") }
+    } catch { CurrentProcess.log("the results could not be stored: \(error)") }
   }
 }

@@ -50,7 +50,7 @@ struct ExperimentVerb: ParsableCommand {
 
   func run() throws {
     let host = TerminalHost(variables: [:])
-    let input = InputReader(host) { Files.isPlain($0) ? Files.size(of: $0) : nil }
+    let input = InputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
     do {
       if let open {
         return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(

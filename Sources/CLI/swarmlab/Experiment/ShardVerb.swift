@@ -26,7 +26,7 @@ struct ShardVerb: ParsableCommand {
   }
 
   /// Identifies the build, since a seed repeats only within one. Unlike `Build.identity`, it is equal for all copies of a binary.
-  private static let build: String = "\(Build.version)+\(Files.size(of: ProcessFacts.executable))"
+  private static let build: String = "\(Build.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 
   func run() throws {

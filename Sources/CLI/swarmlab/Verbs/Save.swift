@@ -19,7 +19,7 @@ struct Save: ParsableCommand {
 
   func run() throws {
     let client = try lab.client()
-    if Files.exists(file), !Files.isPlain(file) {
+    if Files.exists(file), !Files.isRegularFile(file) {
       throw LabError.refused("\(file) is not a regular file: name one, such as \(lab.name).swarmlab.")
     }
     if Files.size(of: file) > 0, !force, try !SavedLabFile.isSavedLab(at: file) {

@@ -29,7 +29,7 @@ struct Serve: ParsableCommand {
       let process = ServerProcess(
         try folder.entered(), report: { Serve.reportToLauncher("progress \($0)") },
         remark: {
-          ProcessFacts.log($0)
+          CurrentProcess.log($0)
           Serve.reportToLauncher("remark \($0)")
         })
       try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)

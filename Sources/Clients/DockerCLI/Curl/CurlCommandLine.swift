@@ -111,7 +111,7 @@ public enum CurlCommandLine {
     let refused = TransferError(
       status: 7, text: "Failed to connect to \(name) port \(port) after 0 ms: Couldn't connect to server")
     if socket.isEmpty, port != "2375" { throw refused }
-    do throws(EngineUnreachable) {
+    do throws(EngineUnreachableError) {
       let client = try host.client(for: socket.isEmpty ? "tcp://\(authority)" : "unix://\(host.absolute(socket))")
       return try client.send(request)
     } catch {

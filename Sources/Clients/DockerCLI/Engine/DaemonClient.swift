@@ -13,7 +13,7 @@ package final class DaemonClient {
   /// Whether the connection uses TLS.
   private let usesTLS: Bool
   private var client: (any EngineClient)?
-  private var unreachable: EngineUnreachable?
+  private var unreachable: EngineUnreachableError?
   /// The negotiated API version.
   package private(set) var version = DaemonClient.newestVersion
   /// The engine's swarm status from the ping; nil if the engine did not report it or is unreachable.
@@ -21,11 +21,11 @@ package final class DaemonClient {
 
   package init(
     address: String?, host: any CLIHost, usesTLS: Bool = false,
-    client connected: () throws(EngineUnreachable) -> any EngineClient
+    client connected: () throws(EngineUnreachableError) -> any EngineClient
   ) {
     self.address = address
     self.usesTLS = usesTLS
-    do throws(EngineUnreachable) {
+    do throws(EngineUnreachableError) {
       let client = try connected()
       self.client = client
       let answer = try client.send(EngineRequest("HEAD", "/_ping"))
@@ -82,7 +82,7 @@ package final class DaemonClient {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let answer: EngineResponse
-    do throws(EngineUnreachable) { answer = try client.send(request) } catch { throw connectionError(error, request) }
+    do throws(EngineUnreachableError) { answer = try client.send(request) } catch { throw connectionError(error, request) }
     if answer.status >= 400 { throw Self.daemonError(answer) }
     return answer
   }
@@ -91,7 +91,7 @@ package final class DaemonClient {
   package func send(together requests: [(method: String, path: String, query: Query)]) -> [Result<JSON, CLIError>] {
     let all = requests.map { request($0.method, $0.path, $0.query, body: nil, bytes: nil, headers: []) }
     guard let client, unreachable == nil else {
-      return all.map { .failure(connectionError(unreachable ?? EngineUnreachable(reason: "EOF"), $0)) }
+      return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), $0)) }
     }
     return zip(all, client.send(together: all)).map { request, answer in
       switch answer {
@@ -110,7 +110,7 @@ package final class DaemonClient {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let stream: any EngineStream
-    do throws(EngineUnreachable) { stream = try client.open(request) } catch { throw connectionError(error, request) }
+    do throws(EngineUnreachableError) { stream = try client.open(request) } catch { throw connectionError(error, request) }
     if stream.head.status >= 400 {
       var answer = stream.head
       while let more = stream.read() { answer.body += more }
@@ -140,12 +140,12 @@ package final class DaemonClient {
 
   private func connectedClient(by request: EngineRequest) throws(CLIError) -> any EngineClient {
     if let unreachable { throw connectionError(unreachable, request) }
-    guard let client else { throw connectionError(EngineUnreachable(reason: "EOF"), request) }
+    guard let client else { throw connectionError(EngineUnreachableError(reason: "EOF"), request) }
     return client
   }
 
   /// Returns the error for an unreachable engine. Docker's message names the cause only for TLS failures.
-  private func connectionError(_ error: EngineUnreachable, _ request: EngineRequest) -> CLIError {
+  private func connectionError(_ error: EngineUnreachableError, _ request: EngineRequest) -> CLIError {
     if usesTLS, let address, !error.reason.hasPrefix("dial ") {
       let method = request.method.prefix(1) + request.method.dropFirst().lowercased()
       let url = "https" + address.drop { $0 != ":" } + request.target

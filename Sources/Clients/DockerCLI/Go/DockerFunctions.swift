@@ -13,10 +13,10 @@ struct DockerTemplateFunctions: TemplateFunctions {
 
   let names = ["json", "split", "join", "title", "lower", "upper", "pad", "truncate"]
 
-  func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
+  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     switch call.name {
     case "json":
-      let value = try call.one()
+      let value = try call.singleArgument()
       // A row has its own `MarshalJSON`, which escapes HTML characters.
       if case .object = value, !isForHeaders { return .string(value.json.goText) }
       return isForHeaders ? value : .string(value.json.text)
@@ -34,20 +34,20 @@ struct DockerTemplateFunctions: TemplateFunctions {
       return .string((list ?? []).compactMap(\.string).joined(separator: try call.text(1)))
     case "pad":
       _ = try call.exactly(3)
-      let (text, left, right) = (try call.text(), try call.whole(1), try call.whole(2))
+      let (text, left, right) = (try call.text(), try call.nonNegativeInteger(1), try call.nonNegativeInteger(2))
       if text.isEmpty { return .string("") }
-      if max(left, right) > InputLimits.expandedBytes { throw TemplateTrouble(message: InputLimits.tooLong) }
+      if max(left, right) > InputLimits.expandedBytes { throw TemplateFunctionError(message: InputLimits.tooLong) }
       return .string(String(repeating: " ", count: left) + text + String(repeating: " ", count: right))
     default:
       if isForHeaders { return call.arguments.first ?? .none }
       _ = try call.exactly(2)
-      let bytes = Array(try call.text().utf8.prefix(try call.whole(1)))
+      let bytes = Array(try call.text().utf8.prefix(try call.nonNegativeInteger(1)))
       return .string(String(decoding: bytes, as: UTF8.self))
     }
   }
 
-  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateTrouble) -> GoValue {
-    _ = try call.one()
+  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateFunctionError) -> GoValue {
+    _ = try call.singleArgument()
     let text = try call.text()
     return .string(isForHeaders ? text : change(text))
   }

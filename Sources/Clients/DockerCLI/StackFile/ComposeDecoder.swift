@@ -37,7 +37,7 @@ struct ComposeDecoder {
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let span = Duration(go: value.string ?? "") else {
-        throw FlagTrouble(Duration.goFault(of: value.string ?? ""))
+        throw FlagTrouble(Duration.goParseErrorMessage(of: value.string ?? ""))
       }
       return .int(span.nanoseconds)
     case .size: return .int(try parsedSize(value.string ?? ""))

@@ -4,7 +4,7 @@ import SimBase
 extension ImageReference {
   /// Parses an image reference given as a flag's value.
   package init(flag text: String) throws(FlagTrouble) {
-    do throws(Refusal) { try self.init(text) } catch { throw FlagTrouble(error.sentence) }
+    do throws(ParseError) { try self.init(text) } catch { throw FlagTrouble(error.sentence) }
   }
 
   /// Parses an image reference given as a command's argument.

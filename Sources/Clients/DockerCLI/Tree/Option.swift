@@ -199,5 +199,5 @@ private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
 /// Go's `time.ParseDuration`.
 package func goDuration(_ text: String) throws(FlagTrouble) -> Duration {
   if let span = Duration(go: text) { return span }
-  throw FlagTrouble(Duration.goFault(of: text))
+  throw FlagTrouble(Duration.goParseErrorMessage(of: text))
 }

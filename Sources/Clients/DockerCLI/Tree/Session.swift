@@ -76,7 +76,7 @@ package final class Session {
   }
 
   /// Returns a transport client for the engine, using TLS if that is enabled.
-  private func client() throws(EngineUnreachable) -> any EngineClient {
+  private func client() throws(EngineUnreachableError) -> any EngineClient {
     guard let credentials else { return try host.client(for: engineAddress) }
     return try host.client(for: engineAddress, credentials, verifying: globals.tls?.isVerifying == true)
   }
@@ -115,7 +115,7 @@ package final class Session {
     }
     guard usesTLS, let tls = globals.tls else { return }
     credentials = try tls.credentials(in: host)
-    do throws(EngineUnreachable) { _ = try client() } catch { throw CLIError("Failed to initialize: \(error.reason)") }
+    do throws(EngineUnreachableError) { _ = try client() } catch { throw CLIError("Failed to initialize: \(error.reason)") }
   }
 
   /// The name of the context in use.

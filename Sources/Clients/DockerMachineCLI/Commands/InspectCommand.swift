@@ -32,8 +32,8 @@ enum InspectCommand {
 struct InspectFunctions: TemplateFunctions {
   let names = ["json", "prettyjson"]
 
-  func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue {
-    let text = try call.one().json.text
+  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
+    let text = try call.singleArgument().json.text
     return .string(call.name == "json" ? text : indentedJSON(Array(text.utf8)))
   }
 }

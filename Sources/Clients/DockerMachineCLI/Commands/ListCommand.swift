@@ -50,7 +50,7 @@ enum ListCommand {
 /// An empty function set: the templates of `ls` have only Go's built-in functions.
 private struct NoFunctions: TemplateFunctions {
   let names: [String] = []
-  func result(of call: TemplateCall) throws(TemplateTrouble) -> GoValue { .none }
+  func result(of call: TemplateCall) throws(TemplateFunctionError) -> GoValue { .none }
 }
 
 extension String {

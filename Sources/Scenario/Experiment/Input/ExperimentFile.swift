@@ -24,7 +24,7 @@ package struct ExperimentFile {
         throw YAMLFileError(path, line: nil, "an experiment is one YAML document, with `stacks:` at least.")
       }
       if let services = try root.pairs().first(where: { $0.key == "services" }) {
-        throw services.value.trouble("this is a stack file: write `swarmlab experiment -c \(path)`.")
+        throw services.value.validationError("this is a stack file: write `swarmlab experiment -c \(path)`.")
       }
       var base = ExperimentFile(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
       try base.read(root, keys: keys)
@@ -41,10 +41,10 @@ package struct ExperimentFile {
 
   private mutating func read(_ root: YAMLField, keys: [String]) throws(YAMLFileError) {
     let pairs = try root.pairs()
-    for (key, value) in pairs where !keys.contains(key) { throw value.unknown(keys) }
+    for (key, value) in pairs where !keys.contains(key) { throw value.unknownKeyError(keys) }
     // In the order of `keys`: probes and scenarios take defaults from what comes before them.
     for (key, value) in keys.flatMap({ key in pairs.filter { $0.key == key } }) {
-      if value.isNothing, !Self.listKeys.contains(key) { continue }
+      if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "cluster": try readCluster(value)
       case "stacks": design.stacks = try stacks(value)
@@ -69,20 +69,20 @@ package struct ExperimentFile {
 
   private func span(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
     let span = try field.span()
-    guard (least...Design.longestSpan).contains(span) else { throw field.trouble("write a span from \(least) to 1h.") }
+    guard (least...Design.longestSpan).contains(span) else { throw field.validationError("write a span from \(least) to 1h.") }
     return span
   }
 
   private mutating func readCluster(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() {
-      if value.isNothing, !Self.listKeys.contains(key) { continue }
+      if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "managers": design.managers = try value.number(in: Design.managerCounts)
       case "workers": design.workers = try value.number(in: Design.workerCounts)
       case "cpus": design.cpus = try value.number(in: 1...1_024)
       case "memory":
         design.memoryBytes = Design.bytes(ofMemory: try value.text())
-        if design.memoryBytes == nil { throw value.trouble("write a size such as 512M or 8G.") }
+        if design.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
       case "labels":
         design.labels = []
         for (nodes, labels) in try value.pairs() {
@@ -90,7 +90,7 @@ package struct ExperimentFile {
             Design.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
-      default: throw value.unknown(["managers", "workers", "cpus", "memory", "labels"])
+      default: throw value.unknownKeyError(["managers", "workers", "cpus", "memory", "labels"])
       }
     }
   }
@@ -108,24 +108,24 @@ package struct ExperimentFile {
   }
 
   private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
-    for (key, value) in try field.pairs() where !value.isNothing {
-      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknown(["max-outage", "max-lost"]) }
+    for (key, value) in try field.pairs() where !value.isNull {
+      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknownKeyError(["max-outage", "max-lost"]) }
       let text = try value.text()
       do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
-        throw value.trouble(error.reason + ".")
+        throw value.validationError(error.reason + ".")
       }
     }
   }
 
   private func probe(_ field: YAMLField) throws(YAMLFileError) -> Probe {
     var probe = Probe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
-    for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNothing {
+    for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNull {
       switch key {
       case "port": probe.port = UInt16(try value.number(in: 1...65_535))
       case "path", "host":
         let text = try value.text()
         guard text.utf8.allSatisfy({ 33...126 ~= $0 }), text.hasPrefix("/") == (key == "path") else {
-          throw value.trouble(
+          throw value.validationError(
             key == "path" ? "write a path such as /health." : "write a name such as shop.example.com.")
         }
         if key == "path" { probe.path = text } else { probe.hostHeader = text }
@@ -133,10 +133,10 @@ package struct ExperimentFile {
       case "protocol": probe.onlyConnects = try value.choice([("http", false), ("tcp", true)])
       case "rate": probe.rate = try value.number(in: Design.rates)
       case "timeout": probe.timeout = try span(value, least: .milliseconds(1))
-      default: throw value.unknown(["port", "path", "host", "protocol", "rate", "timeout"])
+      default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
       }
     }
-    if probe.port == 0 { throw field.trouble("`port` is missing: which published port to ask.") }
+    if probe.port == 0 { throw field.validationError("`port` is missing: which published port to ask.") }
     return probe
   }
 
@@ -148,18 +148,18 @@ package struct ExperimentFile {
       var scenario = FaultScenario(name: element.isText ? try element.text() : "scenario \(scenarios.count + 1)")
       for (key, value) in element.isText ? [("steps", element)] : try element.pairs() {
         // A `storm` without settings is one with the defaults.
-        if value.isNothing, key != "storm" { continue }
+        if value.isNull, key != "storm" { continue }
         switch key {
         case "name": scenario.name = try value.text()
         case "steps": scenario.steps = try value.elements().map(step)
         case "storm": scenario.storm = try storm(value)
         case "for": scenario.window = try span(value, least: .seconds(1))
-        default: throw value.unknown(["name", "steps", "storm", "for"])
+        default: throw value.unknownKeyError(["name", "steps", "storm", "for"])
         }
       }
-      if scenario.steps.isEmpty == (scenario.storm == nil) { throw element.trouble("give either `steps` or `storm`.") }
+      if scenario.steps.isEmpty == (scenario.storm == nil) { throw element.validationError("give either `steps` or `storm`.") }
       if scenarios.contains(where: { $0.name == scenario.name }) {
-        throw element.trouble("two scenarios are called '\(scenario.name)'; give each a name of its own.")
+        throw element.validationError("two scenarios are called '\(scenario.name)'; give each a name of its own.")
       }
       scenarios.append(scenario)
     }
@@ -169,7 +169,7 @@ package struct ExperimentFile {
   private func step(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Step {
     var step = FaultScenario.Step(action: .partition, origin: field.origin)
     var actions: [FaultScenario.Action] = []
-    for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNothing {
+    for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNull {
       switch key {
       case "at": step.time = try span(value)
       case "after": step.delay = try span(value)
@@ -178,16 +178,16 @@ package struct ExperimentFile {
       case "update" where value.node.text == "force": actions.append(.update(nil))
       case "update":
         var updated = try stacks(value)
-        guard updated.count == 1 else { throw value.trouble("name one stack, with its new files.") }
+        guard updated.count == 1 else { throw value.validationError("name one stack, with its new files.") }
         if case .mapping = value.node.content {} else { updated[0].name = design.stacks.first?.name ?? "s" }
         actions.append(.update(updated[0]))
       case "fault":
         let line = try value.text()
-        do { actions.append(try FaultScenario.Action(fault: line)) } catch { throw value.trouble(error.reason + ".") }
-      default: throw value.unknown(["fault", "run", "update", "at", "when", "after"])
+        do { actions.append(try FaultScenario.Action(fault: line)) } catch { throw value.validationError(error.reason + ".") }
+      default: throw value.unknownKeyError(["fault", "run", "update", "at", "when", "after"])
       }
     }
-    guard actions.count == 1 else { throw field.trouble("a step has one of `fault`, `run` and `update`.") }
+    guard actions.count == 1 else { throw field.validationError("a step has one of `fault`, `run` and `update`.") }
     step.action = actions[0]
     return step
   }
@@ -202,13 +202,13 @@ package struct ExperimentFile {
       ("requests fail", .requestsFail),
     ]
     if let known = named.first(where: { $0.word == words.joined(separator: " ") }) { return known.value }
-    throw field.trouble("write one of: \(named.map(\.word).joined(separator: ", ")), SERVICE below COUNT.")
+    throw field.validationError("write one of: \(named.map(\.word).joined(separator: ", ")), SERVICE below COUNT.")
   }
 
   private func storm(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Storm {
     var storm = FaultScenario.Storm()
     for (key, value) in try field.pairs() {
-      if value.isNothing, !Self.listKeys.contains(key) { continue }
+      if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.number(in: 1...1_000)
       case "over": storm.span = try span(value, least: .seconds(1))
@@ -217,7 +217,7 @@ package struct ExperimentFile {
         for kind in try value.elements() {
           storm.kinds.append(try kind.choice(FaultScenario.Storm.allKinds.map { ($0, $0) }))
         }
-      default: throw value.unknown(["faults", "over", "kinds"])
+      default: throw value.unknownKeyError(["faults", "over", "kinds"])
       }
     }
     return storm

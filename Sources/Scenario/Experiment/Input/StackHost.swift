@@ -48,8 +48,8 @@ final class StackHost: CLIHost {
     return value
   }
 
-  func client(for host: String?) throws(EngineUnreachable) -> any EngineClient {
-    guard let engine else { throw EngineUnreachable(reason: "there is no engine yet") }
+  func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+    guard let engine else { throw EngineUnreachableError(reason: "there is no engine yet") }
     return engine
   }
 

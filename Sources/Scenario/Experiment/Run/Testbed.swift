@@ -74,7 +74,7 @@ final class TestbedWaiter: Waiter {
 extension Testbed {
   func client(at host: HostID) -> BlockingClient {
     let place = LabPlace.node(firstNodeNames[host.index])
-    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachable) in try self.open(request, at: place)
+    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in try self.open(request, at: place)
     }
   }
 

@@ -140,13 +140,13 @@ final class Program {
   /// Returns an engine client. On a node it is always the node's own engine. On the laptop it is the node with the
   /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
   /// `docker cp` names a node.
-  func client(for address: String?) throws(EngineUnreachable) -> any EngineClient {
+  func client(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
     if address == Self.laptopAddress { return client(of: .laptop) }
     if place != .laptop { return client(of: place) }
     if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
     {
       guard let node = backend.nodes.first(where: { $0.address == ip.description }) else {
-        throw EngineUnreachable(reason: "dial tcp \(ip): connect: no route to host")
+        throw EngineUnreachableError(reason: "dial tcp \(ip): connect: no route to host")
       }
       return client(of: .node(node.name))
     }
@@ -157,9 +157,9 @@ final class Program {
   }
 
   private func client(of place: LabPlace) -> any EngineClient {
-    BlockingClient(self) { [self] request throws(EngineUnreachable) in
+    BlockingClient(self) { [self] request throws(EngineUnreachableError) in
       let mayAsk = !isInterrupted || tidiesUp || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT")
-      if isAbandoned || !mayAsk { throw EngineUnreachable(reason: "context canceled") }
+      if isAbandoned || !mayAsk { throw EngineUnreachableError(reason: "context canceled") }
       let exchange = try backend.open(request, at: place)
       exchanges = exchanges.filter { $0.end == nil } + [exchange]
       return exchange

@@ -275,7 +275,7 @@ public struct LabFolder: Sendable {
   /// Removes the lab's files and sockets, and returns the unrelated files that were left in place.
   ///
   /// No other process may hold the lab's lock. Nothing is written, because the disk may be full.
-  public func remove(under _: FileLock) throws(LabError) -> [Remainder] {
+  public func remove(under _: FileLock) throws(LabError) -> [LeftoverFolder] {
     let remainder = try sockets.clear(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)

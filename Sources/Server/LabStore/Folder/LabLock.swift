@@ -60,7 +60,7 @@ public final class LabLock: Sendable {
 
   /// Returns the lock inherited from the parent process, or nil if this process was not started by `up`.
   public static func inherited(_ folder: LabFolder) -> LabLock? {
-    guard let lock = FileLock(inherited: descriptor), lock.isOf(folder.pidPath) else { return nil }
+    guard let lock = FileLock(inherited: descriptor), lock.refersTo(folder.pidPath) else { return nil }
     return LabLock(lock)
   }
 
@@ -73,7 +73,7 @@ public final class LabLock: Sendable {
   /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
   package func note(_ standing: LabStatus) -> Bool {
-    lock.note(standing == .running ? "\(ProcessFacts.pid)" : "\(ProcessFacts.pid) \(standing.rawValue)")
+    lock.replaceContents(standing == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(standing.rawValue)")
   }
 }
 

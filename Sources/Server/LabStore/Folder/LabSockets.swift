@@ -113,7 +113,7 @@ public struct LabSockets: Sendable {
   }
 
   /// Removes the sockets left by this lab's killed server. Returns the remaining files, unless another lab owns them.
-  func clear(for lab: LabFolder) throws(LabError) -> Remainder? {
+  func clear(for lab: LabFolder) throws(LabError) -> LeftoverFolder? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = Mark(at: markPath) {
       if !mark.isOf(lab) { return nil }
@@ -124,7 +124,7 @@ public struct LabSockets: Sendable {
     }
     // Older builds wrote no marker file.
     if Files.exists(control), let plan = try? lab.plan() { return try sweep(LabSockets.names(plan)) }
-    return Files.exists(lab.socketsNotePath) ? Remainder(folder: folder, names: []) : nil
+    return Files.exists(lab.socketsNotePath) ? LeftoverFolder(folder: folder, names: []) : nil
   }
 
   /// Removes the sockets of this server process.
@@ -133,10 +133,10 @@ public struct LabSockets: Sendable {
   }
 
   /// Removes the sockets of these names, and the folder with its mark if nothing else is in it.
-  private func sweep(_ names: [String]) throws(LabError) -> Remainder? {
+  private func sweep(_ names: [String]) throws(LabError) -> LeftoverFolder? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
     let others = Files.allNames(in: folder).filter { folder + "/" + $0 != markPath }
-    if !others.isEmpty { return Remainder(folder: folder, names: others.sorted()) }
+    if !others.isEmpty { return LeftoverFolder(folder: folder, names: others.sorted()) }
     try Files.removeFile(markPath)
     return try Files.removeEmpty(folder)
   }

@@ -188,7 +188,7 @@ package final class Journal {
     archive.field(&past.header.build)
     archive.field(&past.header.seed)
     if !archive.isAtEnd { archive.field(&past.header.epoch) }
-    guard archive.isWhole else { throw .damaged(path, why: "its header is broken") }
+    guard archive.isValid else { throw .damaged(path, why: "its header is broken") }
     if start > 0 { frames = Frames(bytes, from: min(start, bytes.count)) }
     while true {
       let (offset, next) = (frames.offset, frames.next())
@@ -320,7 +320,7 @@ extension Journal {
       record.input = .files(node: node, changes)
     default: archive.markBroken()
     }
-    if !archive.isWhole { throw .damaged(path, why: "a record is of no known kind") }
+    if !archive.isValid { throw .damaged(path, why: "a record is of no known kind") }
     return record
   }
 

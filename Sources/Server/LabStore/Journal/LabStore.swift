@@ -46,7 +46,7 @@ package final class LabStore {
     self.serverState = serverState
     self.startBodies = startBodies
     workBefore = serverState.work
-    threadBefore = ProcessFacts.threadTime
+    threadBefore = CurrentProcess.threadTime
   }
 
   /// The journal's large request bodies.
@@ -75,7 +75,7 @@ package final class LabStore {
   package func noteGathered() throws(LabError) { try journal.writeGathered() }
 
   /// Resets the measured CPU cost of the history, so that the next start replays it however long that takes.
-  func forgetWork() { threadBefore = ProcessFacts.threadTime }
+  func forgetWork() { threadBefore = CurrentProcess.threadTime }
 
   /// Records that the world accepted an input that the journal lacks, so the epoch can no longer be replayed.
   package func noteGap() { serverState.hasGap = true }
@@ -137,7 +137,7 @@ package final class LabStore {
 
   private func takeOver() {
     serverState.journalEnd = journal.length
-    serverState.work = workBefore + ProcessFacts.threadTime - threadBefore
+    serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
     let isWhole = parts.isEmpty && (hasFailed || state.wantsWhole)
     parts.append(
       Part(isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))

@@ -55,7 +55,7 @@ private struct RecordReader {
     archive.field(&serverState)
     archive.field(&count)
     var pieces: [[UInt8]] = []
-    while pieces.count < count && archive.isWhole {
+    while pieces.count < count && archive.isValid {
       var (isBlob, code, stored) = (false, RepairCode(), [UInt8]())
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
@@ -64,7 +64,7 @@ private struct RecordReader {
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
-    return archive.isWhole && archive.isAtEnd ? (serverState, pieces) : nil
+    return archive.isValid && archive.isAtEnd ? (serverState, pieces) : nil
   }
 
   /// Corrects a damaged blob, or makes a substitute for it.

@@ -36,7 +36,7 @@ package enum SavedLabFile {
 
   /// Returns whether the file starts with a saved lab's signature. Only its first bytes are read.
   package static func isSavedLab(at path: String) throws(LabError) -> Bool {
-    if Files.exists(path), !Files.isPlain(path) { return false }
+    if Files.exists(path), !Files.isRegularFile(path) { return false }
     let file = open(path, O_RDONLY | O_CLOEXEC)
     if file < 0 { throw .system(doing: "read", path, errno) }
     defer { close(file) }
@@ -113,7 +113,7 @@ package enum SavedLabFile {
     var lock: FileLock
     do throws(LabError) {
       // A save that held the lock before has renamed the file that it locked.
-      repeat { lock = try FileLock(waitingFor: draft) } while !lock.isOf(draft)
+      repeat { lock = try FileLock(waitingFor: draft) } while !lock.refersTo(draft)
     } catch {
       guard case .system(_, _, let code) = error else { throw error }
       throw .system(doing: "write", path, code)

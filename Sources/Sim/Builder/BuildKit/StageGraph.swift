@@ -180,7 +180,7 @@ public struct StageGraph: Sendable {
 
   private func image(_ name: String) throws(SolveFault) -> Source {
     if name == "scratch" { return .scratch }
-    do throws(ImageReference.Refusal) { return .image(try ImageReference(name).withDefaultTag) } catch {
+    do throws(ImageReference.ParseError) { return .image(try ImageReference(name).withDefaultTag) } catch {
       throw SolveFault("failed to parse stage name \(name.goQuoted): \(error.sentence)")
     }
   }

@@ -157,7 +157,7 @@ struct JSONFields {
     let value = json.field(key)
     if value.isNull { return nil }
     guard let text = value.string else { throw mismatch(key, value, "[]uint8") }
-    do throws(Base64.Corruption) {
+    do throws(Base64.CorruptInputError) {
       return try Base64.strictBytes(text)
     } catch {
       throw .malformed(

@@ -26,7 +26,7 @@ extension EngineRouter {
     },
     Route("POST", "/plugins/create") { input throws(RouteFault) in
       let name = input.query["name"]
-      do throws(ImageReference.Refusal) { _ = try ImageReference(name) } catch {
+      do throws(ImageReference.ParseError) { _ = try ImageReference(name) } catch {
         throw .refused(APIError(.system, "failed to parse reference \(name): \(error.sentence)"))
       }
       throw .refused(APIError(.system, "config not found"))
@@ -57,7 +57,7 @@ extension RouteInput {
 
   /// Throws if the `remote` parameter is not a valid image reference.
   fileprivate func checkRemote() throws(RouteFault) {
-    do throws(ImageReference.Refusal) { _ = try ImageReference(query["remote"]) } catch {
+    do throws(ImageReference.ParseError) { _ = try ImageReference(query["remote"]) } catch {
       throw .refused(APIError(.system, error.sentence))
     }
   }

@@ -40,7 +40,7 @@ enum SwarmFolder {
     a.field(&found)
     if found != header { return nil }
     a.list(&records, []) { $0.field(&$1) }
-    return a.isWhole && a.isAtEnd ? records : nil
+    return a.isValid && a.isAtEnd ? records : nil
   }
 }
 

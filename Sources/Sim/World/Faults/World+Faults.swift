@@ -30,8 +30,8 @@ extension World {
   private func networkHits(of fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
-      Int(network.stopped(at: fault.hosts))
-    case .lossy: Int(network.lost(at: fault.hosts))
+      Int(network.blockedMessageCount(at: fault.hosts))
+    case .lossy: Int(network.lostMessageCount(at: fault.hosts))
     default: 0
     }
   }
@@ -166,7 +166,7 @@ extension World {
       default: break
       }
     }
-    network.spoilCable(of: host, by: slowness, lossPercent: loss)
+    network.degradeLink(of: host, by: slowness, lossPercent: loss)
   }
 
   private mutating func layCable(_ a: HostID, _ b: HostID) {

@@ -12,7 +12,7 @@ extension World {
     if let entrance = way.entrance {
       let isBlocked = network.isBlocked(entrance.port, at: entrance.to, datagrams: entrance.transport == .udp)
       if isBlocked || faults.contains(.cut(entrance.to)) {
-        network.noteStopped(entrance.to, entrance.to)
+        network.recordBlockedTraffic(entrance.to, entrance.to)
         return false
       }
     }
@@ -22,7 +22,7 @@ extension World {
       if isOpen, leg.overlay == nil || tunnels(from: leg.from, to: leg.to) && tunnels(from: leg.to, to: leg.from) {
         continue
       }
-      network.noteStopped(leg.from, leg.to)
+      network.recordBlockedTraffic(leg.from, leg.to)
       return false
     }
     return true
@@ -57,7 +57,7 @@ extension World {
   mutating func travelTime(_ way: Way) -> Duration {
     var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
     for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
-    if let entrance = way.entrance { time += network.slowness(at: entrance.to) }
+    if let entrance = way.entrance { time += network.addedLatency(at: entrance.to) }
     return time
   }
 }

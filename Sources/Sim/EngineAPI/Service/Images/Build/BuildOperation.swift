@@ -234,7 +234,7 @@ struct BuildOperation: EngineOperation {
     _ name: String, for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildFault) -> Image? {
     let reference: ImageReference?
-    do throws(ImageReference.Refusal) { reference = try ImageReference(name).withDefaultTag } catch {
+    do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
       if let image = try? node.engine.image(name) { return image }
       throw BuildFault(error.sentence)
     }
