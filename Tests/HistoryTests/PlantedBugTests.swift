@@ -82,11 +82,11 @@ import Testing
       let report = storm.run { storm in
         // What it knows is taken for news, however old it is.
         let (endpoints, gossip) = (storm.lab.world.traffic.endpoints.revision, storm.lab.world.traffic.gossip.revision)
-        for key in storm.lab.world.traffic.pictures.keys {
-          storm.lab.world.traffic.pictures.update(key) { ($0.endpoints, $0.gossip) = (endpoints, gossip) }
+        for key in storm.lab.world.traffic.cachedViews.keys {
+          storm.lab.world.traffic.cachedViews.update(key) { ($0.endpoints, $0.gossip) = (endpoints, gossip) }
         }
         var dice = Dice(seed: seed, label: "visit \(storm.lab.now)")
-        for _ in 0..<4 { storm.visit(&dice) }
+        for _ in 0..<4 { storm.sendClientRequest(&dice) }
       }
       if report.violations.contains(where: { $0.invariant == .rotation }) { return }
     }

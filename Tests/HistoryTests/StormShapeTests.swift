@@ -25,8 +25,8 @@ import Testing
   @Test("each storm step is logged, and the summary counts the skipped ones")
   func skippedSteps() throws {
     let report = try run(seed: 1_000, managers: 1, workers: 0)
-    for step in 1...report.plan.steps { #expect(report.diary.contains { $0.includes("step \(step): ") }) }
-    let skipped = report.diary.count { $0.includes(": skipped: ") }
+    for step in 1...report.plan.steps { #expect(report.log.contains { $0.includes("step \(step): ") }) }
+    let skipped = report.log.count { $0.includes(": skipped: ") }
     #expect(skipped > 0 && report.summary.includes(" \(skipped) steps skipped"))
   }
 

@@ -36,8 +36,8 @@ import World
       kills += report.kills
       cuts += report.cuts
       done += report.acknowledged
-      elections += report.watched.elections
-      placements += report.watched.placements
+      elections += report.checkCounts.elections
+      placements += report.checkCounts.placements
     }
     print("\(Self.seeds.count) storms: \(kills) kills, \(cuts) cuts, \(done) requests done, \(elections) elections")
     if Self.seeds.count < 8 { return }
@@ -86,7 +86,7 @@ import World
     var again = try Storm(StormPlan(seed: 4))
     let reports = [storm.run(), copy.run(), again.run()]
     #expect(Set(reports.map(\.traceHex)).count == 1)
-    #expect(reports[0].diary == reports[2].diary && reports[0].diary.count > 5)
+    #expect(reports[0].log == reports[2].log && reports[0].log.count > 5)
   }
 
   @Test("a full invariant check after every event finds no more than the incremental check")
@@ -99,7 +99,7 @@ import World
       #expect(reports[1].violations.isEmpty, "\(reports[1])\n\(Seeds.replay(seed, "StormTests"))")
       // The watch changes nothing: it is the same storm.
       #expect(reports[0].traceHex == reports[1].traceHex)
-      #expect(reports[1].watched.sweeps > 10 * reports[0].watched.sweeps)
+      #expect(reports[1].checkCounts.sweeps > 10 * reports[0].checkCounts.sweeps)
     }
   }
 
@@ -108,13 +108,13 @@ import World
   {
     let clean = StormPlan(seed: 4)
     #expect(clean.command == "swarmlab chaos storm --seed 4")
-    #expect(try Storm.smallest(clean) == nil)
+    #expect(try Storm.shrink(clean) == nil)
     var part = clean
     part.only = [2, 5]
     #expect(part.command == "swarmlab chaos storm --seed 4 --only 2,5")
     var storm = try Storm(part)
     let report = storm.run()
-    #expect(report.isClean && !report.diary.contains { $0.contains("step 3:") })
+    #expect(report.isClean && !report.log.contains { $0.contains("step 3:") })
     // What did nothing has shown nothing.
     part.only = []
     var calm = try Storm(part)

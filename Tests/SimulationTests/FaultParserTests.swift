@@ -18,7 +18,7 @@ import Testing
       nodes: ["manager1", "worker1", "worker2"].enumerated().map { .init(name: $1, ip: "10.0.0.\($0 + 1)") }))
 
   func faults(_ text: String) throws -> [Fault] {
-    try FaultParser.orders(text.split(separator: " ").map(String.init), in: world).map(\.fault)
+    try FaultParser.parse(text.split(separator: " ").map(String.init), in: world).map(\.fault)
   }
 
   @Test("fault arguments parse to the specified fault and target nodes")
@@ -33,9 +33,9 @@ import Testing
     #expect(
       try faults("slow worker* 200ms") == [.slow(HostID(1), .milliseconds(200)), .slow(HostID(2), .milliseconds(200))])
     #expect(try faults("lossy worker1 30%") == [.lossy(HostID(1), percent: 30)])
-    let quoted = try FaultParser.orders(["partition", "worker1|manager1"], in: world)
+    let quoted = try FaultParser.parse(["partition", "worker1|manager1"], in: world)
     #expect(quoted.map(\.fault) == [.partition([HostID(1)], [HostID(0)])])
-    let brief = try FaultParser.orders(["cut", "worker1", "--for", "30s"], in: world)
+    let brief = try FaultParser.parse(["cut", "worker1", "--for", "30s"], in: world)
     #expect(brief == [.init(fault: .cut(HostID(1)), span: .seconds(30), selectors: ["worker1"])])
   }
 
@@ -83,7 +83,7 @@ import Testing
 /// Lasting faults, in a swarm.
 @Suite struct LastingFaultTests {
   func apply(_ text: String, to lab: inout Simulation) throws {
-    for order in try FaultParser.orders(text.split(separator: " ").map(String.init), in: lab.world) {
+    for order in try FaultParser.parse(text.split(separator: " ").map(String.init), in: lab.world) {
       lab.apply(order.fault, for: order.span)
     }
   }

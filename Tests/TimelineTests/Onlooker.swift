@@ -51,7 +51,7 @@ struct Onlooker {
   }
 
   mutating func chaos(_ line: String) throws {
-    for order in try FaultParser.orders(line.split(separator: " ").map(String.init), in: world) {
+    for order in try FaultParser.parse(line.split(separator: " ").map(String.init), in: world) {
       accept { _ in .fault(order.fault, for: order.span) }
     }
   }

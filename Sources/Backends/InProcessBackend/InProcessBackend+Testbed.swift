@@ -29,7 +29,7 @@ extension InProcessBackend: Testbed {
       || simulation.world.faults.active.contains { simulation.world.effect(of: $0).isAny }
   }
 
-  package func inject(_ order: FaultParser.Order) {
+  package func inject(_ order: FaultParser.TimedFault) {
     simulation.accept(.fault(order.fault, for: order.span, selectors: order.selectors))
   }
 
@@ -45,7 +45,7 @@ extension InProcessBackend: Testbed {
     let words =
       [
         "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
-        "--for=\(LoadPlan.mostRequests / Int64(probe.rate))s",
+        "--for=\(LoadPlan.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedProbe(
       simulation.start(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)

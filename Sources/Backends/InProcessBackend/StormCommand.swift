@@ -55,7 +55,7 @@ package struct StormCommand: ParsableArguments {
       if let breadth { plan.isWide = breadth == .wide }
       say("\(plan)")
       var report = try raise(plan)
-      if verbose || !report.isClean { report.diary.forEach(say) }
+      if verbose || !report.isClean { report.log.forEach(say) }
       report.findings.forEach(say)
       say(report.summary)
       if !report.isClean {
@@ -82,6 +82,6 @@ package struct StormCommand: ParsableArguments {
   }
 
   private func smallest(_ plan: StormPlan) throws -> StormPlan? {
-    do throws(SwarmSetupError) { return try Storm.smallest(plan) } catch { return nil }
+    do throws(SwarmSetupError) { return try Storm.shrink(plan) } catch { return nil }
   }
 }

@@ -28,7 +28,7 @@ final class FaultInjector {
 
   var listing: [[String]] {
     active.map {
-      let words = FaultParser.words(for: $0.fault, in: context)
+      let words = FaultParser.commandText(for: $0.fault, in: context)
       return [
         $0.id.description, words, "\((backend.now - $0.since).seconds) s",
         $0.until.map { "\(($0 - backend.now).seconds) s" } ?? "", "",
@@ -40,17 +40,17 @@ final class FaultInjector {
 
   /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
   func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
-    let (orders, context): ([FaultParser.Order], RealFaultContext)
+    let (orders, context): ([FaultParser.TimedFault], RealFaultContext)
     context = self.context
-    do { orders = try FaultParser.orders(words, in: context) } catch { throw error.labError }
+    do { orders = try FaultParser.parse(words, in: context) } catch { throw error.labError }
     let outcome = FaultOutcome(of: orders, in: context)
     try carryOut(orders)
     return outcome
   }
 
-  func carryOut(_ orders: [FaultParser.Order]) throws(LabError) {
+  func carryOut(_ orders: [FaultParser.TimedFault]) throws(LabError) {
     // Look up all commands before running any, since a partial partition would be a different fault.
-    var plan: [(FaultParser.Order, [BackendFile.FaultCommands])] = []
+    var plan: [(FaultParser.TimedFault, [BackendFile.FaultCommands])] = []
     for order in orders where !active.contains(where: { $0.fault == order.fault }) {
       plan.append((order, try commands(for: order.fault)))
     }
@@ -133,7 +133,7 @@ final class FaultInjector {
     return all
   }
 
-  private func inject(_ order: FaultParser.Order, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
+  private func inject(_ order: FaultParser.TimedFault, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
     running += 1
     defer { running -= 1 }
     for (index, command) in commands.enumerated() where !run(command.inject) {
@@ -159,7 +159,7 @@ final class FaultInjector {
       let fault = active.remove(at: index)
       guard let failed = undoCommands[fault.id]?.filter({ !run($0) }).first else { continue }
       active.append(fault)
-      throw .refused("the fault \(FaultParser.words(for: fault.fault, in: context)): its command `\(failed)` failed")
+      throw .refused("the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
     }
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
   }

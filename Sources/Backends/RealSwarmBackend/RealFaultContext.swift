@@ -7,13 +7,13 @@ import World
 
 /// A real swarm's state for one `chaos` command. Engines are queried only if the command names roles or tasks.
 final class RealFaultContext: FaultContext {
-  let lastingFaults: [ActiveFault]
+  let activeFaults: [ActiveFault]
   let targetDice: Dice
   private let members: [RealSwarmBackend.Member]
   private let stopped: [HostID]
 
   init(_ backend: RealSwarmBackend, lastingFaults: [ActiveFault], draws: UInt32) {
-    (members, stopped, self.lastingFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
+    (members, stopped, self.activeFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
     targetDice = Dice(seed: backend.summary.seed, label: "fault/\(draws)")
   }
 
@@ -31,7 +31,7 @@ final class RealFaultContext: FaultContext {
   func host(named name: String) -> HostID? { members.firstIndex { $0.name == name }.map { HostID($0) } }
   func hostname(of host: HostID) -> String { members[host.index].name }
 
-  func isUp(_ host: HostID) -> Bool { !lastingFaults.contains { $0.fault.downedHost == host } }
+  func isUp(_ host: HostID) -> Bool { !activeFaults.contains { $0.fault.downedHost == host } }
 
   func labels(of host: HostID) -> [String] {
     let labels = node(of: host).map { [$0["Spec"]["Labels"], $0["Description"]["Engine"]["Labels"]] } ?? []

@@ -96,7 +96,7 @@ package final class RealSwarmBackend: ClusterBackend {
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let words): return .fault(try faults.apply(words))
-    case .listFaults: return .faultTable([FaultParser.listingHead] + faults.listing)
+    case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)
     case .tool(let words, _):
       throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
     case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)

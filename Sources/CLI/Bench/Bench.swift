@@ -61,7 +61,7 @@ import World
   }
 
   private static func shrink(_ seed: UInt64) throws {
-    guard let plan = try Storm.smallest(StormPlan(seed: seed)) else {
+    guard let plan = try Storm.shrink(StormPlan(seed: seed)) else {
       return print("the storm of seed \(seed) is clean")
     }
     var storm = try Storm(plan)

@@ -11,7 +11,7 @@ import World
 extension ServedWorld {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {
-    world.hosts.reduce(world.portsMark) { version, host in
+    world.hosts.reduce(world.portsRevision) { version, host in
       let faults: UInt64 = (world.isFrozen(host) ? 1 : 0) + (world.isCut(host) ? 2 : 0)
       return version &* 31 &+ faults
     }

@@ -7,7 +7,7 @@ extension Storm {
   /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
-  public static func smallest(_ plan: StormPlan) throws(SwarmSetupError) -> StormPlan? {
+  public static func shrink(_ plan: StormPlan) throws(SwarmSetupError) -> StormPlan? {
     guard let wanted = try outcome(plan) else { return nil }
     var best = plan
     var kept = plan.only ?? Array(1...plan.steps)

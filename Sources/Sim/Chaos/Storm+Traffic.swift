@@ -9,25 +9,25 @@ import World
 extension Storm {
   /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
   /// judges the result.
-  mutating func visit(_ dice: inout Dice) {
-    for visit in visits where lab.hasEnded(visit) { lab.close(visit) }
-    visits.removeAll(where: lab.hasEnded)
+  mutating func sendClientRequest(_ dice: inout Dice) {
+    for visit in clientRequests where lab.hasEnded(visit) { lab.close(visit) }
+    clientRequests.removeAll(where: lab.hasEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
     guard let host = dice.pick(up) else { return }
     if dice.chance(1, in: 2) {
-      visits.append(lab.start(Storm.ask(lab.world[host].ip, 8080), at: .outside))
+      clientRequests.append(lab.start(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside))
       return
     }
     let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
     guard let container = dice.pick(containers), let name = dice.pick(["api", "tasks.api", "web"]) else { return }
-    visits.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
+    clientRequests.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
   /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.
   mutating func lostRequests() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isServed(8080, at: host) {
-      let report = lab.run(Storm.ask(lab.world[host].ip, 8080), at: .outside)
+      let report = lab.run(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside)
       if report.status != 0 {
         lost.append("\(lab.world[host].hostname):8080 is not answered: curl ends with \(report.status ?? -1)")
       }
@@ -35,7 +35,7 @@ extension Storm {
     return lost
   }
 
-  private static func ask(_ ip: String, _ port: Int) -> [String] {
+  private static func curlCommand(_ ip: String, _ port: Int) -> [String] {
     ["curl", "-s", "-m", "5", "-o", "/dev/null", "http://\(ip):\(port)/"]
   }
 }

@@ -19,7 +19,7 @@ import World
 /// Source: tigerbeetle/tigerbeetle `src/vopr.zig` (safety first, then a healed core and liveness).
 public struct Storm: Sendable {
   /// A fault that the storm has injected and must heal later.
-  private enum Break: Sendable, Equatable {
+  private enum InjectedFault: Sendable, Equatable {
     case down(HostID)
     case cut(HostID)
     /// The two groups of nodes are partitioned from each other.
@@ -33,15 +33,15 @@ public struct Storm: Sendable {
   /// The simulated cluster.
   public internal(set) var lab: Simulation
   /// The log of the steps taken so far.
-  public private(set) var diary: [String] = []
+  public private(set) var log: [String] = []
   /// The results so far.
   public private(set) var report: StormReport
 
   private var users = StormUsers()
-  private var broken: [Break] = []
+  private var broken: [InjectedFault] = []
   private var stepsDone = 0
   /// The open requests of the services' clients.
-  var visits: [RequestID] = []
+  var clientRequests: [RequestID] = []
 
   /// Forms a swarm and creates its initial services.
   public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(SwarmSetupError) {
@@ -58,7 +58,7 @@ public struct Storm: Sendable {
   public mutating func run(between: (inout Storm) -> Void = { _ in }) -> StormReport {
     while step() { between(&self) }
     heal()
-    settle(between: between)
+    awaitRecovery(between: between)
     return report
   }
 
@@ -68,51 +68,51 @@ public struct Storm: Sendable {
     stepsDone += 1
     var dice = Dice(seed: plan.seed, label: "storm/step/\(stepsDone)")
     lab.advance(by: dice.duration(in: .milliseconds(10)..<plan.longestPause))
-    if plan.takes(stepsDone) { act(&dice) }
-    visit(&dice)
-    users.collect(&lab)
+    if plan.includesStep(stepsDone) { performRandomAction(&dice) }
+    sendClientRequest(&dice)
+    users.collectResponses(&lab)
     return true
   }
 
-  private mutating func act(_ dice: inout Dice) {
-    let entryCount = diary.count
+  private mutating func performRandomAction(_ dice: inout Dice) {
+    let entryCount = log.count
     let reasonIfSkipped: String
     if dice.chance(plan.requestShare, in: 100) {
-      if let note = users.request(&lab, dice: &dice) { write(note) }
+      if let note = users.sendRandomRequest(&lab, dice: &dice) { appendToLog(note) }
       reasonIfSkipped = "the drawn request has no target, or no manager is up"
-    } else if dice.chance(plan.mendShare, in: 100) {
-      mend(&dice)
+    } else if dice.chance(plan.healShare, in: 100) {
+      healRandomFault(&dice)
       reasonIfSkipped = "there is no fault to heal"
     } else {
-      strike(&dice)
+      injectRandomFault(&dice)
       reasonIfSkipped = "the drawn fault has no target, is in effect already, or would destroy the swarm's data"
     }
     // Every step that does something writes an entry.
-    if diary.count > entryCount { return }
+    if log.count > entryCount { return }
     report.skippedSteps += 1
-    write("skipped: \(reasonIfSkipped)")
+    appendToLog("skipped: \(reasonIfSkipped)")
   }
 
   /// Heals all faults.
   public mutating func heal() {
-    while let last = broken.popLast() { mend(last) }
+    while let last = broken.popLast() { healFault(last) }
     for brief in lab.world.faults.active { lab.apply(.mend(brief.id)) }
     lab.checkAllInvariants()
-    write("all is mended")
+    appendToLog("all is mended")
   }
 
   /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
-  public mutating func settle(between: (inout Storm) -> Void = { _ in }) {
+  public mutating func awaitRecovery(between: (inout Storm) -> Void = { _ in }) {
     let end = lab.now + StormTimeouts.recovery(nodeCount: lab.world.hosts.count)
     let start = lab.now
     var unmet = ["the swarm was never asked"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {
       lab.advance(by: .seconds(1))
       between(&self)
-      users.collect(&lab)
+      users.collectResponses(&lab)
       users.rescue(&lab)
       users.repair(&lab)
-      noteRescues()
+      recordRescues()
       unmet = users.unmet(lab)
       if unmet.isEmpty { unmet = Convergence.unmetConditions(in: lab.world) }
       if unmet.isEmpty { unmet = lostRequests() }
@@ -122,21 +122,21 @@ public struct Storm: Sendable {
       for fact in Convergence.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
     lab.checkAllInvariants()
-    report.finish(lab, unmet: unmet, acknowledged: users.acknowledged, recovery: lab.now - start, diary: diary)
+    report.finish(lab, unmet: unmet, acknowledged: users.acknowledged, recovery: lab.now - start, diary: log)
   }
 
-  private mutating func noteRescues() {
-    for deed in users.rescues { write("by hand: \(deed)") }
+  private mutating func recordRescues() {
+    for deed in users.rescues { appendToLog("by hand: \(deed)") }
     report.rescues += users.rescues
     users.rescues = []
   }
 
   // MARK: Faults
 
-  private mutating func strike(_ dice: inout Dice) {
+  private mutating func injectRandomFault(_ dice: inout Dice) {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
-    if plan.isWide && dice.chance(2, in: 5) { return strikeOtherwise(hosts, &dice) }
+    if plan.isWide && dice.chance(2, in: 5) { return injectWideFault(hosts, &dice) }
     switch dice.below(8) {
     case 0, 1:
       guard let host = dice.pick(up) else { return }
@@ -150,16 +150,16 @@ public struct Storm: Sendable {
       lab.apply(.cut(host))
       broken.append(.cut(host))
       report.cuts += 1
-      write("cut \(name(host))")
+      appendToLog("cut \(name(host))")
     case 4:
       guard let a = dice.pick(hosts), let b = dice.pick(hosts.filter { $0 != a }) else { return }
-      part([a], [b])
+      partition([a], [b])
     case 5:
       if hosts.count < 2 { return }
       var sides = hosts
       dice.shuffle(&sides)
       let border = dice.int(in: 1..<sides.count)
-      part(Array(sides[..<border]), Array(sides[border...]))
+      partition(Array(sides[..<border]), Array(sides[border...]))
     case 6:
       // A restart so quick that the swarm hardly notices it.
       guard let host = dice.pick(up) else { return }
@@ -167,36 +167,36 @@ public struct Storm: Sendable {
       lab.advance(by: dice.duration(in: .milliseconds(1)..<Duration.seconds(2)))
       lab.apply(.restart(host))
       report.kills += 1
-      write("kill and restart \(name(host))")
-    default: users.troubleContainer(&lab, dice: &dice).map { write($0) }
+      appendToLog("kill and restart \(name(host))")
+    default: users.disruptContainer(&lab, dice: &dice).map { appendToLog($0) }
     }
   }
 
   /// Injects one of the faults that occur only in wide storms.
-  private mutating func strikeOtherwise(_ hosts: [HostID], _ dice: inout Dice) {
+  private mutating func injectWideFault(_ hosts: [HostID], _ dice: inout Dice) {
     guard let host = dice.pick(hosts) else { return }
     switch dice.below(8) {
-    case 0...1: if lab.world[host].isUp { last(.freeze(host)) }
-    case 2: last(.blockPort(host, SwarmNode.managerPort))
-    case 3: last(.slow(host, dice.duration(in: .milliseconds(5)..<Duration.seconds(2))))
-    case 4: last(.lossy(host, percent: dice.int(in: 5..<60)))
+    case 0...1: if lab.world[host].isUp { injectLasting(.freeze(host)) }
+    case 2: injectLasting(.blockPort(host, SwarmNode.managerPort))
+    case 3: injectLasting(.slow(host, dice.duration(in: .milliseconds(5)..<Duration.seconds(2))))
+    case 4: injectLasting(.lossy(host, percent: dice.int(in: 5..<60)))
     case 5:
       // This cut heals automatically.
       let span = dice.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
       lab.apply(.cut(host), for: span)
       report.cuts += 1
-      write("cut \(name(host)) for \(span)")
+      appendToLog("cut \(name(host)) for \(span)")
     case 6:
       let span = dice.duration(in: .seconds(20)..<Duration.seconds(200))
-      write("let \(span) pass")
+      appendToLog("let \(span) pass")
       lab.advance(by: span)
-    default: if maySpare(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
+    default: if canWipe(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
     }
   }
 
   /// Returns whether the swarm can recover if this node's disk is wiped, which requires that it keeps its quorum.
-  private func maySpare(_ host: HostID) -> Bool {
+  private func canWipe(_ host: HostID) -> Bool {
     guard lab.world[host].isUp else { return false }
     guard let id = lab.world[host].raftID else { return lab.world[host].certificateRole != .manager }
     guard let leader = lab.leader else { return false }
@@ -207,29 +207,29 @@ public struct Storm: Sendable {
     return others >= members.count / 2 + 1
   }
 
-  private mutating func last(_ fault: Fault) {
+  private mutating func injectLasting(_ fault: Fault) {
     if broken.contains(.lasting(fault)) { return }
     lab.apply(fault)
     broken.append(.lasting(fault))
     report.cuts += 1
-    write(FaultParser.words(for: fault, in: lab.world))
+    appendToLog(FaultParser.commandText(for: fault, in: lab.world))
   }
 
   private mutating func kill(_ host: HostID, _ fault: Fault, _ word: String) {
     lab.apply(fault)
     broken.append(.down(host))
     report.kills += 1
-    write("\(word) \(name(host))")
+    appendToLog("\(word) \(name(host))")
   }
 
-  private mutating func part(_ some: [HostID], _ others: [HostID]) {
+  private mutating func partition(_ some: [HostID], _ others: [HostID]) {
     // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
     let isNew = !broken.contains { if case .apart(let a, let b) = $0 { overlaps(a, b, some, others) } else { false } }
     if !isNew { return }
     for a in some { for b in others { lab.apply(.block(a, b)) } }
     broken.append(.apart(some, others))
     report.cuts += 1
-    write("partition \(some.map(name)) | \(others.map(name))")
+    appendToLog("partition \(some.map(name)) | \(others.map(name))")
   }
 
   private func overlaps(_ a: [HostID], _ b: [HostID], _ some: [HostID], _ others: [HostID]) -> Bool {
@@ -238,30 +238,30 @@ public struct Storm: Sendable {
     }
   }
 
-  private mutating func mend(_ dice: inout Dice) {
+  private mutating func healRandomFault(_ dice: inout Dice) {
     if broken.isEmpty { return }
     let index = dice.int(in: 0..<broken.count)
-    mend(broken.remove(at: index))
+    healFault(broken.remove(at: index))
   }
 
-  private mutating func mend(_ what: Break) {
+  private mutating func healFault(_ what: InjectedFault) {
     switch what {
     case .down(let host):
       lab.apply(.restart(host))
       report.restarts += 1
-      write("restart \(name(host))")
+      appendToLog("restart \(name(host))")
     case .cut(let host):
       lab.apply(.heal(host))
-      write("heal \(name(host))")
+      appendToLog("heal \(name(host))")
     case .apart(let some, let others):
       for a in some { for b in others { lab.apply(.unblock(a, b)) } }
-      write("join \(some.map(name)) | \(others.map(name))")
+      appendToLog("join \(some.map(name)) | \(others.map(name))")
     case .lasting(let fault):
       for active in lab.world.faults.active where active.fault == fault { lab.apply(.mend(active.id)) }
-      write("mend \(FaultParser.words(for: fault, in: lab.world))")
+      appendToLog("mend \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }
 
   private func name(_ host: HostID) -> String { lab.world[host].hostname }
-  private mutating func write(_ note: String) { diary.append("\(lab.now)  step \(stepsDone): \(note)") }
+  private mutating func appendToLog(_ note: String) { log.append("\(lab.now)  step \(stepsDone): \(note)") }
 }

@@ -13,7 +13,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   /// The percentage of steps that are user requests. The others inject or heal faults.
   public var requestShare: UInt64
   /// The percentage of the non-request steps that heal a fault instead of injecting one.
-  public var mendShare: UInt64
+  public var healShare: UInt64
   /// Whether updates mostly start new tasks before they stop old ones.
   public var startsFirst: Bool
   /// Whether all fault types are used. A narrow storm only crashes nodes, cuts links, and changes services and nodes.
@@ -30,7 +30,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
     steps = dice.int(in: 20..<60)
     longestPause = .milliseconds(Int64(dice.below(8) + 1) * 1_500)
     requestShare = 20 + dice.below(50)
-    mendShare = 35 + dice.below(30)
+    healShare = 35 + dice.below(30)
     startsFirst = dice.chance(1, in: 2)
     isWide = StormPlan.drawsWide(seed)
   }
@@ -44,7 +44,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   var lastStep: Int { only.map { $0.last ?? 0 } ?? steps }
 
   /// Returns whether the step with this number is taken.
-  func takes(_ step: Int) -> Bool { only?.contains(step) ?? true }
+  func includesStep(_ step: Int) -> Bool { only?.contains(step) ?? true }
 
   /// The command that reproduces this storm.
   public var command: String {
@@ -59,7 +59,7 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   /// A one-line summary of the plan, printed before the storm runs.
   public var description: String {
     "seed \(seed): \(managers) managers, \(workers) workers, \(only.map { "\($0.count) of " } ?? "")\(steps) steps up to "
-      + "\(longestPause) apart, \(requestShare) % requests, \(mendShare) % of the rest mends, "
+      + "\(longestPause) apart, \(requestShare) % requests, \(healShare) % of the rest mends, "
       + "\(startsFirst ? "start" : "stop")-first, \(isWide ? "all kinds of weather" : "nodes and cables alone")"
   }
 }

@@ -12,7 +12,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// The convergence conditions that were still unmet when the recovery timeout expired.
   public private(set) var unmet: [String] = []
   /// The log of the steps, one line each.
-  public private(set) var diary: [String] = []
+  public private(set) var log: [String] = []
   /// How many nodes were killed.
   public var kills = 0
   /// How many nodes were started again.
@@ -26,7 +26,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// How many user requests succeeded.
   public private(set) var acknowledged = 0
   /// The invariant checker's statistics.
-  public private(set) var watched = CheckCounts()
+  public private(set) var checkCounts = CheckCounts()
   /// How long the swarm took to recover.
   public private(set) var recovery = Duration.zero
   /// How many simulation events were handled.
@@ -41,11 +41,11 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// Whether no invariant was violated and the swarm recovered.
   public var isClean: Bool { violations.isEmpty && unmet.isEmpty }
   /// Whether the storm tested anything: it injected faults, wrote Raft entries and completed user requests.
-  public var hadEffect: Bool { kills + cuts > 0 && watched.entries > 0 && acknowledged > 0 }
+  public var hadEffect: Bool { kills + cuts > 0 && checkCounts.entries > 0 && acknowledged > 0 }
 
   /// The full report, including the log.
   public var description: String {
-    (["\(plan)"] + diary + findings + [summary]).joined(separator: "\n")
+    (["\(plan)"] + log + findings + [summary]).joined(separator: "\n")
   }
 
   /// One line per failure, followed by the command that reproduces them; empty for a clean storm.
@@ -62,7 +62,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
         "---", "title: Storm \(plan.seed)", "nodes: 1", "---", "", "# Storm \(plan.seed)", "", "\(plan).", "",
         "```text",
       ]
-      + diary + findings.dropLast() + ["```", "", "The swarm must keep its invariants, and recover.", "", "```console"]
+      + log + findings.dropLast() + ["```", "", "The swarm must keep its invariants, and recover.", "", "```console"]
       + [
         "$ \(plan.command) --no-shrink | grep -E '^(BROKEN|UNMET|FAILED|clean)' | sed 's/^clean .*/clean/'", "clean",
         "```",
@@ -73,17 +73,17 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// A one-line summary of the result and the statistics.
   public var summary: String {
     "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
-      + "requests done, \(watched.elections) elections, \(watched.entries) entries, \(watched.placements) placements, "
+      + "requests done, \(checkCounts.elections) elections, \(checkCounts.entries) entries, \(checkCounts.placements) placements, "
       + "\(events) events, \(skippedSteps) steps skipped, \(rescues.count) rescues by hand, "
       + "recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
   }
 
   mutating func finish(_ lab: Simulation, unmet: [String], acknowledged: Int, recovery: Duration, diary: [String]) {
     violations = lab.checker?.violations ?? []
-    watched = lab.checker?.counts ?? CheckCounts()
+    checkCounts = lab.checker?.counts ?? CheckCounts()
     // A violation ends the storm early, so unmet conditions are meaningless then.
     self.unmet = violations.isEmpty ? unmet : []
-    (self.acknowledged, self.recovery, self.diary) = (acknowledged, recovery, diary)
+    (self.acknowledged, self.recovery, self.log) = (acknowledged, recovery, diary)
     (events, end, traceHex) = (lab.world.handledEvents, lab.now, lab.world.traceHex)
   }
 }

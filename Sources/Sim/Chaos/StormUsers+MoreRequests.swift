@@ -9,27 +9,27 @@ import World
 
 /// User requests that occur only in wide storms: changes to a service's dependencies, cluster settings and membership.
 extension StormUsers {
-  mutating func requestMore(_ store: Store, at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
+  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     switch dice.below(16) {
-    case 0...1: force(at: host, &lab, dice: &dice)
-    case 2...6: exchange(at: host, &lab, dice: &dice)
+    case 0...1: forceUpdate(at: host, &lab, dice: &dice)
+    case 2...6: replaceDependency(at: host, &lab, dice: &dice)
     case 7: createGlobalJob(at: host, &lab, dice: &dice)
     case 8...11: changeCluster(store, at: host, &lab, dice: &dice)
     case 12: leave(&lab, dice: &dice)
-    default: comeBack(store, at: host, &lab)
+    default: unlockAndRejoin(store, at: host, &lab)
     }
   }
 
   // MARK: Services
 
-  private mutating func force(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
+  private mutating func forceUpdate(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     guard var service = dice.pick(services.values) else { return nil }
     service.forced += 1
     return update(service, at: host, &lab).map { "force an update of \($0.name)" }
   }
 
   /// Replaces or removes a secret, config, network or constraint of a random service.
-  private mutating func exchange(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
+  private mutating func replaceDependency(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
     guard var service = dice.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
     switch dice.below(4) {
@@ -86,7 +86,7 @@ extension StormUsers {
       "Name": "default", "Orchestration": ["TaskHistoryRetentionLimit": .int(limit)],
       "EncryptionConfig": ["AutoLockManagers": .bool(isLocking)], "CAConfig": authority,
     ]
-    ask("POST", "/swarm/update?version=\(cluster.meta.version)\(rotation)", spec, at: host, &lab)
+    send("POST", "/swarm/update?version=\(cluster.meta.version)\(rotation)", spec, at: host, &lab)
     return what
   }
 
@@ -98,14 +98,14 @@ extension StormUsers {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager
     }
     guard let worker = dice.pick(workers) else { return nil }
-    ask("POST", "/swarm/leave", nil, at: worker, &lab)
+    send("POST", "/swarm/leave", nil, at: worker, &lab)
     return "\(lab.world[worker].hostname) leaves; the request"
   }
 
   /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
-  private mutating func comeBack(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
+  private mutating func unlockAndRejoin(_ store: Store, at host: HostID, _ lab: inout Simulation) -> String? {
     let isLocked = unlock(&lab)
-    returnStrays(store, host, &lab)
+    rejoinStrayNodes(store, host, &lab)
     return isLocked ? "unlock what is locked, bring back strays" : "bring back strays"
   }
 }

@@ -13,9 +13,9 @@ extension StormUsers {
   /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
   mutating func repair(_ lab: inout Simulation) {
     guard isIdle, let leader = lab.leader, let store = store(lab) else { return }
-    makeAgain(store, at: leader, &lab)
+    recreateRemovedServices(store, at: leader, &lab)
     for box in store.nodes.values { repair(box.value, at: leader, &lab) }
-    returnStrays(store, leader, &lab)
+    rejoinStrayNodes(store, leader, &lab)
     if !store.nodes.values.contains(where: { $0.value.spec.annotations.labels["zone"] == "a" }),
       let node = store.nodes.values.first?.value
     {
@@ -28,7 +28,7 @@ extension StormUsers {
   func unmet(_ lab: Simulation) -> [String] {
     guard let store = store(lab) else { return ["nothing is committed"] }
     var missing: [String] = isIdle ? [] : ["users wait for answers"]
-    for service in toMake { missing.append("service \(service.name) is to be made again") }
+    for service in servicesToRecreate { missing.append("service \(service.name) is to be made again") }
     for box in store.nodes.values where box.value.spec.availability != .active {
       missing.append("\(box.value.hostname) is on \(box.value.spec.availability.word)")
     }
@@ -39,7 +39,7 @@ extension StormUsers {
       missing.append("service \(name) was acknowledged and is gone")
     }
     for box in store.services.values {
-      guard let problem = fault(of: box.value, in: lab) else { continue }
+      guard let problem = convergenceProblem(of: box.value, in: lab) else { continue }
       missing.append("service \(box.value.name) is not repaired: \(problem)")
     }
     if !missing.isEmpty && !lastRefusal.isEmpty { missing.append("the users' last refusal: \(lastRefusal)") }
@@ -59,7 +59,7 @@ extension StormUsers {
       // Demote only Raft members. A manager that never joined Raft cannot be demoted, but can be removed.
       update(node, at: leader, &lab) { $0.desiredRole = .worker }
     } else if !isThere {
-      ask("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
+      send("DELETE", "/nodes/\(node.id)?force=1", nil, at: leader, &lab)
     }
   }
 
@@ -69,17 +69,17 @@ extension StormUsers {
   }
 
   /// Makes machines that are not in the swarm's node list leave and join again.
-  mutating func returnStrays(_ store: Store, _ leader: HostID, _ lab: inout Simulation) {
+  mutating func rejoinStrayNodes(_ store: Store, _ leader: HostID, _ lab: inout Simulation) {
     guard let token = store.cluster?.value.joinTokens.worker else { return }
     for host in lab.world.hosts where lab.world[host].isUp && isStray(host, store, lab) {
       if lab.world[host].localState != .inactive {
-        ask("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+        send("POST", "/swarm/leave?force=1", nil, at: host, &lab)
       } else {
         let body: JSON = [
           "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[host].ip),
           "RemoteAddrs": [.string("\(lab.world[leader].ip):2377")], "JoinToken": .string(token),
         ]
-        ask("POST", "/swarm/join", body, at: host, &lab)
+        send("POST", "/swarm/join", body, at: host, &lab)
       }
     }
   }
@@ -89,7 +89,7 @@ extension StormUsers {
   /// Returns why a service cannot converge; nil if it can run, is not stuck in an update, and restarts tasks that exit.
   ///
   /// As in Docker, an update waits forever for a task that was deleted with its node, until the spec changes again.
-  private func fault(of service: Service, in lab: Simulation) -> String? {
+  private func convergenceProblem(of service: Service, in lab: Simulation) -> String? {
     let spec = service.spec.value
     if spec.mode.isJob { return nil }
     switch service.updateStatus?.state {
@@ -110,18 +110,18 @@ extension StormUsers {
 
   private mutating func repair(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let isShort = !Convergence.unmetConditions(service, in: store).isEmpty
-    let span = lasted("service \(service.name) is short", isSo: isShort, lab.now)
+    let span = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
     let timeout = StormTimeouts.update(of: service.spec.value, nodeCount: lab.world.hosts.count)
     let isStuck = span.map { $0 > timeout } ?? false
-    if isStuck && hasHauntedSlot(service, in: store), let wanted = services[service.name] {
-      return remake(repaired(wanted, store), at: leader, &lab)
+    if isStuck && hasPhantomSlot(service, in: store), let wanted = services[service.name] {
+      return removeForRecreation(repaired(wanted, store), at: leader, &lab)
     }
     let isDoubled = isStuck && hasDoubledSlot(service, in: store)
     if isDoubled {
       rescues.append("update \(service.name), of which two tasks run in one slot")
       since["service \(service.name) is short"] = nil
     }
-    if !isDoubled && fault(of: service, in: lab) == nil { return }
+    if !isDoubled && convergenceProblem(of: service, in: lab) == nil { return }
     guard var wanted = services[service.name] else { return remove(service: service.name, at: leader, &lab) }
     wanted = repaired(wanted, store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }

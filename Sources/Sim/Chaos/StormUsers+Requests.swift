@@ -11,11 +11,11 @@ import World
 /// The requests that users send during a storm.
 extension StormUsers {
   /// Sends a random request to a manager and returns its description; nil if no manager is up or it has no target.
-  mutating func request(_ lab: inout Simulation, dice: inout Dice) -> String? {
+  mutating func sendRandomRequest(_ lab: inout Simulation, dice: inout Dice) -> String? {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     guard let host = dice.pick(managers), let store = store(lab) else { return nil }
     if isWide && dice.chance(1, in: 3) {
-      return requestMore(store, at: host, &lab, dice: &dice).map { "\($0) at \(lab.world[host].hostname)" }
+      return sendWideRequest(store, at: host, &lab, dice: &dice).map { "\($0) at \(lab.world[host].hostname)" }
     }
     let deed: String?
     switch dice.below(24) {
@@ -36,7 +36,7 @@ extension StormUsers {
   }
 
   /// Kills, stops or removes a random running container.
-  mutating func troubleContainer(_ lab: inout Simulation, dice: inout Dice) -> String? {
+  mutating func disruptContainer(_ lab: inout Simulation, dice: inout Dice) -> String? {
     let busy = lab.world.hosts.filter { host in
       lab.world[host].isUp && lab.world[host].engine.containers.contains { $0.state.isRunning }
     }
@@ -44,11 +44,11 @@ extension StormUsers {
     guard let container = dice.pick(lab.world[host].engine.containers.filter(\.state.isRunning)) else { return nil }
     let name = lab.world[host].hostname
     switch dice.below(4) {
-    case 0: ask("POST", "/containers/\(container.id)/stop?t=1", nil, at: host, &lab)
+    case 0: send("POST", "/containers/\(container.id)/stop?t=1", nil, at: host, &lab)
     case 1:
-      ask("DELETE", "/containers/\(container.id)?force=1", nil, at: host, &lab)
+      send("DELETE", "/containers/\(container.id)?force=1", nil, at: host, &lab)
       return "remove a container on \(name)"
-    default: ask("POST", "/containers/\(container.id)/kill", nil, at: host, &lab)
+    default: send("POST", "/containers/\(container.id)/kill", nil, at: host, &lab)
     }
     return "end a container on \(name)"
   }
@@ -86,7 +86,7 @@ extension StormUsers {
   ) -> String? {
     let known = store.services.values.filter { $0.value.previousSpec != nil && services.contains($0.value.name) }
     guard let service = dice.pick(known)?.value, let body = services[service.name]?.json else { return nil }
-    ask(
+    send(
       "POST", "/services/\(service.name)/update?version=\(service.meta.version)&rollback=previous", body, at: host, &lab
     )
     return "roll \(service.name) back"
@@ -157,7 +157,7 @@ extension StormUsers {
   {
     let workers = store.nodes.values.filter { $0.value.role == .worker }
     guard let node = dice.pick(workers)?.value else { return nil }
-    ask("DELETE", "/nodes/\(node.id)?force=1", nil, at: host, &lab)
+    send("DELETE", "/nodes/\(node.id)?force=1", nil, at: host, &lab)
     return "remove node \(node.hostname)"
   }
 
@@ -168,12 +168,12 @@ extension StormUsers {
     let name = "object\(lastNumber)"
     switch dice.below(3) {
     case 0:
-      ask(
+      send(
         "POST", "/networks/create", ["Name": .string(name), "Driver": "overlay"], .createNetwork(name), at: host, &lab)
     case 1:
-      ask("POST", "/secrets/create", ["Name": .string(name), "Data": "YQ=="], .createSecret(name), at: host, &lab)
+      send("POST", "/secrets/create", ["Name": .string(name), "Data": "YQ=="], .createSecret(name), at: host, &lab)
     default:
-      ask("POST", "/configs/create", ["Name": .string(name), "Data": "Yg=="], .createConfig(name), at: host, &lab)
+      send("POST", "/configs/create", ["Name": .string(name), "Data": "Yg=="], .createConfig(name), at: host, &lab)
     }
     return "create \(name)"
   }
@@ -183,15 +183,15 @@ extension StormUsers {
     switch dice.below(3) {
     case 0:
       guard let network = dice.pick(networks) else { return nil }
-      ask("DELETE", "/networks/\(network.id)", nil, at: host, &lab)
+      send("DELETE", "/networks/\(network.id)", nil, at: host, &lab)
       return "remove network \(network.name)"
     case 1:
       guard let secret = dice.pick(secrets) else { return nil }
-      ask("DELETE", "/secrets/\(secret.id)", nil, at: host, &lab)
+      send("DELETE", "/secrets/\(secret.id)", nil, at: host, &lab)
       return "remove secret \(secret.name)"
     default:
       guard let config = dice.pick(configs) else { return nil }
-      ask("DELETE", "/configs/\(config.id)", nil, at: host, &lab)
+      send("DELETE", "/configs/\(config.id)", nil, at: host, &lab)
       return "remove config \(config.name)"
     }
   }

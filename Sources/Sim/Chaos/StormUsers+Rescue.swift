@@ -30,16 +30,16 @@ import World
 /// `remotes/remotes.go`.
 extension StormUsers {
   /// How long a problem must last before the operator intervenes.
-  private static let rescuePatience = Duration.seconds(45)
+  private static let rescueDelay = Duration.seconds(45)
 
   /// Performs the manual interventions that are due.
   mutating func rescue(_ lab: inout Simulation) {
     guard isIdle else { return }
     if unlock(&lab) { return }
     if let leader = lab.leader {
-      returnLost(leader, &lab)
+      evictLostNodes(leader, &lab)
     } else {
-      makeNewCluster(&lab)
+      forceNewCluster(&lab)
     }
   }
 
@@ -49,36 +49,36 @@ extension StormUsers {
   mutating func unlock(_ lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
-      for key in unlockKeys { ask("POST", "/swarm/unlock", ["UnlockKey": .string(key)], at: host, &lab) }
+      for key in unlockKeys { send("POST", "/swarm/unlock", ["UnlockKey": .string(key)], at: host, &lab) }
     }
     return !locked.isEmpty
   }
 
   /// Forces a new cluster on the manager with the longest log, once the quorum has been lost for `rescueDelay`.
-  private mutating func makeNewCluster(_ lab: inout Simulation) {
+  private mutating func forceNewCluster(_ lab: inout Simulation) {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
-    let best = managers.max { a, b in extent(of: a, in: lab.world) < extent(of: b, in: lab.world) }
+    let best = managers.max { a, b in lastLogPosition(of: a, in: lab.world) < lastLogPosition(of: b, in: lab.world) }
     guard let best else { return }
-    guard has(lasted("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now)) else { return }
+    guard exceedsRescueDelay(trackCondition("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now)) else { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager
     }
-    for host in others { ask("POST", "/swarm/leave?force=1", nil, at: host, &lab) }
+    for host in others { send("POST", "/swarm/leave?force=1", nil, at: host, &lab) }
     if !others.isEmpty { return }
     let name = lab.world[best].hostname
     rescues.append("force a new cluster at \(name), where a majority of the members is gone")
     // The old cluster's last commits may be lost.
-    releasePromises()
+    forgetAcknowledgedServices()
     let body: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(lab.world[best].ip), "ForceNewCluster": true,
     ]
-    ask("POST", "/swarm/init", body, at: best, &lab)
+    send("POST", "/swarm/init", body, at: best, &lab)
   }
 
   /// Returns the position of a manager's last log entry. If any log has all committed entries, the most advanced one
   /// does.
-  private func extent(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
+  private func lastLogPosition(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
     guard let status = world[host].raftStatus else { return (0, 0) }
     return (world[host].logEntry(at: status.lastIndex)?.term ?? status.term, status.lastIndex)
   }
@@ -95,7 +95,7 @@ extension StormUsers {
   // MARK: Nodes
 
   /// Makes nodes that know no current manager, and workers that are still Raft members, leave so that they can rejoin.
-  private mutating func returnLost(_ leader: HostID, _ lab: inout Simulation) {
+  private mutating func evictLostNodes(_ leader: HostID, _ lab: inout Simulation) {
     let members = lab.world[leader].raftMembers
     let nodes = lab.world[leader].store?.nodes ?? [:]
     for host in lab.world.hosts where lab.world[host].isUp {
@@ -104,14 +104,14 @@ extension StormUsers {
       let isLost = node.status.state != .ready && !members.contains { known.contains($0.addr) }
       let isLeftOver = node.role == .worker && !lab.world[host].isManager && members.contains { $0.node == node.id }
       let name = lab.world[host].hostname
-      if has(lasted("\(name) is lost", isSo: isLost, lab.now)) {
+      if exceedsRescueDelay(trackCondition("\(name) is lost", isSo: isLost, lab.now)) {
         rescues.append("\(name), which knows no manager any more, leaves and joins again")
-      } else if has(lasted("\(name) is left over", isSo: isLeftOver, lab.now)) {
+      } else if exceedsRescueDelay(trackCondition("\(name) is left over", isSo: isLeftOver, lab.now)) {
         rescues.append("\(name), a worker that is a member of Raft, leaves and joins again")
       } else {
         continue
       }
-      ask("POST", "/swarm/leave?force=1", nil, at: host, &lab)
+      send("POST", "/swarm/leave?force=1", nil, at: host, &lab)
     }
   }
 
@@ -124,7 +124,7 @@ extension StormUsers {
   /// fewer.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
-  func hasHauntedSlot(_ service: Service, in store: Store) -> Bool {
+  func hasPhantomSlot(_ service: Service, in store: Store) -> Bool {
     var slots = Table<UInt64, [SwarmTask]>()
     for task in store.tasks(of: service.id) { slots[task.value.slot, default: []].append(task.value) }
     return slots.values.contains { slot in
@@ -151,23 +151,23 @@ extension StormUsers {
   }
 
   /// Removes a service and queues it for recreation.
-  mutating func remake(_ service: StormService, at leader: HostID, _ lab: inout Simulation) {
+  mutating func removeForRecreation(_ service: StormService, at leader: HostID, _ lab: inout Simulation) {
     rescues.append("remove and make again \(service.name), a slot of which counts without running")
     remove(service: service.name, at: leader, &lab)
-    toMake.append(service)
+    servicesToRecreate.append(service)
   }
 
   /// Recreates the queued services whose removal has completed.
-  mutating func makeAgain(_ store: Store, at leader: HostID, _ lab: inout Simulation) {
-    let gone = toMake.filter { store.service(named: $0.name) == nil }
-    toMake.removeAll { service in gone.contains { $0.name == service.name } }
+  mutating func recreateRemovedServices(_ store: Store, at leader: HostID, _ lab: inout Simulation) {
+    let gone = servicesToRecreate.filter { store.service(named: $0.name) == nil }
+    servicesToRecreate.removeAll { service in gone.contains { $0.name == service.name } }
     for service in gone { create(service, at: leader, &lab) }
   }
 
   // MARK: Timing
 
   /// Tracks the condition named `what`, and returns how long it has held; nil if it does not hold now.
-  mutating func lasted(_ what: String, isSo: Bool, _ now: Instant) -> Duration? {
+  mutating func trackCondition(_ what: String, isSo: Bool, _ now: Instant) -> Duration? {
     if !isSo {
       since[what] = nil
       return nil
@@ -177,5 +177,5 @@ extension StormUsers {
     return .zero
   }
 
-  private func has(_ span: Duration?) -> Bool { span.map { $0 >= Self.rescuePatience } ?? false }
+  private func exceedsRescueDelay(_ span: Duration?) -> Bool { span.map { $0 >= Self.rescueDelay } ?? false }
 }

@@ -15,15 +15,15 @@ import World
 /// manual interventions. Checking that responses are correct is left to the simulation.
 struct StormUsers: Sendable {
   /// A request in flight.
-  private struct Asked: Sendable {
+  private struct PendingRequest: Sendable {
     var request: RequestID
     /// The HTTP method and path.
     var what: String
-    var intent: Wish
+    var intent: Intent
   }
 
   /// What a request is meant to do, so that users can record the result when it succeeds.
-  enum Wish: Sendable {
+  enum Intent: Sendable {
     case createService(StormService)
     case removeService(String)
     case createNetwork(String)
@@ -55,23 +55,23 @@ struct StormUsers: Sendable {
   /// Descriptions of the manual interventions made because Docker does not recover by itself.
   var rescues: [String] = []
   /// Services that were removed and are waiting to be recreated.
-  var toMake: [StormService] = []
+  var servicesToRecreate: [StormService] = []
   /// The time at which each tracked condition began to hold.
   var since = Table<String, Instant>()
 
-  private var asked: [Asked] = []
+  private var pending: [PendingRequest] = []
 
   /// Whether every request has been answered or has lost its connection.
-  var isIdle: Bool { asked.isEmpty }
+  var isIdle: Bool { pending.isEmpty }
 
   /// Creates the initial objects: a network, a secret, a config and three services.
   mutating func prepare(_ lab: inout Simulation) {
     let first = HostID(0)
-    ask("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
-    ask("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
-    ask("POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
+    send("POST", "/networks/create", ["Name": "net", "Driver": "overlay"], .createNetwork("net"), at: first, &lab)
+    send("POST", "/secrets/create", ["Name": "key", "Data": "c2VjcmV0"], .createSecret("key"), at: first, &lab)
+    send("POST", "/configs/create", ["Name": "conf", "Data": "Y29uZg=="], .createConfig("conf"), at: first, &lab)
     lab.advance(by: .seconds(1))
-    collect(&lab)
+    collectResponses(&lab)
     var web = StormService("web", .replicated(3))
     (web.meshPort, web.secret, web.startsFirst) = (8080, secrets.first, startsFirst)
     var api = StormService("api", .replicated(3))
@@ -80,13 +80,13 @@ struct StormUsers: Sendable {
     everywhere.hostPort = 9000
     for service in [web, api, everywhere] { create(service, at: first, &lab) }
     lab.advance(by: .seconds(3))
-    collect(&lab)
+    collectResponses(&lab)
   }
 
   /// Processes the responses that have arrived.
-  mutating func collect(_ lab: inout Simulation) {
-    var waiting: [Asked] = []
-    for one in asked {
+  mutating func collectResponses(_ lab: inout Simulation) {
+    var waiting: [PendingRequest] = []
+    for one in pending {
       if !lab.hasEnded(one.request) {
         waiting.append(one)
         continue
@@ -101,7 +101,7 @@ struct StormUsers: Sendable {
         lastRefusal = "\(one.what): \(json["message"].string ?? "no answer")"
       }
     }
-    asked = waiting
+    pending = waiting
     if isWide, let key = store(lab)?.cluster?.value.unlockKey, !key.isEmpty, !unlockKeys.contains(key) {
       unlockKeys.append(key)
     }
@@ -118,18 +118,18 @@ struct StormUsers: Sendable {
   // MARK: Sending requests
 
   /// Sends an API request and tracks it until its response arrives.
-  mutating func ask(
-    _ method: String, _ path: String, _ body: JSON?, _ intent: Wish = .other, at host: HostID, _ lab: inout Simulation
+  mutating func send(
+    _ method: String, _ path: String, _ body: JSON?, _ intent: Intent = .other, at host: HostID, _ lab: inout Simulation
   ) {
     let request = lab.open(Simulation.request(method, path, body), at: host)
-    asked.append(Asked(request: request, what: "\(method) \(path)", intent: intent))
+    pending.append(PendingRequest(request: request, what: "\(method) \(path)", intent: intent))
   }
 
   /// Requests the creation of a service, reduced to what the cluster can run, and returns the reduced service.
   @discardableResult
   mutating func create(_ wanted: StormService, at host: HostID, _ lab: inout Simulation) -> StormService {
     let service = capacity(lab).fitting(wanted)
-    ask("POST", "/services/create", service.json, .createService(service), at: host, &lab)
+    send("POST", "/services/create", service.json, .createService(service), at: host, &lab)
     return service
   }
 
@@ -139,18 +139,18 @@ struct StormUsers: Sendable {
     guard let known = store(lab)?.service(named: wanted.name)?.value else { return nil }
     let service = capacity(lab).fitting(wanted)
     services[service.name] = service
-    ask("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
+    send("POST", "/services/\(service.name)/update?version=\(known.meta.version)", service.json, at: host, &lab)
     return service
   }
 
   /// Requests the removal of a service.
   mutating func remove(service name: String, at host: HostID, _ lab: inout Simulation) {
     promised[name] = nil
-    ask("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
+    send("DELETE", "/services/\(name)", nil, .removeService(name), at: host, &lab)
   }
 
   /// Stops requiring that the services acknowledged so far still exist.
-  mutating func releasePromises() { promised.removeAll() }
+  mutating func forgetAcknowledgedServices() { promised.removeAll() }
 
   /// Requests a change to a node's spec.
   mutating func update(_ node: Node, at host: HostID, _ lab: inout Simulation, _ change: (inout NodeSpec) -> Void) {
@@ -161,10 +161,10 @@ struct StormUsers: Sendable {
       "Role": .string(spec.desiredRole == .manager ? "manager" : "worker"),
       "Availability": .string(spec.availability.word), "Labels": .object(labels),
     ]
-    ask("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
+    send("POST", "/nodes/\(node.id)/update?version=\(node.meta.version)", body, at: host, &lab)
   }
 
-  private mutating func recordSuccess(_ intent: Wish, _ json: JSON) {
+  private mutating func recordSuccess(_ intent: Intent, _ json: JSON) {
     acknowledged += 1
     let id = json["ID"].string ?? json["Id"].string ?? ""
     switch intent {

@@ -24,7 +24,7 @@ extension Diagnosis {
       switch obstacle.filter {
       case .ready:
         let fitting = nodes.filter(Constraint.of(placement).allow)
-        examineMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isThere))
+        examineMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isPresent))
         for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
           suggestUpdate(of: node, "--availability", "active", in: swarm)
         }

@@ -25,7 +25,7 @@ extension Diagnosis {
         + "\(task.desiredState.word)\(error). \(state)"
     }
     if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
-    let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isThere).sorted()
+    let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isPresent).sorted()
     let isShort = !tally.isFull || service.isUpdating
     examineMachines(hosts.filter { isShort || !world[$0].isUp })
     examineUpdate(of: service, tally)
@@ -94,7 +94,7 @@ extension Diagnosis {
   /// Returns a task's error. A container stopped for a failed health check may exit with 0, so its health is checked
   /// too.
   private func error(of task: SwarmTask, in swarm: SwarmRows) -> String {
-    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isThere(host),
+    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isPresent(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
     else { return task.status.error }
     return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""

@@ -117,7 +117,7 @@ struct Diagnosis {
     let faults = world.faults.active.filter { isRelevant($0.fault) }
     for active in faults.prefix(5) {
       let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
-      let words = FaultParser.words(for: active.fault, in: world)
+      let words = FaultParser.commandText(for: active.fault, in: world)
       addCause("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
       suggest([.chaos(["heal", active.id.description])])
     }
@@ -129,7 +129,7 @@ struct Diagnosis {
 
   private func managers(of swarm: SwarmRows) -> [HostID] {
     swarm.store.nodes.values.filter { $0.value.role == .manager }.compactMap { swarm.host(of: $0.value.id) }
-      .filter(world.isThere).sorted()
+      .filter(world.isPresent).sorted()
   }
 
   private mutating func examineQuorum(of swarm: SwarmRows) {

@@ -54,7 +54,7 @@ enum ExplanationSubject {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {
     case .node(let host):
-      guard world.isThere(host), world[host].isUp, !world.isFrozen(host), let id = world[host].nodeID,
+      guard world.isPresent(host), world[host].isUp, !world.isFrozen(host), let id = world[host].nodeID,
         let node = stores.lazy.compactMap({ $0.nodes[id]?.value }).first
       else { return nil }
       let hasLeader = !world[host].isManager || world[host].raftStatus?.leader != nil

@@ -97,7 +97,7 @@ public struct InvariantChecker: Sendable {
     }
     forcedClusters = world.forcedClusters
     if let host = world.touchedHost { checkNode(at: host, in: world) }
-    if !world.sightings.isEmpty { checkTraffic(in: world) }
+    if !world.trafficObservations.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
       if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { sweep(world) }
@@ -127,7 +127,7 @@ public struct InvariantChecker: Sendable {
   }
 
   private mutating func checkTraffic(in world: World) {
-    for sighting in world.sightings {
+    for sighting in world.trafficObservations {
       switch sighting {
       case .dealt(let node, let container, let owner):
         if !world.shouldKnow(node, thatGone: container, on: owner) { continue }

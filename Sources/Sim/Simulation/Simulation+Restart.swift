@@ -3,7 +3,7 @@ import World
 
 extension Simulation {
   /// Returns the encoded changes of the machines' disks since `kept`, for a server to persist, and updates `kept`.
-  public mutating func changes(since kept: inout KeptWorld) -> [[UInt8]] { kept.changes(in: &world) }
+  public mutating func changes(since kept: inout KeptWorld) -> [[UInt8]] { kept.encodeChanges(in: &world) }
 
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
   /// `inGoodOrder`, containers shut down first. Open client connections are lost.
@@ -14,7 +14,7 @@ extension Simulation {
     if inGoodOrder { world.shutDown() }
     var read = kept
     let changes = changes(since: &kept)
-    precondition(read.take(changes), "what was written cannot be read")
+    precondition(read.applyChanges(changes), "what was written cannot be read")
     kept = read
     dropAllConnections()
     var plan = world.plan

@@ -155,7 +155,7 @@ public struct Simulation: Sendable {
 
   /// Submits an input that opens a request, without advancing time.
   mutating func begin(_ input: Input) -> RequestID {
-    guard let id = input.opened else { preconditionFailure("\(input) opens nothing") }
+    guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
     accept(input)
     collectOutputs()
@@ -228,7 +228,7 @@ public struct Simulation: Sendable {
   @discardableResult
   public mutating func inject(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
     run(until: now)
-    let orders = try FaultParser.orders(words, in: world)
+    let orders = try FaultParser.parse(words, in: world)
     let outcome = FaultOutcome(of: orders, in: world)
     for order in orders { accept(.fault(order.fault, for: order.span, selectors: order.selectors)) }
     return outcome

@@ -28,7 +28,7 @@ struct MembershipCache: Sendable {
 
   /// Returns whether any machine, up or down, still belongs to a swarm.
   func hasMachines(in cluster: ClusterID, _ world: World) -> Bool {
-    clusters.contains { $0.value == cluster && world.isThere($0.key) }
+    clusters.contains { $0.value == cluster && world.isPresent($0.key) }
   }
 
   /// Returns a swarm node's machine. A node that was never seen running is matched by hostname.

@@ -37,7 +37,7 @@ public struct TimelineRecorder: Sendable {
 
   /// Starts recording from the world's current state.
   public init(_ world: World) {
-    (faults, fleetMark) = (world.faults.active, world.fleetMark)
+    (faults, fleetMark) = (world.faults.active, world.fleetRevision)
     observeAllMachines(in: world)
     if swarms.isEmpty { loadStateFromStoppedManagers(in: world) }
     _ = takeFrames(of: world)
@@ -109,14 +109,14 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func observe(at world: World) {
-    if world.faults.active != faults || world.fleetMark != fleetMark {
+    if world.faults.active != faults || world.fleetRevision != fleetMark {
       record(FaultEventBuilder(world: world).events(since: faults), at: world.now)
-      (faults, fleetMark) = (world.faults.active, world.fleetMark)
+      (faults, fleetMark) = (world.faults.active, world.fleetRevision)
       observeAllMachines(in: world)
-    } else if let host = world.touchedHost, host != world.laptop, world.isThere(host) {
+    } else if let host = world.touchedHost, host != world.laptop, world.isPresent(host) {
       observeMachine(at: host, in: world)
     }
-    for case .exchanged(let exchange) in world.sightings {
+    for case .exchanged(let exchange) in world.trafficObservations {
       record(tally.count(exchange, in: world, stores: stores), at: world.now)
     }
     let recoveries = tally.takeRecoveries(at: world.now)
@@ -124,7 +124,7 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func observeAllMachines(in world: World) {
-    for host in pulses.keys where !world.isThere(host) {
+    for host in pulses.keys where !world.isPresent(host) {
       pulses[host] = nil
       scene.set(.nodes, world.name(of: host), nil)
     }
@@ -169,7 +169,7 @@ public struct TimelineRecorder: Sendable {
   private mutating func closeFrame(_ world: World) {
     guard var frame = open.take() else { return }
     let machines = MachineRows(world: world, roster: roster)
-    for host in staleNodes.sorted() where world.isThere(host) {
+    for host in staleNodes.sorted() where world.isPresent(host) {
       scene.set(.nodes, world.name(of: host), machines.row(of: host))
     }
     scene.replace(.faults, by: machines.faults)

@@ -37,7 +37,7 @@ public enum Input: Sendable {
     }
   }
   /// The ID of the request that this input opens; nil if it opens none.
-  public var opened: RequestID? {
+  public var openedRequest: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _, _, _), .run(let id, _, _): id
     case .bytes, .closeWriting, .hangUp, .fault, .daemon, .real, .files: nil

@@ -14,7 +14,7 @@ import SwarmNode
 public struct KeptWorld: Sendable {
   /// The virtual time.
   public private(set) var now = Instant.zero
-  private(set) var faults = FaultBook()
+  private(set) var faults = FaultTable()
   private(set) var outside = RegistryShelf()
   private(set) var fleet = Fleet()
   private(set) var outsideFiles: FileTree = FileTree()
@@ -27,22 +27,22 @@ public struct KeptWorld: Sendable {
   func node(_ number: Int) -> KeptNode? { nodes.indices.contains(number) ? nodes[number] : nil }
 
   /// Returns the world's persistent state, and its full encoding for `applyChanges`.
-  public static func whole(of world: inout World) -> (KeptWorld, [[UInt8]]) {
+  public static func capture(of world: inout World) -> (KeptWorld, [[UInt8]]) {
     var kept = KeptWorld(nodes: world.plan.nodes.count)
     world.touchAllHosts()
-    let bytes = kept.changes(in: &world)
+    let bytes = kept.encodeChanges(in: &world)
     return (kept, bytes)
   }
 
   /// Catches up with the world, and returns the encoded delta for `applyChanges`.
-  public mutating func changes(in world: inout World) -> [[UInt8]] {
+  public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(KeptNode()) }
-    let touched = world.takeTouchedHosts().map { ($0, world[$0].kept) }
+    let touched = world.drainTouchedHosts().map { ($0, world[$0].kept) }
     return update(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
   }
 
   /// The full state, encoded for `applyChanges`.
-  public var whole: [[UInt8]] {
+  public var fullEncoding: [[UInt8]] {
     var blank = KeptWorld(nodes: nodes.count)
     return blank.update(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
@@ -56,7 +56,7 @@ public struct KeptWorld: Sendable {
   }
 
   private mutating func update(
-    to time: Instant, _ newFaults: FaultBook, _ newOutside: RegistryShelf, _ newFleet: Fleet, _ newFiles: FileTree,
+    to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryShelf, _ newFleet: Fleet, _ newFiles: FileTree,
     _ disks: [(host: HostID, disk: KeptNode)]
   ) -> [[UInt8]] {
     var a = Archive()
@@ -82,7 +82,7 @@ public struct KeptWorld: Sendable {
   }
 
   /// Applies a delta that `encodeChanges` wrote. Returns false if the delta is malformed.
-  public mutating func take(_ pieces: [[UInt8]]) -> Bool {
+  public mutating func applyChanges(_ pieces: [[UInt8]]) -> Bool {
     var a = Archive(readingPieces: pieces)
     a.field(&now)
     var hasOtherFaults = false
@@ -93,7 +93,7 @@ public struct KeptWorld: Sendable {
     a.list(&touched, HostID(0)) { a, host in
       a.field(&host.number)
       // Machines may have been added since the lab was created.
-      if host.index > nodes.count + KeptWorld.mostAtOnce { return a.markBroken() }
+      if host.index > nodes.count + KeptWorld.maxAddedNodes { return a.markBroken() }
       while nodes.count <= host.index { nodes.append(KeptNode()) }
       nodes[host.index].archiveChanges(&a, since: KeptNode())
     }
@@ -107,5 +107,5 @@ public struct KeptWorld: Sendable {
   }
 
   /// An upper bound on the machines that one delta can add; a larger number means corrupt data.
-  private static let mostAtOnce = 100_000
+  private static let maxAddedNodes = 100_000
 }

@@ -27,11 +27,11 @@ extension World {
     plan.engine = engine
     self.init(plan)
     self.now = now
-    raiseLaptop()
+    createLaptop()
     network.attach(laptop, ip: NetAddress.anyIP)
   }
 
-  mutating func befall(_ event: DaemonEvent, _ host: HostID) {
+  mutating func handleDaemonEvent(_ event: DaemonEvent, _ host: HostID) {
     switch event {
     case .started(let hostname, let flags, let disk):
       let address = IPv4Address(raw: World.firstDaemonAddress.raw + host.number)
@@ -39,11 +39,11 @@ extension World {
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
       changeFleet { $0.start(node, as: host, from: disk) }
-    case .told(let word): touch(host, cause: 0) { site, now, _ in site.node.handleHostEvent(word, at: now) }
+    case .told(let word): stepNode(host, cause: 0) { site, now, _ in site.node.handleHostEvent(word, at: now) }
     case .stopping:
-      noteClusters()
+      recordClusterMembership()
       beginShutDown(of: host)
-      touch(host, cause: 0) { site, now, _ in site.node.removeTaskContainers(at: now) }
+      stepNode(host, cause: 0) { site, now, _ in site.node.removeTaskContainers(at: now) }
     case .ended: changeFleet { $0.remove(host) }
     }
   }
@@ -57,7 +57,7 @@ extension World {
       // Use a new RNG label, or the node would generate the same IDs again.
       sites[host].node = machine(of: node, as: host, kept: disk, dice: "node/\(host.number)/\(sites[host].boot)")
       fleet.gone.removeAll { $0 == host }
-      plugIn(host)
+      attachToNetwork(host)
     }
     start(host)
   }

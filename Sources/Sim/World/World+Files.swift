@@ -23,7 +23,7 @@ extension World {
 
   mutating func apply(_ changes: FileChanges, to host: HostID) {
     sites[host].node.write(changes)
-    passOnFileChanges(at: host)
+    propagateFileChanges(at: host)
   }
 
   mutating func changeFiles(of host: HostID, _ change: (inout FileTree) -> Void) {
@@ -35,7 +35,7 @@ extension World {
 
   /// Propagates file changes after a step. For the laptop, sends nodes the writes made through their containers. For a
   /// node, refreshes its container's view.
-  mutating func passOnFileChanges(at host: HostID) {
+  mutating func propagateFileChanges(at host: HostID) {
     if host == laptop { return deliverNodeWrites() }
     guard let viewed = sites[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)

@@ -5,7 +5,7 @@ import SimKernel
 extension World {
   /// Returns a join request with manager host names, as in `docker swarm join manager:2377`, resolved to addresses. A
   /// name that does not resolve is left unchanged, and the join then fails.
-  func lookingUpManagers(in request: EngineRequest, at host: HostID) -> EngineRequest {
+  func resolvingManagerNames(in request: EngineRequest, at host: HostID) -> EngineRequest {
     guard request.method == "POST", request.target.hasSuffix("/swarm/join"),
       let body = try? JSON.parse(request.body), let remotes = body["RemoteAddrs"].array, let fields = body.fields
     else { return request }

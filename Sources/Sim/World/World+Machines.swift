@@ -17,7 +17,7 @@ extension World {
   public var machines: [HostID] { hosts.filter { $0 != laptop } }
 
   /// Returns whether the machine has not been removed.
-  public func isThere(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
+  public func isPresent(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
 
   /// Returns the node that a container on the laptop represents; nil for any other container.
   func machine(_ container: ContainerID, on host: HostID) -> HostID? {
@@ -37,13 +37,13 @@ extension World {
   // MARK: The laptop
 
   /// Creates the laptop, with the lab's machines as containers that have run since the lab was created.
-  mutating func raiseLaptop() {
+  mutating func createLaptop() {
     if hasLaptop { return }
     let network = MachineNetwork(of: plan.nodes)
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isOn($0)) }
     let laptop = add(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
     let now = now
-    let containers = connected(laptop) { site in
+    let containers = withUplink(laptop) { site in
       site.node.changeEngine(at: now) { engine, out in
         engine.adopt(
           nodes.map {
@@ -57,15 +57,15 @@ extension World {
       fleet.machines[container] = node.host
       showFiles(of: node.host, in: container)
       if !faults.active.isEmpty { updateCondition(of: node.host) }
-      if isFrozen(node.host) { tellLaptop(of: node.host, isFrozen: true) }
+      if isFrozen(node.host) { updateLaptopContainer(of: node.host, isFrozen: true) }
     }
   }
 
   /// Updates a machine's container on the laptop after the machine stopped or started for another reason.
-  mutating func tellLaptop(of host: HostID, isUp: Bool) {
+  mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    touch(laptop, cause: 0) { site, _, _ in
+    stepNode(laptop, cause: 0) { site, _, _ in
       site.node.changeEngine(at: now) { engine, out in
         if isUp {
           engine.machineRevived(container, at: now, into: &out)
@@ -77,10 +77,10 @@ extension World {
   }
 
   /// Pauses or unpauses a machine's container on the laptop after the machine was frozen or thawed.
-  mutating func tellLaptop(of host: HostID, isFrozen: Bool) {
+  mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    touch(laptop, cause: 0) { site, _, _ in
+    stepNode(laptop, cause: 0) { site, _, _ in
       site.node.changeEngine(at: now) { engine, out in
         if isFrozen {
           try? engine.pause(.id(container), at: now, into: &out)
@@ -95,8 +95,8 @@ extension World {
 
   /// Queues the laptop's pending node container events. Each becomes a separate world event, so that one event touches
   /// one machine.
-  mutating func takeMachineNews() {
-    let news = connected(laptop) { site in
+  mutating func queueMachineEvents() {
+    let news = withUplink(laptop) { site in
       site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
@@ -117,10 +117,10 @@ extension World {
 
   /// Runs a change to the set of running machines, then updates gossip and the network schedule.
   mutating func changeFleet(_ change: (inout World) -> Void) {
-    fleetMark += 1
-    noteClusters()
+    fleetRevision += 1
+    recordClusterMembership()
     change(&self)
-    gossipChanged()
+    updateGossipLinks()
     scheduleNetwork(cause: 0)
   }
 
@@ -132,7 +132,7 @@ extension World {
       fleet.off.append(host)
       sites[host].runsWithoutEngine = false
       switchOff(host, inGoodOrder: inGoodOrder)
-    case .halted(let container): if let host = fleet.machines[container] { halt(host) }
+    case .halted(let container): if let host = fleet.machines[container] { freeze(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
     case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
     case .rewired(let container, let isConnected): rewire(container, isConnected: isConnected)
@@ -157,7 +157,7 @@ extension World {
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
       if sites[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
-        followAddress(of: host, known)
+        adoptContainerAddress(of: host, known)
       }
       if !isOn(host) { start(host) }
       return
@@ -182,18 +182,18 @@ extension World {
   private mutating func rewire(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     sites[host].isRewired = true
-    if known.state.isRunning { followAddress(of: host, known) }
-    if known.endpoints.isEmpty { befall(.cut(host)) }
-    if isConnected, known.endpoints.count == 1 { befall(.heal(host)) }
+    if known.state.isRunning { adoptContainerAddress(of: host, known) }
+    if known.endpoints.isEmpty { applyFault(.cut(host)) }
+    if isConnected, known.endpoints.count == 1 { applyFault(.heal(host)) }
   }
 
-  private mutating func followAddress(of host: HostID, _ container: Container) {
+  private mutating func adoptContainerAddress(of host: HostID, _ container: Container) {
     sites[host].isRewired = false
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }
     network.detach(host, ip: plan.nodes[host.index].ip)
     (plan.nodes[host.index].ip, addresses[host.index]) = (new.description, new)
     network.attach(host, ip: new.description)
-    touch(host, cause: 0) { site, now, _ in site.node.move(to: new, at: now) }
+    stepNode(host, cause: 0) { site, now, _ in site.node.move(to: new, at: now) }
   }
 }

@@ -9,17 +9,17 @@ import SwarmNode
 /// Starts, stops, crashes and freezes machines.
 extension World {
   /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
-  mutating func restore(_ kept: FaultBook) {
+  mutating func restore(_ kept: FaultTable) {
     faults = kept
     for active in faults.active {
-      update(for: active.fault)
+      updateFaultEffects(for: active.fault)
       if let until = active.until { queue.schedule(.faultEnds(active.id), at: max(until, now), causedBy: 0) }
     }
     for host in hosts where !faults.keepsDown(host) && !fleet.off.contains(host) {
       start(host)
       sites[host].isFrozen = faults.contains(.freeze(host))
     }
-    for host in machines where isOn(host) { tellLaptop(of: host, isUp: true) }
+    for host in machines where isOn(host) { updateLaptopContainer(of: host, isUp: true) }
     scheduleNetwork(cause: 0)
   }
 
@@ -37,7 +37,7 @@ extension World {
   /// Closes a machine's API connections and asks its containers to stop.
   mutating func beginShutDown(of host: HostID) {
     sites[host].service = EngineService()
-    touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
+    stepNode(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
     closeRequests(at: host)
   }
 
@@ -63,7 +63,7 @@ extension World {
   private mutating func finishStop(of host: HostID) {
     switchOff(host, inGoodOrder: true)
     sites[host].isStopping = false
-    if !sites[host].runsWithoutEngine { tellLaptop(of: host, isUp: false) }
+    if !sites[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
   }
 
   /// Returns whether a machine is powered on, even if its engine is not running.
@@ -75,7 +75,7 @@ extension World {
     if sites[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
     start(host)
-    tellLaptop(of: host, isUp: true)
+    updateLaptopContainer(of: host, isUp: true)
   }
 
   /// Starts a machine, or only its engine, from its disk. If the engine fails to start, the machine runs without it.
@@ -85,14 +85,14 @@ extension World {
       if !isOn(host) { bootFirewalld(of: host) }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
-      sites[host].runsWithoutEngine = !connected(host) { $0.node.prepareStart(with: flags, at: now) }
+      sites[host].runsWithoutEngine = !withUplink(host) { $0.node.prepareStart(with: flags, at: now) }
       if sites[host].runsWithoutEngine { return }
     }
     traffic.endpoints.removeEndpoints(host, at: now)
     traffic.gossip.nodeStarted(host)
     traffic.balancer.reset(host)
     if !faults.active.isEmpty { updateCondition(of: host) }
-    touch(host, cause: 0) { site, now, _ in
+    stepNode(host, cause: 0) { site, now, _ in
       site.boot += 1
       site.node.boot(at: now)
     }
@@ -101,8 +101,8 @@ extension World {
   mutating func crash(_ host: HostID, losingPower: Bool) -> Bool {
     if !isOn(host) { return false }
     sites[host].runsWithoutEngine = false
-    end(host, losingPower: losingPower)
-    tellLaptop(of: host, isUp: false)
+    terminateProcesses(host, losingPower: losingPower)
+    updateLaptopContainer(of: host, isUp: false)
     return true
   }
 
@@ -112,25 +112,25 @@ extension World {
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
       traffic.gossip.nodeLeft(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
-    if inGoodOrder { touch(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
-    end(host, losingPower: false)
+    if inGoodOrder { stepNode(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
+    terminateProcesses(host, losingPower: false)
     if inGoodOrder, !isShuttingDown { sites[host].node.removeTaskContainers(at: now) }
   }
 
   /// Suspends a machine's processes.
-  mutating func halt(_ host: HostID) { sites[host].isFrozen = true }
+  mutating func freeze(_ host: HostID) { sites[host].isFrozen = true }
 
-  private mutating func end(_ host: HostID, losingPower: Bool) {
+  private mutating func terminateProcesses(_ host: HostID, losingPower: Bool) {
     _ = faults.remove { $0.fault == .freeze(host) }
     sites[host].isFrozen = false
     sites[host].isStopping = false
     sites[host].stash = []
     sites[host].boot += 1
     sites[host].service = EngineService()
-    touch(host, cause: 0) { site, now, _ in
+    stepNode(host, cause: 0) { site, now, _ in
       site.node.crash(losingPower: losingPower, at: now)
     }
-    loseFlows(of: host, silently: losingPower)
+    dropConnections(of: host, silently: losingPower)
     closeRequests(at: host)
   }
 
@@ -142,13 +142,13 @@ extension World {
     sites[host].stash = []
     for waiting in stash {
       switch waiting {
-      case .notice(let notice): tell(host, notice, cause: 0)
-      case .synced(let records, let boot): synced(host, records: records, boot: boot, cause: 0)
+      case .notice(let notice): deliverNetworkNotice(host, notice, cause: 0)
+      case .synced(let records, let boot): completeDiskSync(host, records: records, boot: boot, cause: 0)
       case .input(let input): perform(input)
-      case .news(let program, let event): tell(.program(host, program), event, cause: 0)
+      case .news(let program, let event): notify(.program(host, program), event, cause: 0)
       }
     }
-    touch(host, cause: 0) { site, now, out in
+    stepNode(host, cause: 0) { site, now, out in
       site.node.wake(at: now)
       site.service.wake(on: &site.node, at: now, into: &out)
     }

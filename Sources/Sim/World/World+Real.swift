@@ -16,19 +16,19 @@ extension World {
   /// Returns whether a `cut` fault disconnects the node from the network.
   public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
-  mutating func takeRealOrders(of host: HostID) {
+  mutating func collectRealActions(of host: HostID) {
     realOrders += sites[host].node.drainRealOrders().map { (host, $0) }
   }
 
-  mutating func take(_ report: RealReport, at host: HostID) {
+  mutating func handleRealReport(_ report: RealReport, at host: HostID) {
     guard self[host].isUp else { return }
-    touch(host, cause: 0) { site, now, _ in
+    stepNode(host, cause: 0) { site, now, _ in
       site.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
     }
   }
 
   /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
-  mutating func orderFetch(_ call: RegistryCall, from host: HostID) -> Bool {
+  mutating func requestRealFetch(_ call: RegistryCall, from host: HostID) -> Bool {
     let (config, reference) = (self[host].engine.config, call.reference)
     guard config.real?.includes(reference) ?? false, call.image == nil,
       reference.tag != nil || reference.digest != nil

@@ -10,50 +10,50 @@ import SwarmNode
 
 extension World {
   /// Answers a node's pending registry calls until its engine makes no more.
-  mutating func carryRegistryCalls(from host: HostID, into out: inout Outbox<EngineOutput>) {
+  mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineOutput>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainedRegistryCalls(of: host) {
         let reply = reply(to: call, from: host)
-        if reply == .elsewhere, orderFetch(call, from: host) { continue }
+        if reply == .elsewhere, requestRealFetch(call, from: host) { continue }
         let now = now
-        connected(host) { site in
+        withUplink(host) { site in
           site.node.changeEngine(at: now) { engine, notices in
             engine.registryReplied(call.id, reply, at: now, into: &notices)
           }
         }
       }
       let now = now
-      connected(host) { $0.resume(at: now, into: &out) }
+      withUplink(host) { $0.resume(at: now, into: &out) }
     }
   }
 
   private mutating func reply(to call: RegistryCall, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
-    if let refusal = registryFault(of: call) { return refusal }
+    if let refusal = registryFaultReply(of: call) { return refusal }
     let isSelf = name == "localhost" || name.hasPrefix("127.")
     let owner = IPv4Address(name) ?? machineAddress(named: name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
       // A name without a dot cannot be an internet host.
-      return name.contains(".") ? askOutside(call, from: host) : .unknownHost
+      return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost
     }
     // The engine connects like any other program on its machine.
     let verdict = route(.node(host), to: SocketAddress(address, number), over: .tcp)
-    if case .outside = verdict { return askOutside(call, from: host) }
-    guard case .reached(let listener, let way) = verdict, let container = listener.container, passes(way) else {
+    if case .outside = verdict { return callExternalRegistry(call, from: host) }
+    guard case .reached(let listener, let way) = verdict, let container = listener.container, isPathOpen(way) else {
       return .refused
     }
     // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.
     let isTrusted = self[host].engine.allowsInsecure(registry: call.address)
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
-    return connected(listener.host) { site in
+    return withUplink(listener.host) { site in
       site.node.changeEngine(at: now) { engine, _ in engine.serveRegistry(container, port: listener.port, call) }
     } ?? .refused
   }
 
   /// Returns the error reply of a registry that is down or rate-limited; nil if no such fault applies.
-  private mutating func registryFault(of call: RegistryCall) -> RegistryReply? {
+  private mutating func registryFaultReply(of call: RegistryCall) -> RegistryReply? {
     for active in faults.active {
       guard case .registry(let name, let failure) = active.fault,
         name == "all" || name == call.server || name == call.address,
@@ -71,7 +71,7 @@ extension World {
 
   /// Answers a call to an external registry. It stores only pushed images that were built here or are real; other
   /// images are looked up elsewhere.
-  private mutating func askOutside(_ call: RegistryCall, from host: HostID) -> RegistryReply {
+  private mutating func callExternalRegistry(_ call: RegistryCall, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(
         "Get \"https://\(call.server)/v2/\": dial tcp: lookup \(call.server) on 8.8.8.8:53: "
@@ -85,7 +85,7 @@ extension World {
 
   private mutating func drainedRegistryCalls(of host: HostID) -> [RegistryCall] {
     let now = now
-    return connected(host) { site in
+    return withUplink(host) { site in
       site.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
     }
   }

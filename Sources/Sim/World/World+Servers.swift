@@ -7,21 +7,21 @@ import SwarmNode
 /// Connects starting containers to the file servers and log collectors that they depend on.
 extension World {
   /// Where a file server or log collector runs.
-  enum ServerPlace: Sendable, Equatable {
+  enum ServerLocation: Sendable, Equatable {
     /// Outside the lab, as declared with `up --outside-server`.
     case outside
     case node(HostID)
     case container(HostID, ContainerID)
   }
 
-  struct ServerFailure: Error {
+  struct ServerConnectionError: Error {
     /// The error text, worded like `strerror`.
     let reason: String
     var delay: Duration = .zero
     var address: IPv4Address?
   }
 
-  mutating func settleServerNeeds(of host: HostID) {
+  mutating func connectRequiredServers(of host: HostID) {
     for needs in sites[host].node.changeFiles({ $0.drainStartDependencies() }) {
       let (failure, delay) = connect(needs, from: host)
       let due = now + delay
@@ -36,7 +36,7 @@ extension World {
       }
     }
     guard let collector = needs.collector else { return (nil, .zero) }
-    do { _ = try find(collector, from: host) } catch {
+    do { _ = try locateServer(collector, from: host) } catch {
       let text = error.address.map { " \($0):\(collector.port): connect" } ?? ": lookup \(collector.host)"
       return (.logDriver("dial tcp\(text): \(error.reason)"), error.delay)
     }
@@ -44,22 +44,22 @@ extension World {
   }
 
   /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
-  mutating func find(_ server: OutsideServer, from host: HostID) throws(ServerFailure) -> ServerPlace {
-    var failure = ServerFailure(reason: "no such host")
+  mutating func locateServer(_ server: OutsideServer, from host: HostID) throws(ServerConnectionError) -> ServerLocation {
+    var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)
     if address == nil, case .addresses(let all) = resolve(NameLookup(server.host), from: .node(host)).0 {
       address = all.first
     }
     if let address {
       // The kernel gives up on a silent peer after 127 s.
-      failure = ServerFailure(reason: "connection timed out", delay: .seconds(127), address: address)
+      failure = ServerConnectionError(reason: "connection timed out", delay: .seconds(127), address: address)
       switch route(.node(host), to: SocketAddress(address, server.port), over: .tcp) {
-      case .reached(let listener, let way) where passes(way):
+      case .reached(let listener, let way) where isPathOpen(way):
         missingServers[server.description] = nil
         return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)
-      case .refused(let way) where passes(way): failure = ServerFailure(reason: "connection refused", address: address)
-      case .outside: failure = ServerFailure(reason: "connection refused", address: address)
-      case .noRoute: failure = ServerFailure(reason: "no route to host", delay: .seconds(3), address: address)
+      case .refused(let way) where isPathOpen(way): failure = ServerConnectionError(reason: "connection refused", address: address)
+      case .outside: failure = ServerConnectionError(reason: "connection refused", address: address)
+      case .noRoute: failure = ServerConnectionError(reason: "no route to host", delay: .seconds(3), address: address)
       case .reached, .refused, .silence: break
       }
     }

@@ -9,7 +9,7 @@ struct ShareMount: Sendable {
   let host: HostID
   let volume: String
   let share: NetworkShare
-  var server: World.ServerPlace
+  var server: World.ServerLocation
   /// The path of the shared folder on the server.
   var path: String
   /// The folder's contents at the last sync between the node and the server.
@@ -21,8 +21,8 @@ struct ShareMount: Sendable {
 /// **Differs from Docker:** nothing hangs while the server is unreachable; the node buffers writes and sends them
 /// later.
 extension World {
-  mutating func mount(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerFailure) {
-    let server = try find(share.server, from: host)
+  mutating func mount(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerConnectionError) {
+    let server = try locateServer(share.server, from: host)
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
     let path = try folder(of: share, at: server)
     let files = files(at: server).subtree(at: path)
@@ -62,14 +62,14 @@ extension World {
   /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
   private mutating func reconnect(_ mount: inout ShareMount) -> Bool {
     if reachesServer(mount) { return true }
-    guard case .container = mount.server, let server = try? find(mount.share.server, from: mount.host),
+    guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
       let path = try? folder(of: mount.share, at: server)
     else { return false }
     (mount.server, mount.path) = (server, path)
     return true
   }
 
-  private mutating func folder(of share: NetworkShare, at server: ServerPlace) throws(ServerFailure) -> String {
+  private mutating func folder(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError) -> String {
     let asked = FileTree.normalized(share.path)
     var paths: [String]
     switch server {
@@ -78,7 +78,7 @@ extension World {
       let exports = self[host].engine.exportedFolders
       paths = exports.filter(\.isRoot).map { $0.path + asked }
       if exports.contains(where: { $0.path == "/" || (asked + "/").hasPrefix($0.path + "/") }) { paths.append(asked) }
-      if paths.isEmpty { throw ServerFailure(reason: "permission denied") }
+      if paths.isEmpty { throw ServerConnectionError(reason: "permission denied") }
     case .container(let host, let id):
       // File server images export the folders that are mounted into their containers.
       let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
@@ -86,12 +86,12 @@ extension World {
     }
     let files = files(at: server)
     guard let path = paths.map(FileTree.normalized).first(where: { $0 != "/" && files.isDirectory($0) }) else {
-      throw ServerFailure(reason: "no such file or directory")
+      throw ServerConnectionError(reason: "no such file or directory")
     }
     return path
   }
 
-  private mutating func files(at server: ServerPlace) -> FileTree {
+  private mutating func files(at server: ServerLocation) -> FileTree {
     let now = now
     switch server {
     case .outside: return outsideFiles
@@ -107,12 +107,12 @@ extension World {
     case .outside: outsideFiles.graft(tree, at: mount.path, at: now)
     case .node(let host):
       sites[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
-      passOnFileChanges(at: host)
+      propagateFileChanges(at: host)
     case .container(let host, let id):
       sites[host].node.changeFiles {
         try? $0.changeFiles(of: .id(id), at: now) { $0.graft(tree, at: mount.path, at: now) }
       }
-      passOnFileChanges(at: host)
+      propagateFileChanges(at: host)
     }
   }
 }

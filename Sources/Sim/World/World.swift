@@ -33,7 +33,7 @@ public struct World: Sendable {
   }
 
   /// An event that is queued for a frozen node.
-  enum Stashed: Sendable {
+  enum DeferredEvent: Sendable {
     case notice(NetworkNotice<NodeMessage>)
     case synced(records: UInt32, boot: UInt32)
     case input(Input)
@@ -41,7 +41,7 @@ public struct World: Sendable {
   }
 
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
-  struct Sites: Sendable {
+  struct NodeSlots: Sendable {
     private var places: [Aside<Site>] = []
     /// The nodes modified since `drainTouched`, in order of first modification. `isTouched` indexes the same set by
     /// host.
@@ -70,7 +70,7 @@ public struct World: Sendable {
       isTouched = Array(repeating: true, count: places.count)
     }
 
-    mutating func takeTouched() -> [HostID] {
+    mutating func drainTouched() -> [HostID] {
       defer { touched = [] }
       for host in touched { isTouched[host.index] = false }
       return touched
@@ -90,7 +90,7 @@ public struct World: Sendable {
     /// Whether the node is shutting down and refuses new requests.
     var isStopping: Bool = false
     /// The events that arrived while the node was frozen.
-    var stash: [Stashed] = []
+    var stash: [DeferredEvent] = []
     /// Whether the machine is on while its engine is down, or is to stay on after its engine stops.
     var runsWithoutEngine: Bool = false
     /// Whether the networks of the node's container changed while the node was off.
@@ -117,7 +117,7 @@ public struct World: Sendable {
   public let laptop: HostID
   var fleet: Fleet
   /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
-  public internal(set) var fleetMark = 0
+  public internal(set) var fleetRevision = 0
   /// Node container events from the laptop's engine that have not been handled yet.
   var machineNews: [MachineNews] = []
   var nodeCommands: Table<Int, NodeCommand> = [:]
@@ -127,7 +127,7 @@ public struct World: Sendable {
   public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
   /// The active faults.
-  public internal(set) var faults = FaultBook()
+  public internal(set) var faults = FaultTable()
   /// The number of messages that each active fault has affected. If the network keeps that count, this holds the
   /// negated count at the fault's start.
   var faultHits: Table<FaultID, Int> = [:]
@@ -138,7 +138,7 @@ public struct World: Sendable {
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
   var traffic: Traffic
-  var sites = Sites()
+  var sites = NodeSlots()
   /// The images that were pushed to external registries.
   var outside = RegistryShelf()
   /// The files written to external file servers, in one folder per server.
@@ -187,14 +187,14 @@ public struct World: Sendable {
     addresses.append(IPv4Address(node.ip) ?? .any)
     let machine = machine(of: node, as: host, kept: kept, dice: "node/\(host.number)")
     sites.append(Site(node: machine, service: EngineService()))
-    if !fleet.gone.contains(host) { plugIn(host) }
+    if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
 
   /// Attaches a machine to the network.
-  mutating func plugIn(_ host: HostID) {
+  mutating func attachToNetwork(_ host: HostID) {
     network.attach(host, ip: plan.nodes[host.index].ip)
     hosts.append(host)
-    fleetMark += 1
+    fleetRevision += 1
   }
 
   /// Creates the node that a plan describes, with an RNG derived from `label`.
@@ -261,12 +261,12 @@ public struct World: Sendable {
   /// Accepts an external input at the current virtual time.
   public mutating func accept(_ input: Input) {
     last = nil
-    traffic.sightings = []
+    traffic.observations = []
     hasher.mix(0xFFFF_0000)
     hasher.mix(UInt64(bitPattern: now.nanoseconds))
     input.mixPayload(into: &hasher)
     input.mixDetails(into: &inputHasher)
-    if !hasLaptop, input.host == laptop { raiseLaptop() }
+    if !hasLaptop, input.host == laptop { createLaptop() }
     perform(input)
     scheduleTraffic(cause: 0)
   }
@@ -277,7 +277,7 @@ public struct World: Sendable {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
       return sites[host].stash.append(.input(input))
     }
-    if take(input) { return }
+    if handleClientInput(input) { return }
     switch input {
     case .connect(let id, let origin, let target, let transport):
       open(.caller(id), from: origin, to: target, over: transport)
@@ -292,29 +292,29 @@ public struct World: Sendable {
         forcedClusters += 1
       }
       if host == laptop { showDataRoot(copiedBy: request) }
-      let request = lookingUpManagers(in: request, at: host)
-      touch(host, cause: 0) { site, now, out in
+      let request = resolvingManagerNames(in: request, at: host)
+      stepNode(host, cause: 0) { site, now, out in
         site.service.begin(id, request, on: &site.node, at: now, into: &out)
       }
     case .bytes(let id, let bytes):
       guard let host = hostsByRequest[id] else { return }
-      touch(host, cause: 0) { site, now, out in
+      stepNode(host, cause: 0) { site, now, out in
         site.service.received(bytes, for: id, on: &site.node, at: now, into: &out)
       }
     case .closeWriting(let id):
       guard let host = hostsByRequest[id] else { return }
-      touch(host, cause: 0) { site, now, out in
+      stepNode(host, cause: 0) { site, now, out in
         site.service.inputEnded(id, on: &site.node, at: now, into: &out)
       }
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
-      touch(host, cause: 0) { site, now, out in
+      stepNode(host, cause: 0) { site, now, out in
         site.service.hangUp(id, on: &site.node, at: now)
       }
     case .fault(let fault, let span, let selectors):
-      befall(FaultParser.Order(fault: fault, span: span, selectors: selectors))
-    case .daemon(let host, let event): befall(event, host)
-    case .real(let host, let report): take(report, at: host)
+      applyFault(FaultParser.TimedFault(fault: fault, span: span, selectors: selectors))
+    case .daemon(let host, let event): handleDaemonEvent(event, host)
+    case .real(let host, let report): handleRealReport(report, at: host)
     case .files(let host, let changes): apply(changes, to: host)
     }
   }
@@ -341,7 +341,7 @@ public struct World: Sendable {
   }
 
   /// Returns the nodes modified since the last call.
-  mutating func takeTouchedHosts() -> [HostID] { sites.takeTouched() }
+  mutating func drainTouchedHosts() -> [HostID] { sites.drainTouched() }
 
   /// Marks all nodes as modified for `drainTouchedHosts`.
   mutating func touchAllHosts() { sites.touchAll() }
@@ -349,7 +349,7 @@ public struct World: Sendable {
   private mutating func handle(_ entry: EventQueue<Event>.Entry) {
     handledEvents += 1
     last = entry.event
-    if !traffic.sightings.isEmpty { traffic.sightings.removeAll(keepingCapacity: true) }
+    if !traffic.observations.isEmpty { traffic.observations.removeAll(keepingCapacity: true) }
     hasher.mix(UInt64(bitPattern: entry.instant))
     switch entry.event {
     case .wake(let host):
@@ -359,16 +359,16 @@ public struct World: Sendable {
       hasher.mix(2 << 32)
       if let (host, notice) = network.handle(event, at: now) {
         hasher.mix(UInt64(host.number))
-        tell(host, notice, cause: entry.sequence)
+        deliverNetworkNotice(host, notice, cause: entry.sequence)
       } else {
         scheduleNetwork(cause: entry.sequence)
       }
     case .synced(let host, let records, let boot):
       hasher.mix(3 << 32 | UInt64(host.number))
-      synced(host, records: records, boot: boot, cause: entry.sequence)
+      completeDiskSync(host, records: records, boot: boot, cause: entry.sequence)
     case .faultEnds(let id):
       hasher.mix(4 << 32 | UInt64(id.number))
-      faultEnds(id)
+      expireFault(id)
     case .stopping(let host, let boot):
       hasher.mix(7 << 32 | UInt64(host.number))
       continueStop(of: host, boot: boot)
@@ -387,12 +387,12 @@ public struct World: Sendable {
 
   private mutating func handle(_ event: TrafficEvent, cause: UInt64) {
     switch event {
-    case .knock(let id): knock(id)
-    case .arrive(let id): arrive(id)
-    case .deliver(let index): arrived(traffic.deliveries.remove(index), cause: cause)
+    case .knock(let id): sendSYN(id)
+    case .arrive(let id): receiveSYN(id)
+    case .deliver(let index): completeDelivery(traffic.deliveries.remove(index), cause: cause)
     case .resend(let id, let fromCaller): resend(id, fromCaller: fromCaller)
     case .hostCommandDue(let id): wakeHostCommand(id)
-    case .asked(let id): asked(id)
+    case .asked(let id): deliverGuestInput(id)
     }
   }
 
@@ -402,12 +402,12 @@ public struct World: Sendable {
     traffic.schedule.removeAll(keepingCapacity: true)
   }
 
-  mutating func synced(_ host: HostID, records: UInt32, boot: UInt32, cause: UInt64) {
+  mutating func completeDiskSync(_ host: HostID, records: UInt32, boot: UInt32, cause: UInt64) {
     if sites[host].boot != boot { return }
     if sites[host].isFrozen {
       return sites[host].stash.append(.synced(records: records, boot: boot))
     }
-    touch(host, cause: cause) { site, now, _ in
+    stepNode(host, cause: cause) { site, now, _ in
       site.node.diskSynced(records: Int(records), at: now)
     }
   }
@@ -418,25 +418,25 @@ public struct World: Sendable {
     sites[host].armed = nil
     // A frozen node handles its due timers when it is thawed.
     if sites[host].isFrozen { return }
-    touch(host, cause: entry.sequence) { site, now, out in
+    stepNode(host, cause: entry.sequence) { site, now, out in
       site.node.wake(at: now)
       site.service.wake(on: &site.node, at: now, into: &out)
     }
   }
 
-  mutating func tell(_ host: HostID, _ notice: NetworkNotice<NodeMessage>, cause: UInt64) {
+  mutating func deliverNetworkNotice(_ host: HostID, _ notice: NetworkNotice<NodeMessage>, cause: UInt64) {
     if sites[host].isFrozen {
       sites[host].stash.append(.notice(notice))
       return scheduleNetwork(cause: cause)
     }
     let nodes = plan.nodes
-    touch(host, cause: cause) { site, now, _ in
+    stepNode(host, cause: cause) { site, now, _ in
       site.node.handle(notice, at: now) { nodes[$0.index].ip }
     }
   }
 
   /// Runs `body` on a node, then handles the consequences: waiting requests, wake-ups, disk syncs and packets.
-  mutating func touch(
+  mutating func stepNode(
     _ host: HostID, cause: UInt64,
     _ body: (inout Site, Instant, inout Outbox<EngineOutput>) -> Void
   ) {
@@ -445,39 +445,39 @@ public struct World: Sendable {
     touchedHost = host
     var out = Outbox<EngineOutput>()
     let now = now
-    connected(host) { site in
+    withUplink(host) { site in
       body(&site, now, &out)
       site.resume(at: now, into: &out)
     }
     // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
-    if self[host].engine.hasRegistryCalls { carryRegistryCalls(from: host, into: &out) }
-    if self[host].engine.hasEndpointEvents { takeEndpointNews(of: host) }
+    if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
+    if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
-    if self[host].engine.hasNetworkCalls { carryNetworkCalls(from: host) }
-    if self[host].engine.hasStartDependencies { settleServerNeeds(of: host) }
+    if self[host].engine.hasNetworkCalls { performNetworkCalls(from: host) }
+    if self[host].engine.hasStartDependencies { connectRequiredServers(of: host) }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
-    if self[host].engine.hasRealActions { takeRealOrders(of: host) }
-    if host == laptop, self[host].engine.hasMachineEvents { takeMachineNews() }
-    passOnFileChanges(at: host)
+    if self[host].engine.hasRealActions { collectRealActions(of: host) }
+    if host == laptop, self[host].engine.hasMachineEvents { queueMachineEvents() }
+    propagateFileChanges(at: host)
     publish(&out)
     scheduleNetwork(cause: cause)
     if let records = sites[host].node.takeSyncRequest() {
       let event = Event.synced(host, records: UInt32(records), boot: sites[host].boot)
       queue.schedule(event, at: now + sites[host].node.disk.syncTime, causedBy: cause)
     }
-    arm(host, cause: cause)
+    scheduleWake(host, cause: cause)
   }
 
   /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
-  mutating func connected<Result>(_ host: HostID, _ body: (inout Site) -> Result) -> Result {
+  mutating func withUplink<Result>(_ host: HostID, _ body: (inout Site) -> Result) -> Result {
     network.prepare(&sites[host].node.uplink)
     let result = body(&sites[host])
     network.performActions(&sites[host].node.uplink, of: host, at: now)
     return result
   }
 
-  private mutating func arm(_ host: HostID, cause: UInt64) {
+  private mutating func scheduleWake(_ host: HostID, cause: UInt64) {
     // Field by field: a copy of the whole node would cost more than all the rest of an event.
     guard
       let next = earliest(sites[host].node.findDeadline(), sites[host].service.nextDeadline)
@@ -498,13 +498,13 @@ public struct World: Sendable {
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }
-      give(output)
+      routeOutput(output)
     }
   }
 
   /// Routes an output to its requester: an external client or a program inside the lab.
-  private mutating func give(_ output: EngineOutput) {
-    if output.request.isWithin { answerWithin(output) } else { outputs.append(output) }
+  private mutating func routeOutput(_ output: EngineOutput) {
+    if output.request.isGuest { forwardToGuest(output) } else { outputs.append(output) }
   }
 
   /// Emits an output that does not belong to an Engine API request.
@@ -517,13 +517,13 @@ public struct World: Sendable {
   mutating func closeRequests(at host: HostID) {
     for (id, owner) in hostsByRequest where owner == host {
       hostsByRequest[id] = nil
-      give(.closed(id))
+      routeOutput(.closed(id))
     }
   }
 
   private mutating func refuseConnection(_ id: RequestID) {
     hostsByRequest[id] = nil
-    give(.closed(id))
+    routeOutput(.closed(id))
   }
 }
 

@@ -144,8 +144,8 @@ final class ScenarioRun {
     performedSteps.append(RunResult.PerformedStep(time: observation.elapsed, command: command))
   }
 
-  private func orders(_ words: [String]) throws(ExperimentError) -> [FaultParser.Order] {
-    do { return try FaultParser.orders(words, in: testbed.faultContext) } catch {
+  private func orders(_ words: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
+    do { return try FaultParser.parse(words, in: testbed.faultContext) } catch {
       throw .cannotTell("`\(words.joined(separator: " "))` hits nothing: \(error.reason)")
     }
   }
@@ -158,7 +158,7 @@ final class ScenarioRun {
     spare(from: orders.map(\.fault))
     for order in orders {
       let line =
-        FaultParser.words(for: order.fault, in: testbed.faultContext) + (order.span.map { " --for \($0)" } ?? "")
+        FaultParser.commandText(for: order.fault, in: testbed.faultContext) + (order.span.map { " --for \($0)" } ?? "")
       note("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
       do { try testbed.inject(order) } catch { throw .cannotTell("\(error)") }
       busyUntil = max(busyUntil, observation.elapsed + (order.span ?? .zero))
@@ -174,7 +174,7 @@ final class ScenarioRun {
   /// Moves the probes away from the nodes that active faults affect, and those that the `coming` faults will affect.
   private func spare(from coming: [Fault]) {
     victims = drained
-    for fault in testbed.faultContext.lastingFaults.map(\.fault) + coming {
+    for fault in testbed.faultContext.activeFaults.map(\.fault) + coming {
       switch fault {
       case .task, .fullDisk, .skew: break
       case .partition(let some, let others):

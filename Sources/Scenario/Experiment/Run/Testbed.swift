@@ -18,7 +18,7 @@ package protocol Testbed: ClusterBackend {
 
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
   func causes(of service: String) -> [String]
-  func inject(_ order: FaultParser.Order) throws(LabError)
+  func inject(_ order: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
   func census(of services: [String], from observer: HostID) -> Census
   /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.

@@ -179,7 +179,7 @@ package struct LabOpening {
       start, start, 0, true, false
     )
     let state = StateFile(folder.disksPath, bodies: blobs)
-    let whole = kept.whole
+    let whole = kept.fullEncoding
     try state.begin(serverState, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: serverState.epoch)
@@ -207,7 +207,7 @@ extension StateFile.Content {
   /// Decodes the world's persisted state from the records.
   package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> KeptWorld {
     var kept = KeptWorld(nodes: plan.nodes.count)
-    for change in changes where !change.isEmpty && (change.contains([]) || !kept.take(change)) {
+    for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
       throw .damaged(path, why: "a record makes no sense")
     }
     return kept

@@ -132,12 +132,12 @@ package class ServedWorld {
       return LabMachine(
         name: isLaptop ? LabSockets.laptopName(besides: planned) : isPlain ? node.name : "machine-\(number)",
         address: node.ip, isLaptop: isLaptop,
-        isThere: world.isThere(host))
+        isThere: world.isPresent(host))
     }
   }
 
   /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
-  package func machinesMark() -> Int { world.fleetMark }
+  package func machinesMark() -> Int { world.fleetRevision }
 
   /// Returns whether a node's engine is running. The laptop's own Docker always counts as running.
   package func isUp(_ node: Int) -> Bool {
@@ -159,19 +159,19 @@ package class ServedWorld {
   /// Predicts the result of a `chaos` command line, without applying it.
   package func check(fault arguments: [String]) -> FaultVerdict {
     do throws(FaultParser.ParseError) {
-      return .possible(FaultOutcome(of: try FaultParser.orders(arguments, in: world), in: world))
+      return .possible(FaultOutcome(of: try FaultParser.parse(arguments, in: world), in: world))
     } catch {
       return error.isUsage ? .misspoken(error.reason) : .impossible(error.reason)
     }
   }
 
   /// Returns the active faults as table rows, after a header row.
-  package func faults() -> [[String]] { [FaultParser.listingHead] + FaultParser.listing(of: world) }
+  package func faults() -> [[String]] { [FaultParser.listingHeader] + FaultParser.listing(of: world) }
 
   // MARK: Published ports
 
   /// Returns a value that changes whenever a node may have opened or closed a port for a container.
-  package func portsMark() -> UInt64 { world.portsMark }
+  package func portsMark() -> UInt64 { world.portsRevision }
 
   /// Starts a scan of the ports that lead to containers. The returned function lists one node's ports.
   package func surveyPorts() -> (_ node: Int) -> [LabPort] {
@@ -189,16 +189,16 @@ package class ServedWorld {
   }
 
   /// Returns whether data that an external client has sent is still crossing the simulated network.
-  package func hasDataInFlight(from id: RequestID) -> Bool { world.isOnItsWay(from: id) }
+  package func hasDataInFlight(from id: RequestID) -> Bool { world.hasUndeliveredData(from: id) }
 
   // MARK: Persistent state
 
   /// Encodes the persistent state that has changed since the last call of this method or of `wholeState`.
-  func stateChanges() -> [[UInt8]] { persisted.changes(in: &simulation.world) }
+  func stateChanges() -> [[UInt8]] { persisted.encodeChanges(in: &simulation.world) }
 
   /// Encodes all persistent state.
   func wholeState() -> [[UInt8]] {
-    let (state, bytes) = KeptWorld.whole(of: &simulation.world)
+    let (state, bytes) = KeptWorld.capture(of: &simulation.world)
     persisted = state
     return bytes
   }
@@ -222,7 +222,7 @@ package class ServedWorld {
     case .real(let node, let report): [.real(HostID(node), report)]
     case .files(let node, let changes): [.files(HostID(node), changes)]
     case .fault(let words):
-      ((try? FaultParser.orders(words, in: world)) ?? []).map {
+      ((try? FaultParser.parse(words, in: world)) ?? []).map {
         .fault($0.fault, for: $0.span, selectors: $0.selectors)
       }
     case .connect(let id, let port):

@@ -59,7 +59,7 @@ struct MachineRows {
           default: [active.fault.hosts]
           }
         let row: JSON = [
-          "words": .of(FaultParser.words(for: active.fault, in: world)),
+          "words": .of(FaultParser.commandText(for: active.fault, in: world)),
           "sides": .array(sides.map { .of($0.map(world.name)) }),
         ]
         return (active.id.description, row)

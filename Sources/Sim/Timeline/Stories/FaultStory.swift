@@ -60,14 +60,14 @@ struct FaultEventBuilder {
     let nodes = names(fault.hosts).englishList
     return switch fault {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
-      world.isThere(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
+      world.isPresent(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
     case .freeze: "\(nodes) is frozen no longer."
     case .cut: "The cable of \(nodes) is plugged in again."
     case .partition: "The partition is healed."
     case .firewall: "The firewall of \(nodes) is switched off."
     case .task(_, let host, let container, let name) where !world[host].engine.isAlive(container):
       "The broken container of \(name) has ended."
-    default: "Healed: \(FaultParser.words(for: fault, in: world))."
+    default: "Healed: \(FaultParser.commandText(for: fault, in: world))."
     }
   }
 }

@@ -28,7 +28,7 @@ struct FirewallRule: Equatable {
   var isService: Bool { target.first?.isLetter == true && target != "any" }
 
   /// The packet filter rules that this rule expands to; nil if its target or source is invalid.
-  var parts: [Firewall.Rule]? {
+  var filterRules: [Firewall.Rule]? {
     let subnet = IPv4Subnet.parse(source.contains("/") ? source : source + "/32")?.1
     if subnet == nil, source != "any" { return nil }
     var parts: [Firewall.Rule] = []

@@ -75,7 +75,7 @@ extension World {
       words[1] == "source"
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
     let isRightKind = words[1] == "source" || (words[1] == "port" ? value.contains("/") : rule.isService)
-    if rule.parts == nil || !isRightKind || value.contains(" ") {
+    if rule.filterRules == nil || !isRightKind || value.contains(" ") {
       throw command.failure(
         "Error: INVALID_\(words[1] == "source" ? "ADDR" : words[1].uppercased()): \(value)", code: 102)
     }

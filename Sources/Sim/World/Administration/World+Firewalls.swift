@@ -23,9 +23,9 @@ extension World {
     let lasting = faults.active.first { $0.fault == .firewall(host, tool) }
     if isOn, lasting == nil {
       save(rules(at: tool.permanentPath, on: host), at: tool.activePath, on: host)
-      befall(.firewall(host, tool))
+      applyFault(.firewall(host, tool))
     }
-    if !isOn, let lasting { befall(.mend(lasting.id)) }
+    if !isOn, let lasting { applyFault(.mend(lasting.id)) }
   }
 
   mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
@@ -37,37 +37,37 @@ extension World {
   /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
   mutating func activate(_ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, opening new: [FirewallRule]) {
     save(rules, at: tool.activePath, on: host)
-    changeFleet { $0.layFirewalls(of: host) }
-    let opened = new.filter { $0.action == "allow" }.flatMap { $0.parts ?? [] }
+    changeFleet { $0.installFirewalls(of: host) }
+    let opened = new.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
       guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }
       let closed = [Transport.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
       let left = closed.filter { transport in !opened.contains { $0.covers(port, datagrams: transport == .udp) } }
       if left == closed { continue }
-      befall(.mend(active.id))
-      for transport in left { befall(.blockPort(host, port, over: transport)) }
+      applyFault(.mend(active.id))
+      for transport in left { applyFault(.blockPort(host, port, over: transport)) }
     }
   }
 
-  mutating func layFirewalls(of host: HostID) {
+  mutating func installFirewalls(of host: HostID) {
     let firewalls = FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
       let rules = rules(at: tool.activePath, on: host)
       let fallback = rules.last { $0.target == "default" }?.effect ?? (tool == .ufw ? .drop : .prohibit)
-      return Firewall(rules.flatMap { $0.parts ?? [] }, otherwise: fallback)
+      return Firewall(rules.flatMap { $0.filterRules ?? [] }, otherwise: fallback)
     }
     network.setFirewalls(firewalls, of: host, at: now)
   }
 
-  func startsFirewalld(_ host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
+  func isFirewalldEnabled(_ host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
 
-  mutating func setStartsFirewalld(_ starts: Bool, on host: HostID) {
+  mutating func setFirewalldEnabled(_ starts: Bool, on host: HostID) {
     write(starts ? "" : nil, to: Self.firewalldLink, on: host)
   }
 
   /// Drops firewalld's runtime rules at boot, and starts firewalld if it is enabled.
   mutating func bootFirewalld(of host: HostID) {
     setFirewall(.firewalld, isOn: false, on: host)
-    if startsFirewalld(host) { setFirewall(.firewalld, isOn: true, on: host) }
+    if isFirewalldEnabled(host) { setFirewall(.firewalld, isOn: true, on: host) }
   }
 
   /// Writes a file on the node, or removes the file if `text` is nil.

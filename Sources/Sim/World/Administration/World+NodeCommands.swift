@@ -33,14 +33,14 @@ extension World {
   mutating func continueNodeCommand(_ id: Int) {
     guard var command = nodeCommands.removeValue(id), self[laptop].engine.awaitsNodeCommand(id) else { return }
     let reply: NodeCommandReply
-    do { reply = try carryOut(&command) } catch { reply = error }
+    do { reply = try execute(&command) } catch { reply = error }
     changeEngine(of: laptop) { $0.answerNodeCommand(id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
     nodeCommands[id] = command
     queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
   }
 
-  private mutating func carryOut(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
+  private mutating func execute(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     switch command.name {
     case "systemctl", "service": return try systemctl(&command)
     case "journalctl": return try journalctl(&command)
@@ -49,7 +49,7 @@ extension World {
     case "netstat", "ss":
       return NodeCommandReply(output: OpenSocket.listing(sockets(of: command.host), [command.name] + command.arguments))
     case "exportfs": return try exportfs(command)
-    case "ip", "ifconfig": befall(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
+    case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try shutDown(by: command)
     }
     return NodeCommandReply()
@@ -65,7 +65,7 @@ extension World {
   }
 
   mutating func switchOff(_ host: HostID, rebooting: Bool) {
-    befall(FaultParser.Order(fault: .stop(host), span: rebooting ? Self.rebootTime : nil))
+    applyFault(FaultParser.TimedFault(fault: .stop(host), span: rebooting ? Self.rebootTime : nil))
   }
 
   private func exportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {

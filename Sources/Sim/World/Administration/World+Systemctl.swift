@@ -59,11 +59,11 @@ extension World {
       return NodeCommandReply(
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
     case ("status", .docker): return dockerStatus(on: host)
-    case ("is-enabled", .firewall(.firewalld)) where !startsFirewalld(host):
+    case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(host):
       return NodeCommandReply(output: "disabled\n", code: 1)
     case ("is-enabled", _): return NodeCommandReply(output: "enabled\n")
     case ("enable", .firewall(.firewalld)), ("disable", .firewall(.firewalld)):
-      setStartsFirewalld(verb == "enable", on: host)
+      setFirewalldEnabled(verb == "enable", on: host)
       if isNow { setFirewall(.firewalld, isOn: verb == "enable", on: host) }
     case ("start", .firewall(.firewalld)), ("restart", .firewall(.firewalld)):
       if verb == "restart" { setFirewall(.firewalld, isOn: false, on: host) }
@@ -73,8 +73,8 @@ extension World {
     case ("reload", .docker):
       if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
-    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try switchEngine(verb, &command)
-    case ("enable", .docker) where isNow: return try switchEngine("start", &command)
+    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try controlEngine(verb, &command)
+    case ("enable", .docker) where isNow: return try controlEngine("start", &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
       throw command.notModelled("`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
@@ -83,7 +83,7 @@ extension World {
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func switchEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandReply)
+  private mutating func controlEngine(_ verb: String, _ command: inout NodeCommand) throws(NodeCommandReply)
     -> NodeCommandReply
   {
     let host = command.host
@@ -103,7 +103,7 @@ extension World {
 
   mutating func reloadDaemon(of host: HostID) {
     let flags = plan.nodes[host.index].daemon
-    touch(host, cause: 0) { site, now, _ in site.node.reload(with: flags, at: now) }
+    stepNode(host, cause: 0) { site, now, _ in site.node.reload(with: flags, at: now) }
   }
 
   private func state(of unit: Unit, on host: HostID) -> String {

@@ -91,7 +91,7 @@ extension World {
     if !transport.isEmpty {
       rule.target = transport == "esp" ? transport : (rule.target == "any" ? "1:65535" : rule.target) + "/" + transport
     }
-    if rule.parts == nil || rule.target.isEmpty || rule.target.contains(" ") {
+    if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
       throw command.failure("ERROR: Bad port or address")
     }
     return rule

@@ -29,7 +29,7 @@ public struct ActiveFault: Sendable, Equatable {
 }
 
 /// The active faults. They stack: what two faults break stays broken until both are healed.
-public struct FaultBook: Sendable, Equatable {
+public struct FaultTable: Sendable, Equatable {
   /// The faults, oldest first.
   public private(set) var active: [ActiveFault] = []
   private var last: UInt32 = 0
@@ -57,7 +57,7 @@ public struct FaultBook: Sendable, Equatable {
   public func keepsDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }
 
-extension FaultBook: Archivable {
+extension FaultTable: Archivable {
   /// Encodes or decodes the last assigned ID and the active faults.
   public mutating func archive(_ a: inout Archive) {
     a.field(&last)

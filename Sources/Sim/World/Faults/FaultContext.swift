@@ -11,7 +11,7 @@ import SwarmStore
 public protocol FaultContext {
   var machines: [HostID] { get }
   /// The active faults, oldest first.
-  var lastingFaults: [ActiveFault] { get }
+  var activeFaults: [ActiveFault] { get }
   /// The RNG for random selectors such as `one(…)`.
   var targetDice: Dice { get }
 
@@ -45,7 +45,7 @@ public struct TaskTarget: Sendable {
 }
 
 extension World: FaultContext {
-  public var lastingFaults: [ActiveFault] { faults.active }
+  public var activeFaults: [ActiveFault] { faults.active }
 
   /// Derived from the seed, the event count and the time, so that a replay selects the same targets.
   public var targetDice: Dice { Dice(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }

@@ -11,12 +11,12 @@ public enum FaultOutcome: Sendable, Equatable {
   case moot(String)
 
   /// Predicts the outcome of faults before they are applied.
-  public init(of orders: [FaultParser.Order], in cluster: any FaultContext) {
-    let (faults, lasting) = (orders.map(\.fault), cluster.lastingFaults)
+  public init(of orders: [FaultParser.TimedFault], in cluster: any FaultContext) {
+    let (faults, lasting) = (orders.map(\.fault), cluster.activeFaults)
     if faults.contains(where: { Self.changes(cluster, $0) }) {
       self = .effective
     } else if let obstacle = lasting.first(where: { active in faults.contains { Self.defeats(active.fault, $0) } }) {
-      let words = FaultParser.words(for: obstacle.fault, in: cluster)
+      let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .moot("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
     } else if case .restart? = faults.first {
       self = .needless("nothing there is down. To reboot a node: `chaos stop NODE --for 5s`")
@@ -36,12 +36,12 @@ public enum FaultOutcome: Sendable, Equatable {
   public var isMoot: Bool { if case .moot = self { true } else { false } }
 
   private static func changes(_ cluster: any FaultContext, _ fault: Fault) -> Bool {
-    let isNew = !cluster.lastingFaults.contains { $0.fault == fault }
+    let isNew = !cluster.activeFaults.contains { $0.fault == fault }
     return switch fault {
     case .wipe: true
     case .kill(let host), .powerCut(let host), .stop(let host), .freeze(let host): isNew && cluster.isUp(host)
     case .restart(let host) where !cluster.isUp(host): true
-    default: fault.isRemedy ? cluster.lastingFaults.contains(where: fault.ends) : isNew
+    default: fault.isRemedy ? cluster.activeFaults.contains(where: fault.ends) : isNew
     }
   }
 

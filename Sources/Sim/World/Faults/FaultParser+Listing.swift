@@ -9,18 +9,18 @@ extension FaultParser {
   public static func listing(of world: World) -> [[String]] {
     world.faults.active.map { active in
       [
-        active.id.description, words(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
+        active.id.description, commandText(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
         active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.effect(of: active).text,
       ]
     }
   }
 
   /// The header row of the table of active faults.
-  public static let listingHead = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
+  public static let listingHeader = ["ID", "FAULT", "FOR", "LEFT", "EFFECT"]
 
   /// Formats table rows as aligned columns. `rows` must include the header row.
   public static func text(ofListing rows: [[String]]) -> String {
-    let widths = listingHead.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
+    let widths = listingHeader.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     return rows.map { row in
       let cells = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
       return cells.joined(separator: "   ").trimmed() + "\n"
@@ -28,7 +28,7 @@ extension FaultParser {
   }
 
   /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
-  public static func words(for fault: Fault, in world: any FaultContext) -> String {
+  public static func commandText(for fault: Fault, in world: any FaultContext) -> String {
     func names(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
     let arguments: String
     switch fault {

@@ -20,7 +20,7 @@ public enum FaultParser {
   public static let verbs: [FaultVerb] = FaultVerb.allCases
 
   /// A fault or remedy to apply, with its optional duration.
-  public struct Order: Sendable, Equatable {
+  public struct TimedFault: Sendable, Equatable {
     public var fault: Fault
     /// The time after which the fault is healed automatically; nil for never.
     public var span: Duration?
@@ -29,8 +29,8 @@ public enum FaultParser {
   }
 
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
-  public static func orders(_ words: [String], in world: any FaultContext) throws(ParseError) -> [Order] {
-    var (words, span) = try takeSpan(from: words)
+  public static func parse(_ words: [String], in world: any FaultContext) throws(ParseError) -> [TimedFault] {
+    var (words, span) = try extractDuration(from: words)
     guard let word = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     words.removeFirst()
     guard let verb = FaultVerb(word: word) else {
@@ -42,7 +42,7 @@ public enum FaultParser {
     var targets = FaultTargets(world, forRemedy: verb.isRemedy)
     return try faults(verb, typedAs: word, words, &targets, in: world).map { fault in
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
-      return Order(fault: fault, span: span, selectors: selectors)
+      return TimedFault(fault: fault, span: span, selectors: selectors)
     }
   }
 
@@ -101,7 +101,7 @@ public enum FaultParser {
     case .unhealthy: return try taskFaults(.unhealthy, verb, words, &targets)
     case .registryDown: return [.registry(try registryAddress(verb, words), .down)]
     case .registryLimit: return [.registry(try registryAddress(verb, words), .rateLimited)]
-    case .heal: return try healing(words, world, &targets)
+    case .heal: return try parseHeal(words, world, &targets)
     }
   }
 
@@ -152,18 +152,18 @@ public enum FaultParser {
   }
 
   /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
-  private static func healing(
+  private static func parseHeal(
     _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
   ) throws(ParseError) -> [Fault] {
-    if words == ["all"] { return world.lastingFaults.map { .mend($0.id) } }
+    if words == ["all"] { return world.activeFaults.map { .mend($0.id) } }
     var ids: [FaultID] = []
     for word in words where word.hasPrefix("f") {
-      guard let fault = world.lastingFaults.first(where: { $0.id.description == word }) else { continue }
+      guard let fault = world.activeFaults.first(where: { $0.id.description == word }) else { continue }
       ids.append(fault.id)
     }
     var others = words.filter { word in !ids.contains { $0.description == word } }
     for word in others where world.host(named: word) == nil {
-      let named = world.lastingFaults.filter { active in
+      let named = world.activeFaults.filter { active in
         switch active.fault {
         case .task(_, _, _, let name): name == word || name.hasPrefix(word + ".")
         case .registry(let name, _): name == word
@@ -180,7 +180,7 @@ public enum FaultParser {
     }
     if !others.isEmpty || words.isEmpty {
       let hosts = try each(others, FaultVerb.heal.word, &targets)
-      for fault in world.lastingFaults where fault.fault.hosts.contains(where: hosts.contains) {
+      for fault in world.activeFaults where fault.fault.hosts.contains(where: hosts.contains) {
         ids.append(fault.id)
       }
     }
@@ -196,7 +196,7 @@ public enum FaultParser {
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
-  private static func takeSpan(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {
+  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {
     // A quoted `partition 'a | b'` arrives as a single argument.
     var rest = words.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]

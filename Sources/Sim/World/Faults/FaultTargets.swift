@@ -31,7 +31,7 @@ struct FaultTargets {
   mutating func hosts(_ word: String) throws(FaultParser.ParseError) -> [HostID] {
     // `heal leader` after `cut leader` targets the node that was cut, even if another node leads now.
     let earlier =
-      areForRemedy ? cluster.lastingFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
+      areForRemedy ? cluster.activeFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
     let others = earlier.isEmpty ? try select(word) : word.contains("(") ? [] : (try? select(word)) ?? []
     let found = Table((earlier + others).map { ($0, true) }).keys
     for host in found { selectors[host, default: []].append(word) }
@@ -45,7 +45,7 @@ struct FaultTargets {
     if word.hasPrefix("random("), word.hasSuffix(")"), let comma = word.firstIndex(of: ",") {
       (name, amount) = (String(word[comma...].dropFirst().dropLast()).trimmed(), String(word[..<comma].dropFirst(7)))
     }
-    var found = try running(name)
+    var found = try runningTasks(name)
     if found.isEmpty { throw FaultParser.ParseError(reason: "no task of \(name) runs now: see `docker service ps`") }
     dice.shuffle(&found)
     return found.prefix(try count(amount, of: found.count)).sorted { $0.name < $1.name }
@@ -55,13 +55,13 @@ struct FaultTargets {
     if word.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
       throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
-    let found = try meant(by: word)
+    let found = try matchingHosts(by: word)
     if found.isEmpty && word.contains("*") { throw FaultParser.ParseError(reason: "no node's name matches \(word)") }
     if found.isEmpty { throw FaultParser.ParseError(reason: "no node is \(word) now") }
     return found
   }
 
-  private mutating func meant(by word: String) throws(FaultParser.ParseError) -> [HostID] {
+  private mutating func matchingHosts(by word: String) throws(FaultParser.ParseError) -> [HostID] {
     let all = cluster.machines
     let candidates = all.filter { areForRemedy || cluster.isUp($0) }
     if word.hasPrefix("label:") {
@@ -78,13 +78,13 @@ struct FaultTargets {
     }
     if word.utf8.last == UInt8(ascii: ")"), let open = word.firstIndex(of: "(") {
       let inner = String(word[word.index(after: open)...].dropLast())
-      return try composed(String(word[..<open]), inner)
+      return try evaluateFunction(String(word[..<open]), inner)
     }
     if word.utf8.contains(UInt8(ascii: "*")) {
       return all.filter { FaultParser.matches(word, cluster.hostname(of: $0)) }
     }
     if let host = cluster.host(named: word) { return [host] }
-    if (try? running(word))?.isEmpty == false {
+    if (try? runningTasks(word))?.isEmpty == false {
       throw FaultParser.ParseError(
         reason: "\(word) is no node: write node-of(\(word)), or `kill-task \(word)` for the task")
     }
@@ -94,24 +94,24 @@ struct FaultTargets {
         + "managers, workers, all, label:zone=a, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
   }
 
-  private mutating func composed(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID] {
+  private mutating func evaluateFunction(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID] {
     switch function {
-    case "one": return draw(1, of: try select(inner))
+    case "one": return pickRandom(1, of: try select(inner))
     case "majority":
       let set = try select(inner)
-      return draw(set.count / 2 + 1, of: set)
+      return pickRandom(set.count / 2 + 1, of: set)
     case "minority":
       let set = try select(inner)
-      return draw((set.count - 1) / 2, of: set)
+      return pickRandom((set.count - 1) / 2, of: set)
     case "random":
       guard let comma = inner.firstIndex(of: ",") else {
         throw FaultParser.ParseError(
           reason: "random takes a count or a share and nodes: random(2,workers), random(30%,all)")
       }
       let set = try select(String(inner[inner.index(after: comma)...]).trimmed())
-      return draw(try count(String(inner[..<comma]).trimmed(), of: set.count), of: set)
+      return pickRandom(try count(String(inner[..<comma]).trimmed(), of: set.count), of: set)
     case "node-of":
-      let hosts = try running(inner).map(\.task.host)
+      let hosts = try runningTasks(inner).map(\.task.host)
       return cluster.machines.filter(hosts.contains)
     default:
       throw FaultParser.ParseError(reason: "\(function)(…) means no nodes: one, random, majority, minority, node-of")
@@ -127,14 +127,14 @@ struct FaultTargets {
     throw FaultParser.ParseError(reason: "\(text) is no count and no share: write 2 or 30%")
   }
 
-  private mutating func draw(_ count: Int, of set: [HostID]) -> [HostID] {
+  private mutating func pickRandom(_ count: Int, of set: [HostID]) -> [HostID] {
     var mixed = set
     dice.shuffle(&mixed)
     return mixed.prefix(count).sorted()
   }
 
   /// Returns the running tasks of a service (`web`) or of one of its slots (`web.1`).
-  private func running(_ text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
+  private func runningTasks(_ text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
     var (name, tasks) = (text, try cluster.runningTasks(ofService: text))
     if tasks == nil, let dot = text.lastIndex(of: ".") {
       name = String(text[..<dot])

@@ -36,53 +36,53 @@ extension World {
     }
   }
 
-  mutating func befall(_ fault: Fault) { befall(FaultParser.Order(fault: fault)) }
+  mutating func applyFault(_ fault: Fault) { applyFault(FaultParser.TimedFault(fault: fault)) }
 
-  mutating func befall(_ order: FaultParser.Order) {
-    noteClusters()
-    apply(order)
-    gossipChanged()
+  mutating func applyFault(_ order: FaultParser.TimedFault) {
+    recordClusterMembership()
+    dispatchFault(order)
+    updateGossipLinks()
     scheduleNetwork(cause: 0)
   }
 
-  private mutating func apply(_ order: FaultParser.Order) {
-    if order.fault.isRemedy { mend(order.fault.ends) }
+  private mutating func dispatchFault(_ order: FaultParser.TimedFault) {
+    if order.fault.isRemedy { healFaults(order.fault.ends) }
     switch order.fault {
-    case .kill(let host): if crash(host, losingPower: false) { begin(order) }
-    case .powerCut(let host): if crash(host, losingPower: true) { begin(order) }
+    case .kill(let host): if crash(host, losingPower: false) { activateFault(order) }
+    case .powerCut(let host): if crash(host, losingPower: true) { activateFault(order) }
     case .stop(let host):
       if !isOn(host) || sites[host].isStopping { return }
-      begin(order)
+      activateFault(order)
       sites[host].runsWithoutEngine = false
       beginStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
       let isNew = crash(host, losingPower: false)
-      touch(host, cause: 0) { site, _, _ in site.node.wipe() }
-      if isNew { begin(order) }
-      mend { if case .firewall(host, _) = $0.fault { true } else { false } }
+      stepNode(host, cause: 0) { site, _, _ in site.node.wipe() }
+      if isNew { activateFault(order) }
+      healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
     case .freeze(let host):
       if !sites[host].node.isUp || sites[host].isFrozen { return }
-      halt(host)
-      begin(order)
-      tellLaptop(of: host, isFrozen: true)
+      freeze(host)
+      activateFault(order)
+      updateLaptopContainer(of: host, isFrozen: true)
     case .thaw(let host):
       thaw(host)
-      tellLaptop(of: host, isFrozen: false)
+      updateLaptopContainer(of: host, isFrozen: false)
     case .task(let fault, let host, let container, _):
       if !self[host].engine.isAlive(container) || faults.contains(order.fault) { return }
-      if fault.isPersistent { begin(order) }
+      if fault.isPersistent { activateFault(order) }
       changeEngine(of: host) { $0.inject(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:
-      if !faults.contains(order.fault) { begin(order) }
+      if !faults.contains(order.fault) { activateFault(order) }
     case .heal, .unblock, .unblockPort, .mend: break
     }
   }
 
   /// Heals a fault whose duration has expired. Does nothing if it was healed earlier.
-  mutating func faultEnds(_ id: FaultID) { befall(.mend(id)) }
+  mutating func expireFault(_ id: FaultID) { applyFault(.mend(id)) }
 
   /// Removes the task faults on this node whose containers have exited.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
@@ -92,15 +92,15 @@ extension World {
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
 
-  mutating func begin(_ order: FaultParser.Order) {
+  mutating func activateFault(_ order: FaultParser.TimedFault) {
     let until = order.span.map { now + $0 }
     let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
     faultHits[id] = -networkHits(of: order.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
-    update(for: order.fault)
+    updateFaultEffects(for: order.fault)
   }
 
-  mutating func mend(_ isMeant: (ActiveFault) -> Bool) {
+  mutating func healFaults(_ isMeant: (ActiveFault) -> Bool) {
     for ended in faults.remove(where: isMeant) {
       if effect(of: ended).isAny { effectiveFaults += 1 }
       faultHits[ended.id] = nil
@@ -108,30 +108,30 @@ extension World {
       case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): boot(host)
       case .freeze(let host):
         thaw(host)
-        tellLaptop(of: host, isFrozen: false)
+        updateLaptopContainer(of: host, isFrozen: false)
       case .task(let fault, let host, let container, _):
         changeEngine(of: host) { $0.heal(fault, of: container, at: $1, into: &$2) }
-      default: update(for: ended.fault)
+      default: updateFaultEffects(for: ended.fault)
       }
     }
   }
 
   mutating func changeEngine(of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineNotice>) -> Void) {
-    touch(host, cause: 0) { site, now, _ in site.node.changeEngine(at: now) { change(&$0, now, &$1) } }
+    stepNode(host, cause: 0) { site, now, _ in site.node.changeEngine(at: now) { change(&$0, now, &$1) } }
   }
 
   /// Recomputes the network or machine state that this fault affects, from all active faults combined.
-  mutating func update(for fault: Fault) {
+  mutating func updateFaultEffects(for fault: Fault) {
     switch fault {
     case .cut(let host):
       if faults.contains(fault) { network.cut(host) } else { network.heal(host, at: now) }
-    case .block(let a, let b): layCable(a, b)
+    case .block(let a, let b): updateLinkBlock(a, b)
     case .blockOneWay(let a, let b): network.blockOneWay(from: a, to: b, faults.contains(fault), at: now)
-    case .partition(let some, let others): for a in some { for b in others where a != b { layCable(a, b) } }
-    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): layPort(port, of: host)
-    case .slow(let host, _), .lossy(let host, _): layBadCable(of: host)
+    case .partition(let some, let others): for a in some { for b in others where a != b { updateLinkBlock(a, b) } }
+    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port, of: host)
+    case .slow(let host, _), .lossy(let host, _): updateLinkQuality(of: host)
     case .fullDisk(let host), .skew(let host, _): updateCondition(of: host)
-    case .firewall(let host, _): layFirewalls(of: host)
+    case .firewall(let host, _): installFirewalls(of: host)
     default: break
     }
   }
@@ -145,7 +145,7 @@ extension World {
     sites[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
   }
 
-  private mutating func layPort(_ port: UInt16, of host: HostID) {
+  private mutating func updatePortBlock(_ port: UInt16, of host: HostID) {
     let closing = faults.active.map(\.fault).filter { $0.closes(port, of: host, over: .tcp) }
     if closing.isEmpty {
       network.unblockPort(port, of: host, at: now)
@@ -157,7 +157,7 @@ extension World {
   }
 
   /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
-  private mutating func layBadCable(of host: HostID) {
+  private mutating func updateLinkQuality(of host: HostID) {
     var (slowness, loss) = (Duration.zero, 0)
     for active in faults.active {
       switch active.fault {
@@ -169,7 +169,7 @@ extension World {
     network.degradeLink(of: host, by: slowness, lossPercent: loss)
   }
 
-  private mutating func layCable(_ a: HostID, _ b: HostID) {
+  private mutating func updateLinkBlock(_ a: HostID, _ b: HostID) {
     let isBroken = faults.active.contains { $0.fault.separates(a, b) }
     if isBroken == network.isBlocked(a, b) { return }
     if isBroken { network.block(a, b) } else { network.unblock(a, b, at: now) }

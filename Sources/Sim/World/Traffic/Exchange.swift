@@ -30,30 +30,30 @@ public struct Exchange: Sendable {
 
 extension World {
   /// Records an exchange if this event, delivered to the caller, decides the outcome of its request.
-  mutating func sight(_ event: NetEvent, on id: FlowID, _ flow: Flow) {
+  mutating func observeCallerEvent(_ event: NetEvent, on id: FlowID, _ flow: Flow) {
     switch event {
     case .received(_, let bytes):
       let isError = bytes.starts(with: "HTTP/1.".utf8) && bytes.dropFirst(9).first == UInt8(ascii: "5")
-      settle(id, flow, as: isError ? .error : .answered)
-    case .failed(_, let failure): settle(id, flow, as: failure == .refused ? .refused : .unanswered)
-    case .reset, .finished: settle(id, flow, as: .reset)
+      recordExchange(id, flow, as: isError ? .error : .answered)
+    case .failed(_, let failure): recordExchange(id, flow, as: failure == .refused ? .refused : .unanswered)
+    case .reset, .finished: recordExchange(id, flow, as: .reset)
     default: break
     }
   }
 
   /// Records the outcome of the caller's pending request, if it has one.
-  mutating func settle(_ id: FlowID, _ flow: Flow, as outcome: Exchange.Outcome) {
+  mutating func recordExchange(_ id: FlowID, _ flow: Flow, as outcome: Exchange.Outcome) {
     guard flow.awaitsAnswer || !flow.isOpen else { return }
     traffic.flows.update(id) { $0.awaitsAnswer = false }
     let listener = flow.listener.flatMap { listener in listener.container.map { (listener.host, $0) } }
     let answerer = flow.isOpen ? listener : flow.missed ?? listener
-    traffic.sightings.append(
-      .exchanged(Exchange(origin: standing(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
+    traffic.observations.append(
+      .exchanged(Exchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
   }
 
   /// Records which container the load balancer chose for a connection attempt that failed.
-  mutating func noteMiss(of id: FlowID) {
-    guard case .dealt(_, let container, let host)? = traffic.sightings.last else { return }
+  mutating func recordFailedAttempt(of id: FlowID) {
+    guard case .dealt(_, let container, let host)? = traffic.observations.last else { return }
     traffic.flows.update(id) { $0.missed = (host, container) }
   }
 }

@@ -26,7 +26,7 @@ public struct LoadPlan: Sendable, Equatable {
   public var thresholds: Thresholds = Thresholds()
 
   /// Invalid `load` arguments.
-  public struct Trouble: Error, Sendable, Equatable {
+  public struct ArgumentError: Error, Sendable, Equatable {
     /// The error message, with a hint at the correct usage.
     public var reason: String
 
@@ -37,17 +37,17 @@ public struct LoadPlan: Sendable, Equatable {
   public static let usage: String =
     "load http://NODE:PORT/ [--rate N] [--for SPAN] [--timeout SPAN] [--host NAME] [--max-outage SPAN] [--max-lost N] [--json]"
   /// The maximum number of requests in one run, because the latency of each is stored.
-  public static let mostRequests: Int64 = 1_000_000
+  public static let maxRequests: Int64 = 1_000_000
 
   /// Parses the arguments of `load`.
-  public init(_ words: [String]) throws(Trouble) {
+  public init(_ words: [String]) throws(ArgumentError) {
     var urls: [String] = []
     var rest = words[...]
     while let word = rest.popFirst() {
       let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
-      func value() throws(Trouble) -> String {
+      func value() throws(ArgumentError) -> String {
         guard let value = parts.count > 1 ? parts[1] : rest.popFirst() else {
-          throw Trouble(reason: "\(word) needs a value: \(LoadPlan.usage)")
+          throw ArgumentError(reason: "\(word) needs a value: \(LoadPlan.usage)")
         }
         return value
       }
@@ -55,7 +55,7 @@ public struct LoadPlan: Sendable, Equatable {
       case "--rate":
         let text = try value()
         guard let rate = Int64(text), rate > 0 else {
-          throw Trouble(reason: "--rate takes a number per second, not '\(text)'")
+          throw ArgumentError(reason: "--rate takes a number per second, not '\(text)'")
         }
         self.rate = rate
       case "--for": span = try LoadPlan.span(value(), "--for")
@@ -66,14 +66,14 @@ public struct LoadPlan: Sendable, Equatable {
       case "--needs-success": needsSuccess = true
       case "--max-outage": try thresholds.setMaxOutage(value())
       case "--max-lost": try thresholds.setMaxLost(value())
-      case let flag where flag.hasPrefix("-"): throw Trouble(reason: "load has no \(flag): \(LoadPlan.usage)")
+      case let flag where flag.hasPrefix("-"): throw ArgumentError(reason: "load has no \(flag): \(LoadPlan.usage)")
       default: urls.append(word)
       }
     }
-    guard urls.count == 1, let url = urls.first else { throw Trouble(reason: "load takes one URL: \(LoadPlan.usage)") }
-    try read(url)
-    if requests > LoadPlan.mostRequests {
-      throw Trouble(reason: "that would be \(requests) requests; at most \(LoadPlan.mostRequests) go at a time")
+    guard urls.count == 1, let url = urls.first else { throw ArgumentError(reason: "load takes one URL: \(LoadPlan.usage)") }
+    try parseURL(url)
+    if requests > LoadPlan.maxRequests {
+      throw ArgumentError(reason: "that would be \(requests) requests; at most \(LoadPlan.maxRequests) go at a time")
     }
   }
 
@@ -83,22 +83,22 @@ public struct LoadPlan: Sendable, Equatable {
   /// The total number of requests to send.
   var requests: Int64 { max(1, span.milliseconds.saturatingMultiply(rate) / 1_000) }
 
-  private static func span(_ text: String, _ flag: String) throws(Trouble) -> Duration {
+  private static func span(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
     guard let span = Duration(span: text), span > .zero else {
-      throw Trouble(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
+      throw ArgumentError(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
     }
     return span
   }
 
-  private mutating func read(_ url: String) throws(Trouble) {
+  private mutating func parseURL(_ url: String) throws(ArgumentError) {
     onlyConnects = url.hasPrefix("tcp://")
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : onlyConnects ? String(url.dropFirst(6)) : url
-    if bare.includes("://") { throw Trouble(reason: "only http:// and tcp:// are answered in a lab, not '\(url)'") }
+    if bare.includes("://") { throw ArgumentError(reason: "only http:// and tcp:// are answered in a lab, not '\(url)'") }
     let authority = bare.prefix { $0 != "/" }
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
     guard let name = parts.first, !name.isEmpty, parts.count <= 2,
       let port = parts.count > 1 ? UInt16(parts[1]) : 80
-    else { throw Trouble(reason: "'\(url)' is no address: write http://NODE:PORT/") }
+    else { throw ArgumentError(reason: "'\(url)' is no address: write http://NODE:PORT/") }
     (host, self.port) = (String(name), port)
     path = bare.dropFirst(authority.count).isEmpty ? "/" : String(bare.dropFirst(authority.count))
   }

@@ -23,7 +23,7 @@ struct LoadReport: Sendable {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
 
-  mutating func count(_ outcome: String, of number: Int, by answerer: String, after span: Duration) {
+  mutating func record(_ outcome: String, of number: Int, by answerer: String, after span: Duration) {
     if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
     times[Kind(outcome: outcome, answerer: answerer), default: []].append(
       UInt32(clamping: span.nanoseconds / 1_000))

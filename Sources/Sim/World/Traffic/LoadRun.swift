@@ -5,7 +5,7 @@ import SimSockets
 /// and responding container.
 struct LoadRun: NetProgram {
   /// A request in flight.
-  private struct Shot: Sendable {
+  private struct PendingRequest: Sendable {
     let began: Instant
     var reader = WebMessageReader(isAnswer: true)
     var answerer = ""
@@ -17,7 +17,7 @@ struct LoadRun: NetProgram {
   private var began: Instant?
   private var sent: Int64 = 0
   /// The requests in flight, keyed by sequence number.
-  private var shots = Table<Int, Shot>()
+  private var pending = Table<Int, PendingRequest>()
   private var report: LoadReport
   private var isOver = false
 
@@ -30,16 +30,16 @@ struct LoadRun: NetProgram {
 
   var nextDeadline: Instant? {
     guard address != nil, !isOver else { return nil }
-    return earliest(nextShot, shots.first.map { $0.value.began + plan.patience })
+    return earliest(nextSendTime, pending.first.map { $0.value.began + plan.patience })
   }
 
-  private var nextShot: Instant? {
+  private var nextSendTime: Instant? {
     sent < plan.requests ? began.map { $0 + plan.interval * sent } : nil
   }
 
   /// Records which container accepted the connection on this socket. Only the world knows that.
-  mutating func note(_ answerer: String, on socket: SocketNumber) {
-    if case .own(let number) = socket { shots.update(number) { $0.answerer = answerer } }
+  mutating func recordResponder(_ answerer: String, on socket: SocketNumber) {
+    if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
@@ -54,20 +54,20 @@ struct LoadRun: NetProgram {
     case .resolved:
       out.post(.write(.error, Array("load: there is no host '\(plan.host)' in this lab\n".utf8)))
       finish(6, &out)
-    case .due: fire(at: now, &out)
+    case .due: sendDueRequests(at: now, &out)
     case .connected(let socket):
       if plan.onlyConnects {
-        end(socket, LoadReport.connected, at: now, &out)
+        finishRequest(socket, LoadReport.connected, at: now, &out)
       } else {
         out.post(.send(socket, request))
       }
-    case .received(let socket, let bytes): received(bytes, on: socket, at: now, &out)
+    case .received(let socket, let bytes): handleReceived(bytes, on: socket, at: now, &out)
     case .finished(let socket):
-      guard case .own(let number) = socket, var shot = shots[number] else { return }
-      end(socket, shot.reader.end().map { $0.start } ?? "cut off", at: now, &out)
-    case .reset(let socket): end(socket, "connection reset", at: now, &out)
+      guard case .own(let number) = socket, var shot = pending[number] else { return }
+      finishRequest(socket, shot.reader.end().map { $0.start } ?? "cut off", at: now, &out)
+    case .reset(let socket): finishRequest(socket, "connection reset", at: now, &out)
     case .failed(let socket, let failure):
-      end(
+      finishRequest(
         socket, failure == .refused ? "connection refused" : failure == .noRoute ? "no route to host" : "timed out",
         at: now, &out)
     case .signal: finish(130, &out)
@@ -77,42 +77,42 @@ struct LoadRun: NetProgram {
 
   private mutating func begin(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     (self.address, began) = (address, now)
-    fire(at: now, &out)
+    sendDueRequests(at: now, &out)
   }
 
-  private mutating func fire(at now: Instant, _ out: inout Outbox<NetOrder>) {
-    while let first = shots.first, first.value.began + plan.patience <= now {
-      end(.own(first.key), "timed out", at: now, &out)
+  private mutating func sendDueRequests(at now: Instant, _ out: inout Outbox<NetOrder>) {
+    while let first = pending.first, first.value.began + plan.patience <= now {
+      finishRequest(.own(first.key), "timed out", at: now, &out)
     }
-    while let due = nextShot, due <= now, let address {
+    while let due = nextSendTime, due <= now, let address {
       sent += 1
-      shots[Int(sent)] = Shot(began: now)
+      pending[Int(sent)] = PendingRequest(began: now)
       out.post(.dial(.own(Int(sent)), to: SocketAddress(address, plan.port)))
     }
   }
 
-  private mutating func received(
+  private mutating func handleReceived(
     _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetOrder>
   ) {
-    guard case .own(let number) = socket, shots.contains(number) else { return }
+    guard case .own(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
-    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return end(socket, "200", at: now, &out) }
-    let answers = shots.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
-    guard let answers else { return end(socket, "no HTTP", at: now, &out) }
-    if let answer = answers.first { end(socket, answer.start, at: now, &out) }
+    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return finishRequest(socket, "200", at: now, &out) }
+    let answers = pending.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
+    guard let answers else { return finishRequest(socket, "no HTTP", at: now, &out) }
+    if let answer = answers.first { finishRequest(socket, answer.start, at: now, &out) }
   }
 
-  private mutating func end(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetOrder>) {
-    guard case .own(let number) = socket, let shot = shots.removeValue(number) else { return }
+  private mutating func finishRequest(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetOrder>) {
+    guard case .own(let number) = socket, let shot = pending.removeValue(number) else { return }
     out.post(.close(socket))
     // Drop the version from a status line such as `HTTP/1.1 200 OK`.
     let status = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
-      report.count(status, of: number, by: shot.answerer, after: now - shot.began)
+      report.record(status, of: number, by: shot.answerer, after: now - shot.began)
     } else if LoadReport.isLoss(status) || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4")) {
       out.post(.write(.output, Array("\(number - 1) \(status)\n".utf8)))
     }
-    if sent == plan.requests && shots.isEmpty { finish(0, &out) }
+    if sent == plan.requests && pending.isEmpty { finish(0, &out) }
   }
 
   private mutating func finish(_ code: Int32, _ out: inout Outbox<NetOrder>) {

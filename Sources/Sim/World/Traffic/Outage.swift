@@ -42,17 +42,17 @@ public struct Thresholds: Sendable, Equatable {
 
   public var isEmpty: Bool { self == Thresholds() }
 
-  public mutating func setMaxOutage(_ text: String) throws(LoadPlan.Trouble) {
+  public mutating func setMaxOutage(_ text: String) throws(LoadPlan.ArgumentError) {
     guard let span = Duration(span: text), span >= .zero else {
-      throw LoadPlan.Trouble(reason: "max-outage takes a span of time such as 10s, not '\(text)'")
+      throw LoadPlan.ArgumentError(reason: "max-outage takes a span of time such as 10s, not '\(text)'")
     }
     maxOutage = span
   }
 
-  public mutating func setMaxLost(_ text: String) throws(LoadPlan.Trouble) {
+  public mutating func setMaxLost(_ text: String) throws(LoadPlan.ArgumentError) {
     (maxLost, maxLostPercent) = text.hasSuffix("%") ? (nil, Double(text.dropLast())) : (Int(text), nil)
     guard maxLost.map({ $0 >= 0 }) ?? maxLostPercent.map((0...100).contains) ?? false else {
-      throw LoadPlan.Trouble(reason: "max-lost takes a number of requests or a share such as 1%, not '\(text)'")
+      throw LoadPlan.ArgumentError(reason: "max-lost takes a number of requests or a share such as 1%, not '\(text)'")
     }
   }
 

@@ -24,7 +24,7 @@ struct Traffic: Sendable {
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [MeshPort] = []
   /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
-  var dealtBefore: ContainerID?
+  var previousBackend: ContainerID?
   /// The open and opening connections.
   var flows = Table<FlowID, Flow>()
   var lastFlow: UInt64 = 0
@@ -42,9 +42,9 @@ struct Traffic: Sendable {
   /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
   var dice: Dice
   /// The observations made while handling the current event.
-  var sightings: [TrafficSighting] = []
+  var observations: [TrafficObservation] = []
   /// Cached network views, by node and network.
-  var pictures = Table<PictureKey, Picture>()
+  var cachedViews = Table<NetworkViewKey, CachedNetworkView>()
 
   init(dice: Dice) {
     gossip = Gossip(dice: dice.forked("gossip"))
@@ -132,25 +132,25 @@ struct Flow: Sendable {
   /// Whether the peer died without sending a reset.
   var isDead = false
   /// How many SYNs the caller has sent.
-  var knocks = 0
+  var synCount = 0
   /// The container that the load balancer chose for the last failed connection attempt.
   var missed: (host: HostID, container: ContainerID)?
   /// Whether the caller has sent data and awaits a response. Used only to record exchanges.
   var awaitsAnswer = false
   /// The stream from the caller; `inbound` is the stream to the caller.
-  var there = Stream()
-  var back = Stream()
+  var outbound = Stream()
+  var inbound = Stream()
 
   subscript(fromCaller: Bool) -> Stream {
-    _read { if fromCaller { yield there } else { yield back } }
-    _modify { if fromCaller { yield &there } else { yield &back } }
+    _read { if fromCaller { yield outbound } else { yield inbound } }
+    _modify { if fromCaller { yield &outbound } else { yield &inbound } }
   }
 }
 
 /// One direction of a connection.
 struct Stream: Sendable {
   /// Segments that wait for a blocked link or for the connection to be established.
-  var waiting: [Cargo] = []
+  var waiting: [Segment] = []
   /// When the last segment arrives. The next segment must not overtake it.
   var lastArrival = Instant.zero
   /// How many times the first waiting segment has been retransmitted.
@@ -161,7 +161,7 @@ struct Stream: Sendable {
 }
 
 /// A unit sent on a connection: data, FIN or RST.
-enum Cargo: Sendable {
+enum Segment: Sendable {
   case bytes([UInt8])
   case finish
   case reset
@@ -186,13 +186,13 @@ struct Way: Sendable, Equatable {
 
   var balanced: Way { Way(legs: legs, entrance: entrance, isBalanced: true) }
 
-  func going(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
+  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
     var way = self
     if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
     return way
   }
 
-  func tunnelling(from: HostID, to: HostID, on overlay: EngineNetworkID) -> Way {
+  func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> Way {
     var way = self
     if from != to {
       way.legs.append(Leg(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
@@ -212,14 +212,14 @@ public enum Origin: Sendable, Hashable {
 }
 
 /// The cache key of one node's view of one network.
-struct PictureKey: Hashable, Comparable, Sendable {
+struct NetworkViewKey: Hashable, Comparable, Sendable {
   var node: HostID
   var network: EngineNetworkID
-  static func < (a: PictureKey, b: PictureKey) -> Bool { (a.node, a.network) < (b.node, b.network) }
+  static func < (a: NetworkViewKey, b: NetworkViewKey) -> Bool { (a.node, a.network) < (b.node, b.network) }
 }
 
 /// A cached network view, with the revisions of the endpoint table and gossip state that it was built from.
-struct Picture: Sendable {
+struct CachedNetworkView: Sendable {
   var view: NetworkView
   var endpoints: UInt64
   var gossip: UInt64

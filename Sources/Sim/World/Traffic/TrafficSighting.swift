@@ -5,7 +5,7 @@ import SimKernel
 import SwarmNode
 
 /// A load balancing decision, DNS answer or request outcome, recorded for invariant checks and other observers.
-public enum TrafficSighting: Sendable {
+public enum TrafficObservation: Sendable {
   /// A node's load balancer routed a connection to a container.
   case dealt(by: HostID, to: ContainerID, on: HostID)
   /// A node resolved a name to these addresses.
@@ -16,7 +16,7 @@ public enum TrafficSighting: Sendable {
 
 extension World {
   /// The traffic observations made while handling the last event or input.
-  public var sightings: [TrafficSighting] { traffic.sightings }
+  public var trafficObservations: [TrafficObservation] { traffic.observations }
 
   /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
   public func shouldKnow(_ node: HostID, thatGone container: ContainerID, on owner: HostID) -> Bool {

@@ -7,7 +7,7 @@ import SwarmNode
 /// Applies link faults and latency to traffic on a network path.
 extension World {
   /// Returns whether every link of the path is open. Counts the blocked message if one is not.
-  mutating func passes(_ way: Way) -> Bool {
+  mutating func isPathOpen(_ way: Way) -> Bool {
     if faults.active.isEmpty { return true }
     if let entrance = way.entrance {
       let isBlocked = network.isBlocked(entrance.port, at: entrance.to, datagrams: entrance.transport == .udp)
@@ -19,7 +19,7 @@ extension World {
     for leg in way.legs {
       let isOpen = network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp)
       // A firewall treats each direction of a tunnel as a separate flow.
-      if isOpen, leg.overlay == nil || tunnels(from: leg.from, to: leg.to) && tunnels(from: leg.to, to: leg.from) {
+      if isOpen, leg.overlay == nil || isTunnelOpen(from: leg.from, to: leg.to) && isTunnelOpen(from: leg.to, to: leg.from) {
         continue
       }
       network.recordBlockedTraffic(leg.from, leg.to)
@@ -28,7 +28,7 @@ extension World {
     return true
   }
 
-  private func tunnels(from a: HostID, to b: HostID) -> Bool {
+  private func isTunnelOpen(from a: HostID, to b: HostID) -> Bool {
     network.isOpen(Self.overlayPort, from: a, to: b, datagrams: true)
       && network.admits(Self.overlayPort, from: a, to: b, datagrams: true)
   }
@@ -40,7 +40,7 @@ extension World {
   }
 
   /// Returns whether the packets for `size` bytes fit the MTU of every link on the path.
-  mutating func fits(_ size: Int, through way: Way) -> Bool {
+  mutating func fitsMTU(_ size: Int, through way: Way) -> Bool {
     for active in faults.active {
       guard case .narrowMTU(let host, let limit) = active.fault else { continue }
       for leg in way.legs + (way.entrance.map { [$0] } ?? []) where leg.from == host || leg.to == host {

@@ -11,7 +11,7 @@ import Workloads
 /// Opens connections and transfers data on them.
 extension World {
   /// Performs the pending network calls of a node's programs.
-  mutating func carryNetworkCalls(from host: HostID) {
+  mutating func performNetworkCalls(from host: HostID) {
     for call in sites[host].node.drainNetworkCalls() {
       switch call {
       case .order(let program, let container, let order):
@@ -23,10 +23,10 @@ extension World {
 
   /// Performs one network action of a program.
   mutating func obey(_ order: NetOrder, of speaker: Delivery.Recipient, from origin: Origin) {
-    if take(order, of: speaker) { return }
+    if forwardToEngine(order, of: speaker) { return }
     switch order {
     case .ask(let socket, let request, let streams):
-      ask(request, streams: streams, for: speaker, on: socket, from: origin)
+      sendGuestRequest(request, streams: streams, for: speaker, on: socket, from: origin)
     case .resolve(let question):
       let (answer, delay) = resolve(question, from: origin)
       traffic.deliver(Delivery(to: speaker, event: .resolved(question, answer)), at: now + delay)
@@ -51,42 +51,42 @@ extension World {
     let id = FlowID(number: traffic.lastFlow)
     traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)
     traffic.sockets[caller] = id
-    knock(id)
+    sendSYN(id)
   }
 
   /// Sends or retransmits the caller's SYN. A retry goes to the same task for as long as the load balancer lists that
   /// task, and to another one after that.
-  mutating func knock(_ id: FlowID) {
+  mutating func sendSYN(_ id: FlowID) {
     guard let flow = traffic.flows[id], !flow.isOpen else { return }
-    traffic.flows.update(id) { $0.knocks += 1 }
-    traffic.dealtBefore = flow.missed?.container
-    defer { traffic.dealtBefore = nil }
+    traffic.flows.update(id) { $0.synCount += 1 }
+    traffic.previousBackend = flow.missed?.container
+    defer { traffic.previousBackend = nil }
     switch route(flow.origin, to: flow.target, over: flow.transport) {
     case .reached(let listener, let way):
-      guard passes(way) else { return knockInVain(id, on: way) }
+      guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
       traffic.flows.update(id) { flow in
         flow.way = way
         flow.listener = listener
       }
       traffic.schedule.append((.arrive(id), now + travelTime(way)))
     case .refused(let way):
-      guard passes(way) else { return knockInVain(id, on: way) }
-      noteMiss(of: id)
+      guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
+      recordFailedAttempt(of: id)
       fail(id, .refused, at: now + travelTime(way) + travelTime(way))
-    case .silence: knockLater(id)
-    case .noRoute: fail(id, .noRoute, at: now + World.addressPatience)
-    case .outside: fail(id, .refused, at: now + World.outsideTime)
+    case .silence: scheduleSYNRetry(id)
+    case .noRoute: fail(id, .noRoute, at: now + World.arpTimeout)
+    case .outside: fail(id, .refused, at: now + World.internetRoundTripTime)
     }
   }
 
-  private mutating func knockInVain(_ id: FlowID, on way: Way) {
-    if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { knockLater(id) }
+  private mutating func handleBlockedSYN(_ id: FlowID, on way: Way) {
+    if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { scheduleSYNRetry(id) }
   }
 
   /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
-  private mutating func knockLater(_ id: FlowID) {
-    noteMiss(of: id)
-    let knocks = traffic.flows[id]?.knocks ?? 0
+  private mutating func scheduleSYNRetry(_ id: FlowID) {
+    recordFailedAttempt(of: id)
+    let knocks = traffic.flows[id]?.synCount ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, knocks - 1)))
     if knocks > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.knock(id), now + wait)) }
   }
@@ -98,12 +98,12 @@ extension World {
   }
 
   /// Handles the arrival of the caller's SYN at the listener.
-  mutating func arrive(_ id: FlowID) {
+  mutating func receiveSYN(_ id: FlowID) {
     guard let flow = traffic.flows[id], let listener = flow.listener else { return }
-    if !isOn(listener.host) { return knockLater(id) }
+    if !isOn(listener.host) { return scheduleSYNRetry(id) }
     if let container = listener.container {
       let now = now
-      let program = connected(listener.host) { site in
+      let program = withUplink(listener.host) { site in
         site.node.changeEngine(at: now) { engine, out in
           engine.server(of: container, on: listener.port, at: now, into: &out)
         }
@@ -119,14 +119,14 @@ extension World {
         realOrders.append((listener.host, .offer(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
-        tell(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+        notify(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)
       }
     }
     establish(id, flow)
   }
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
-  private mutating func settleOffer(_ id: FlowID, _ flow: Flow, by cargo: Cargo, from end: FlowEnd) {
+  private mutating func resolveOffer(_ id: FlowID, _ flow: Flow, by cargo: Segment, from end: FlowEnd) {
     traffic.flows.update(id) { $0.isOffered = false }
     if case .bytes = cargo { return establish(id, flow) }
     traffic.sockets[end] = nil
@@ -136,20 +136,20 @@ extension World {
 
   private mutating func establish(_ id: FlowID, _ flow: Flow) {
     let now = now
-    traffic.flows.update(id) { ($0.isOpen, $0.there.lastArrival) = (true, now) }
+    traffic.flows.update(id) { ($0.isOpen, $0.outbound.lastArrival) = (true, now) }
     traffic.deliver(
       Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
       at: now + travelTime(flow.way))
-    pump(id, fromCaller: true)
+    flushSegments(id, fromCaller: true)
   }
 
   // MARK: Data transfer
 
   /// Sends data, a FIN or a RST from one end of a connection.
-  mutating func send(_ cargo: Cargo, from end: FlowEnd) {
+  mutating func send(_ cargo: Segment, from end: FlowEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
-    if flow.isOffered, !fromCaller { return settleOffer(id, flow, by: cargo, from: end) }
+    if flow.isOffered, !fromCaller { return resolveOffer(id, flow, by: cargo, from: end) }
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(cargo)
@@ -159,14 +159,14 @@ extension World {
         flow[fromCaller].isFinished = true
       }
     }
-    pump(id, fromCaller: fromCaller)
+    flushSegments(id, fromCaller: fromCaller)
   }
 
   /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
-  mutating func close(_ end: FlowEnd, with cargo: Cargo) {
+  mutating func close(_ end: FlowEnd, with cargo: Segment) {
     send(cargo, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
-    if flow.caller == end, flow.transport == .tcp { settle(id, flow, as: .unanswered) }
+    if flow.caller == end, flow.transport == .tcp { recordExchange(id, flow, as: .unanswered) }
     // Discard the connection once both ends are closed.
     if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
       traffic.flows[id] = nil
@@ -174,18 +174,18 @@ extension World {
   }
 
   /// Sends the segments waiting in one direction, or schedules a retransmission if the path is blocked.
-  private mutating func pump(_ id: FlowID, fromCaller: Bool) {
+  private mutating func flushSegments(_ id: FlowID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
     if hasExpired(flow) { return expire(id, flow, fromCaller: fromCaller) }
-    guard passes(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
+    guard isPathOpen(flow.way), !flow.isDead else { return resendLater(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port discards all data.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
     }
     var waiting = flow[fromCaller].waiting[...]
     // The IP and TCP headers take 52 bytes.
-    while let cargo = waiting.first, fits(cargo.size + 52, through: flow.way) {
+    while let cargo = waiting.first, fitsMTU(cargo.size + 52, through: flow.way) {
       waiting.removeFirst()
       let arrival = max(now + travelTime(flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
@@ -202,7 +202,7 @@ extension World {
   /// Returns whether the load balancer has dropped the connection because it was idle for too long.
   private func hasExpired(_ flow: Flow) -> Bool {
     guard flow.way.isBalanced, flow.transport == .tcp,
-      now - max(flow.there.lastArrival, flow.back.lastArrival) > World.idleLimit
+      now - max(flow.outbound.lastArrival, flow.inbound.lastArrival) > World.idleLimit
     else { return false }
     let answerer = flow.listener.flatMap { listener in listener.container.map { Origin.container(listener.host, $0) } }
     for case .container(let host, let id)? in [flow.origin, answerer] {
@@ -214,7 +214,7 @@ extension World {
   /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
   private mutating func expire(_ id: FlowID, _ flow: Flow, fromCaller: Bool) {
     guard fromCaller else { return resendLater(id, fromCaller: false) }
-    traffic.flows.update(id) { $0.there.waiting = [] }
+    traffic.flows.update(id) { $0.outbound.waiting = [] }
     traffic.deliver(
       Delivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
       at: now + .microseconds(50))
@@ -236,35 +236,35 @@ extension World {
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
     let isForgotten = flow.way.legs.contains { !traffic.gossip.knows($0.from, $0.to, at: now) }
-    if isForgotten || flow[fromCaller].resends > World.mostResends {
+    if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
-      settle(id, flow, as: .reset)
+      recordExchange(id, flow, as: .reset)
       traffic.flows[id] = nil
       guard let end, traffic.sockets.removeValue(end) != nil else { return }
-      return tell(end.recipient, .reset(end.socket), cause: 0)
+      return notify(end.recipient, .reset(end.socket), cause: 0)
     }
-    pump(id, fromCaller: fromCaller)
+    flushSegments(id, fromCaller: fromCaller)
   }
 
   /// Hands an arrived event to its recipient. Data that arrives at a closed end resets the other end.
-  mutating func arrived(_ delivery: Delivery, cause: UInt64) {
-    guard let (id, toCaller) = delivery.flow else { return tell(delivery.to, delivery.event, cause: cause) }
+  mutating func completeDelivery(_ delivery: Delivery, cause: UInt64) {
+    guard let (id, toCaller) = delivery.flow else { return notify(delivery.to, delivery.event, cause: cause) }
     guard let flow = traffic.flows[id], let end = toCaller ? flow.caller : flow.answerer else { return }
     if traffic.sockets[end] == nil {
       if case .received = delivery.event, let other = toCaller ? flow.answerer : flow.caller {
         traffic.flows[id] = nil
-        if traffic.sockets.removeValue(other) != nil { tell(other.recipient, .reset(other.socket), cause: cause) }
+        if traffic.sockets.removeValue(other) != nil { notify(other.recipient, .reset(other.socket), cause: cause) }
       }
       return
     }
-    if toCaller { sight(delivery.event, on: id, flow) }
+    if toCaller { observeCallerEvent(delivery.event, on: id, flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
       traffic.flows[id] = nil
     default: break
     }
-    tell(delivery.to, delivery.event, cause: cause)
+    notify(delivery.to, delivery.event, cause: cause)
   }
 
   // MARK: Closing
@@ -279,7 +279,7 @@ extension World {
   }
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
-  mutating func loseFlows(of host: HostID, silently: Bool) {
+  mutating func dropConnections(of host: HostID, silently: Bool) {
     func isLost(_ end: FlowEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
     for (id, flow) in traffic.flows where isLost(flow.caller) || isLost(flow.answerer) {
       let other = isLost(flow.caller) ? flow.answerer : flow.caller
@@ -289,7 +289,7 @@ extension World {
         traffic.flows[id] = nil
         continue
       }
-      if silently || !passes(flow.way) {
+      if silently || !isPathOpen(flow.way) {
         traffic.flows.update(id) { $0.isDead = true }
       } else {
         traffic.deliver(
@@ -300,13 +300,13 @@ extension World {
   }
 
   /// How long ARP tries to resolve an unused address. Source: Linux `net.ipv4.neigh.default`, three tries.
-  private static let addressPatience = Duration.milliseconds(3_060)
+  private static let arpTimeout = Duration.milliseconds(3_060)
   /// The round-trip time to the internet.
-  static let outsideTime = Duration.milliseconds(9)
+  static let internetRoundTripTime = Duration.milliseconds(9)
   /// Source: Linux `ip_vs_proto_tcp.c`, the timeout of an established connection.
   private static let idleLimit: Duration = .seconds(900)
   /// The maximum number of retransmissions. Source: Linux `tcp_retries2`.
-  private static let mostResends = 15
+  private static let maxRetransmissions = 15
 }
 
 extension Delivery.Recipient {
@@ -339,7 +339,7 @@ extension FlowEnd {
   }
 }
 
-extension Cargo {
+extension Segment {
   fileprivate var size: Int { if case .bytes(let bytes) = self { bytes.count } else { 0 } }
 
   fileprivate func event(on socket: SocketNumber) -> NetEvent {

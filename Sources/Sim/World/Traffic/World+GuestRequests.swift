@@ -13,7 +13,7 @@ struct GuestRequest: Sendable {
   let socket: SocketNumber
   let streams: Bool
   /// The inputs in transit to the engine, oldest first.
-  var underWay: [Input]
+  var inTransit: [Input]
   /// The response head received so far. `body` buffers the body of a response that is not streamed.
   var head: EngineResponse?
   var body: [UInt8] = []
@@ -21,9 +21,9 @@ struct GuestRequest: Sendable {
 
 extension RequestID {
   /// The first ID for requests from programs inside the lab. External requests have far smaller IDs.
-  fileprivate static let firstWithin: UInt64 = 1 << 62
+  fileprivate static let firstGuestID: UInt64 = 1 << 62
   /// Whether a program inside the lab made this request.
-  var isWithin: Bool { number >= RequestID.firstWithin }
+  var isGuest: Bool { number >= RequestID.firstGuestID }
 }
 
 extension World {
@@ -31,7 +31,7 @@ extension World {
   private static let socketTime = Duration.microseconds(20)
 
   /// Sends a program's Engine API request to its machine's engine.
-  mutating func ask(
+  mutating func sendGuestRequest(
     _ request: EngineRequest, streams: Bool, for speaker: Delivery.Recipient, on socket: SocketNumber,
     from origin: Origin
   ) {
@@ -39,15 +39,15 @@ extension World {
       return traffic.deliver(Delivery(to: speaker, event: .answered(socket, nil)), at: now + World.socketTime)
     }
     traffic.lastGuestRequest += 1
-    let id = RequestID(RequestID.firstWithin + traffic.lastGuestRequest)
+    let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
     let input = Input.request(id, node: host, DateRewriting.rewrite(request, with: .fixed))
-    traffic.guestRequests[id] = GuestRequest(speaker: speaker, socket: socket, streams: streams, underWay: [input])
+    traffic.guestRequests[id] = GuestRequest(speaker: speaker, socket: socket, streams: streams, inTransit: [input])
     traffic.schedule.append((.asked(id), now + World.socketTime))
   }
 
   /// Returns the node whose engine the origin can reach; nil outside the nodes, or in a container without the socket.
   private func engineHost(of origin: Origin) -> HostID? {
-    switch standing(origin) {
+    switch effectiveOrigin(origin) {
     case .node(let host): return host
     case .container(let host, let id):
       let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false
@@ -57,22 +57,22 @@ extension World {
   }
 
   /// Forwards a program's action on its connection to the engine. Returns false if it concerns another connection.
-  mutating func take(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
+  mutating func forwardToEngine(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
     func find(_ socket: SocketNumber) -> RequestID? {
       traffic.guestRequests.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key
     }
     switch order {
-    case .send(let socket, let bytes): return say(find(socket)) { .bytes($0, bytes) }
-    case .finish(let socket): return say(find(socket)) { .closeWriting($0) }
-    case .close(let socket), .reset(let socket): return say(find(socket)) { .hangUp($0) }
+    case .send(let socket, let bytes): return enqueueGuestInput(find(socket)) { .bytes($0, bytes) }
+    case .finish(let socket): return enqueueGuestInput(find(socket)) { .closeWriting($0) }
+    case .close(let socket), .reset(let socket): return enqueueGuestInput(find(socket)) { .hangUp($0) }
     default: return false
     }
   }
 
-  private mutating func say(_ id: RequestID?, _ input: (RequestID) -> Input) -> Bool {
+  private mutating func enqueueGuestInput(_ id: RequestID?, _ input: (RequestID) -> Input) -> Bool {
     guard let id else { return false }
-    traffic.guestRequests.update(id) { $0.underWay.append(input(id)) }
+    traffic.guestRequests.update(id) { $0.inTransit.append(input(id)) }
     traffic.schedule.append((.asked(id), now + World.socketTime))
     return true
   }
@@ -80,58 +80,58 @@ extension World {
   /// Disconnects the open Engine API requests of a program that has exited.
   mutating func endGuestRequests(of speaker: Delivery.Recipient) {
     for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == speaker {
-      _ = say(id) { .hangUp($0) }
+      _ = enqueueGuestInput(id) { .hangUp($0) }
     }
   }
 
   /// Hands the oldest in-transit input of a guest request to the engine.
-  mutating func asked(_ id: RequestID) {
-    guard let input = traffic.guestRequests[id]?.underWay.first else { return }
-    traffic.guestRequests.update(id) { $0.underWay.removeFirst() }
+  mutating func deliverGuestInput(_ id: RequestID) {
+    guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
+    traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }
     perform(input)
     if case .hangUp = input { traffic.guestRequests[id] = nil }
   }
 
   /// Forwards the engine's output to the program that made the request.
-  mutating func answerWithin(_ output: EngineOutput) {
+  mutating func forwardToGuest(_ output: EngineOutput) {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
-    if guestRequest.streams { return tell(guestRequest, output) }
+    if guestRequest.streams { return streamToGuest(guestRequest, output) }
     switch output {
     case .answer(_, var response, let bytes):
       response.body = bytes.rendered(with: .fixed)
-      tell(guestRequest, .answered(guestRequest.socket, response))
+      notifyGuest(guestRequest, .answered(guestRequest.socket, response))
     case .head(_, let head): traffic.guestRequests.update(id) { $0.head = head }
     case .bytes(_, let bytes): traffic.guestRequests.update(id) { $0.body += bytes.rendered(with: .fixed) }
     case .end:
       var response = guestRequest.head
       response?.body = guestRequest.body
-      tell(guestRequest, .answered(guestRequest.socket, response))
-    case .closed: tell(guestRequest, .answered(guestRequest.socket, nil))
+      notifyGuest(guestRequest, .answered(guestRequest.socket, response))
+    case .closed: notifyGuest(guestRequest, .answered(guestRequest.socket, nil))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func tell(_ guestRequest: GuestRequest, _ output: EngineOutput) {
+  private mutating func streamToGuest(_ guestRequest: GuestRequest, _ output: EngineOutput) {
     switch output {
     case .answer(_, let head, let bytes):
-      tell(guestRequest, .answered(guestRequest.socket, head))
-      tell(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-      tell(guestRequest, .finished(guestRequest.socket))
+      notifyGuest(guestRequest, .answered(guestRequest.socket, head))
+      notifyGuest(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+      notifyGuest(guestRequest, .finished(guestRequest.socket))
     case .head(let id, let head):
       traffic.guestRequests.update(id) { $0.head = head }
-      tell(guestRequest, .answered(guestRequest.socket, head))
-    case .bytes(_, let bytes): tell(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-    case .end: tell(guestRequest, .finished(guestRequest.socket))
+      notifyGuest(guestRequest, .answered(guestRequest.socket, head))
+    case .bytes(_, let bytes): notifyGuest(guestRequest, .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+    case .end: notifyGuest(guestRequest, .finished(guestRequest.socket))
     case .closed:
-      tell(
+      notifyGuest(
         guestRequest, guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func tell(_ guestRequest: GuestRequest, _ event: NetEvent) {
+  private mutating func notifyGuest(_ guestRequest: GuestRequest, _ event: NetEvent) {
     traffic.deliver(Delivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }
 }

@@ -26,28 +26,28 @@ extension World {
     let machine: any NetProgram
     var wantsAnswerers = false
     if words.first == "load" {
-      do throws(LoadPlan.Trouble) {
+      do throws(LoadPlan.ArgumentError) {
         let plan = try LoadPlan(Array(words.dropFirst()))
         (machine, wantsAnswerers) = (LoadRun(plan), !plan.listsLosses)
       } catch {
-        return refuse(id, "load: \(error.reason)", code: 64)
+        return failHostCommand(id, "load: \(error.reason)", code: 64)
       }
     } else if let tool = NetTool.program(for: words, flavor: .debian, isTerminal: true) {
       machine = tool
     } else {
-      return refuse(id, "\(words.first ?? ""): command not found", code: 127)
+      return failHostCommand(id, "\(words.first ?? ""): command not found", code: 127)
     }
     traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
     stepHostCommand(id, .started)
   }
 
-  private mutating func refuse(_ id: RequestID, _ reason: String, code: Int32) {
+  private mutating func failHostCommand(_ id: RequestID, _ reason: String, code: Int32) {
     post(.wrote(id, .error, Array((reason + "\n").utf8)))
     post(.exited(id, code))
   }
 
   /// Reports to a `load` run which container accepted its connection.
-  private mutating func noteAnswerer(of id: RequestID, on socket: SocketNumber) {
+  private mutating func reportResponder(of id: RequestID, on socket: SocketNumber) {
     guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
       var load = traffic.hostCommands[id]?.machine as? LoadRun,
       let flow = traffic.sockets[.hostCommand(id, socket)],
@@ -57,13 +57,13 @@ extension World {
     // Drop the task ID from the container's name, to keep the report readable.
     let parts = name.split(separator: ".")
     let short = parts.count == 3 ? parts.prefix(2).joined(separator: ".") : name
-    load.note("\(short) on \(self[listener.host].hostname)", on: socket)
+    load.recordResponder("\(short) on \(self[listener.host].hostname)", on: socket)
     traffic.hostCommands.update(id) { $0.machine = load }
   }
 
   /// Passes an event to a host command and performs the actions that it returns.
   mutating func stepHostCommand(_ id: RequestID, _ event: NetEvent) {
-    if case .connected(let socket) = event { noteAnswerer(of: id, on: socket) }
+    if case .connected(let socket) = event { reportResponder(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var orders = Outbox<NetOrder>()
@@ -108,10 +108,10 @@ extension World {
   // MARK: Connections from outside
 
   /// Routes a client's input to its raw connection or host command. Returns false if the request is neither.
-  mutating func take(_ input: Input) -> Bool {
+  mutating func handleClientInput(_ input: Input) -> Bool {
     switch input {
-    case .bytes(let id, let bytes): return hand(id, .bytes(bytes), or: .input(bytes))
-    case .closeWriting(let id): return hand(id, .finish, or: .inputEnded)
+    case .bytes(let id, let bytes): return forwardClientData(id, .bytes(bytes), or: .input(bytes))
+    case .closeWriting(let id): return forwardClientData(id, .finish, or: .inputEnded)
     case .hangUp(let id):
       if traffic.sockets[.caller(id)] != nil {
         close(.caller(id), with: .finish)
@@ -123,7 +123,7 @@ extension World {
     }
   }
 
-  private mutating func hand(_ id: RequestID, _ cargo: Cargo, or event: NetEvent) -> Bool {
+  private mutating func forwardClientData(_ id: RequestID, _ cargo: Segment, or event: NetEvent) -> Bool {
     if traffic.sockets[.caller(id)] != nil {
       send(cargo, from: .caller(id))
       return true
@@ -134,7 +134,7 @@ extension World {
   }
 
   /// Converts an event on an external client's connection into an output of the world.
-  private mutating func answer(_ id: RequestID, _ event: NetEvent) {
+  private mutating func notifyClient(_ id: RequestID, _ event: NetEvent) {
     switch event {
     case .received(_, let bytes): post(.bytes(id, DatedBytes(bytes)))
     case .finished:
@@ -146,13 +146,13 @@ extension World {
   }
 
   /// Delivers a network event to a program or an external client. A frozen node queues the event.
-  mutating func tell(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
+  mutating func notify(_ recipient: Delivery.Recipient, _ event: NetEvent, cause: UInt64) {
     switch recipient {
-    case .caller(let id): answer(id, event)
+    case .caller(let id): notifyClient(id, event)
     case .hostCommand(let id): stepHostCommand(id, event)
     case .program(let host, let program):
       if sites[host].isFrozen { return sites[host].stash.append(.news(program, event)) }
-      touch(host, cause: cause) { site, now, _ in
+      stepNode(host, cause: cause) { site, now, _ in
         site.node.changeEngine(at: now) { engine, out in engine.handleNetworkEvent(event, for: program, at: now, into: &out) }
       }
     }

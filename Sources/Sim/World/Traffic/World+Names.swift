@@ -11,14 +11,14 @@ extension World {
   mutating func resolve(_ question: NameLookup, from origin: Origin) -> (NameAnswer, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.dice.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
-    let origin = standing(origin)
+    let origin = effectiveOrigin(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
       if [.host, .a].contains(question.kind), let found = machineAddress(named: question.name, seenFrom: origin.host) {
         return (.addresses([found]), quick)
       }
-      return askOutside(question, from: origin, quick, isRefused: true)
+      return resolveExternally(question, from: origin, quick, isRefused: true)
     }
     if question.kind == .host, let found = self[host].engine.address(inHostsFileOf: container.id, named: question.name)
     {
@@ -26,11 +26,11 @@ extension World {
     }
     let networks = namedNetworks(of: container, on: host)
     if let answer = Resolver.answer(question, on: networks, dice: &traffic.dice) {
-      if case .addresses(let found) = answer { traffic.sightings.append(.named(question.name, found, by: host)) }
+      if case .addresses(let found) = answer { traffic.observations.append(.named(question.name, found, by: host)) }
       return (answer, quick)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
-    return askOutside(question, from: origin, quick, isRefused: !networks.isEmpty)
+    return resolveExternally(question, from: origin, quick, isRefused: !networks.isEmpty)
   }
 
   /// Resolves a name from a machine's point of view: to another machine, or to a container that shares a network with
@@ -56,7 +56,7 @@ extension World {
         continue
       }
       if record.hasSwarmAddresses {
-        overlays.append(NamedNetwork(name: record.name, view: picture(of: record.id, at: host)))
+        overlays.append(NamedNetwork(name: record.name, view: networkView(of: record.id, at: host)))
       } else {
         let records = self[host].engine.localRecords(of: record.id)
         others.append(NamedNetwork(name: record.name, view: NetworkView(records, on: host)))
@@ -69,14 +69,14 @@ extension World {
   ///
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
   /// name that does not resolve gives a server failure instead of "unknown name".
-  private mutating func askOutside(
+  private mutating func resolveExternally(
     _ question: NameLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
   ) -> (NameAnswer, after: Duration) {
     guard let address = World.outsideAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, quick)
     }
     if let host = origin.host, faults.contains(.cut(host)) { return (.failure, .seconds(4)) }
-    let time = World.outsideTime + traffic.dice.duration(in: .zero ..< .milliseconds(6))
+    let time = World.internetRoundTripTime + traffic.dice.duration(in: .zero ..< .milliseconds(6))
     switch question.kind {
     case .host, .a: return (.addresses([address]), time)
     case .aaaa, .other: return (.nothing, time)
@@ -99,7 +99,7 @@ extension World {
   mutating func echo(
     _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
-    guard let (way, extra) = pingWay(origin, to: address), passes(way), fits(size + 28, through: way) else { return }
+    guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else { return }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, dice: &traffic.dice) { return }
     let time = travelTime(way) + travelTime(way) + extra
     // Each link on the path counts as one hop, and the internet as three more.
@@ -111,9 +111,9 @@ extension World {
       at: now + time)
   }
 
-  private mutating func pingWay(_ origin: Origin, to address: IPv4Address) -> (Way, extra: Duration)? {
+  private mutating func pingPath(_ origin: Origin, to address: IPv4Address) -> (Way, extra: Duration)? {
     if address.isLoopback { return (Way(), .zero) }
-    let origin = standing(origin)
+    let origin = effectiveOrigin(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
@@ -127,30 +127,30 @@ extension World {
           return self[host].engine.container(at: address, on: record.id).map { _ in (Way(), .zero) }
         }
         // The node's own load balancer answers pings to a virtual IP, without any task.
-        let picture = picture(of: record.id, at: host)
+        let picture = networkView(of: record.id, at: host)
         if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
           return (Way(), .zero)
         }
         guard let place = picture.endpoint(at: address), self[place.owner].isUp else { return nil }
-        return (Way().tunnelling(from: host, to: place.owner, on: record.id), .zero)
+        return (Way().addingTunnel(from: host, to: place.owner, on: record.id), .zero)
       }
       if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }
     if let other = self.host(at: address) {
       if !isOn(other) { return nil }
-      return (origin.host.map { Way().going(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
+      return (origin.host.map { Way().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
     }
     if address == World.outsideAddress { return (Way(), .zero) }
-    if let host = origin.host, isBesideMachine(host, address) { return (Way(), .zero) }
+    if let host = origin.host, isOnSharedNetwork(host, address) { return (Way(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
-    return (Way(), World.outsideTime + traffic.dice.duration(in: .zero ..< .milliseconds(1)))
+    return (Way(), World.internetRoundTripTime + traffic.dice.duration(in: .zero ..< .milliseconds(1)))
   }
 }
 
 extension World {
   /// Returns whether the address is a container or gateway on a network that the machine shares on the laptop.
-  private func isBesideMachine(_ host: HostID, _ address: IPv4Address) -> Bool {
+  private func isOnSharedNetwork(_ host: HostID, _ address: IPv4Address) -> Bool {
     sharedNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
     }

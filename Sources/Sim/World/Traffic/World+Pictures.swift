@@ -10,19 +10,19 @@ import Workloads
 /// Maintains each node's view of the swarm's networks.
 extension World {
   /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
-  mutating func picture(of network: EngineNetworkID, at node: HostID) -> NetworkView {
-    let key = PictureKey(node: node, network: network)
+  mutating func networkView(of network: EngineNetworkID, at node: HostID) -> NetworkView {
+    let key = NetworkViewKey(node: node, network: network)
     let (endpoints, gossip) = (traffic.endpoints.revision, traffic.gossip.revision)
-    if let known = traffic.pictures[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
+    if let known = traffic.cachedViews[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
     let view = NetworkView(of: network, from: node, traffic.endpoints, traffic.gossip, at: now)
     if traffic.gossip.hasConverged(traffic.endpoints, by: now) {
-      traffic.pictures[key] = Picture(view: view, endpoints: endpoints, gossip: gossip)
+      traffic.cachedViews[key] = CachedNetworkView(view: view, endpoints: endpoints, gossip: gossip)
     }
     return view
   }
 
   /// Applies a node's pending endpoint changes to the endpoint table.
-  mutating func takeEndpointNews(of host: HostID) {
+  mutating func applyEndpointEvents(of host: HostID) {
     for news in sites[host].node.drainEndpointNews() { traffic.endpoints.apply(news, of: host, at: now) }
     occupyMeshPorts()
   }
@@ -36,18 +36,18 @@ extension World {
   }
 
   /// Records each running node's swarm, because a node cannot be asked once it is down.
-  mutating func noteClusters() {
+  mutating func recordClusterMembership() {
     for host in hosts where self[host].isUp { traffic.clusters[host] = self[host].clusterID }
   }
 
   /// Recomputes which nodes can gossip with each other, after links, ports or nodes have changed.
-  mutating func gossipChanged() {
+  mutating func updateGossipLinks() {
     for host in hosts {
       traffic.gossip.set(host, lossPercent: network.lossPercent(at: host))
       let isBlocked = network.isBlocked(SwarmNode.gossipPort, at: host, datagrams: false)
       guard traffic.gossip.set(host, getsBulk: !isBlocked, at: now) else { continue }
       let now = now
-      connected(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
+      withUplink(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
     }
     var clusters = Table<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
@@ -78,7 +78,7 @@ extension World {
   /// Returns whether all tasks behind a routing mesh port, in this node's view, are listening.
   public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
-      guard let mesh = picture(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
+      guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
       return mesh.rotation.places.allSatisfy { place in
         self[place.owner].engine.listens(place.record.container, on: ContainerPort(mesh.port))
       }

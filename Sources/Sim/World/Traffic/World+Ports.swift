@@ -26,7 +26,7 @@ extension World {
   /// A revision number that changes whenever a node may have opened or closed a port for a container.
   ///
   /// It also changes ten times a second while gossip about a port is spreading, or some nodes cannot gossip.
-  public var portsMark: UInt64 {
+  public var portsRevision: UInt64 {
     var mark = traffic.endpoints.revision &* 31 &+ traffic.gossip.revision
     for host in hosts {
       let events = self[host].isUp ? UInt64(self[host].engine.eventEnd) + 1 : 0
@@ -41,7 +41,7 @@ extension World {
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
   public mutating func destination(of port: SocketAddress, over transport: Transport, at host: HostID) -> String? {
     for record in self[host].engine.networks where record.isIngress {
-      let picture = picture(of: record.id, at: host)
+      let picture = networkView(of: record.id, at: host)
       if let task = picture.tasks(behind: port.port, over: transport)?.rotation.places.first {
         return self[task.owner].engine.container(task.record.container)?.publisher
       }
@@ -54,10 +54,10 @@ extension World {
 
   /// Returns whether a client's data may still be undelivered: it is in transit, its path is blocked, or the target
   /// node is frozen.
-  public func isOnItsWay(from caller: RequestID) -> Bool {
+  public func hasUndeliveredData(from caller: RequestID) -> Bool {
     guard let id = traffic.sockets[.caller(caller)], let flow = traffic.flows[id] else { return false }
     if let host = flow.listener?.host, sites[host].isFrozen { return true }
-    return !flow.there.waiting.isEmpty || flow.there.lastArrival > now
+    return !flow.outbound.waiting.isEmpty || flow.outbound.lastArrival > now
   }
 }
 
@@ -85,7 +85,7 @@ public struct PortSurvey: Sendable {
     var ports = Table<NodePort, Bool>()
     for record in world[host].engine.networks where record.isIngress {
       let known = isShared ? meshes[record.id] : nil
-      let mesh = known ?? world.picture(of: record.id, at: host).meshPorts
+      let mesh = known ?? world.networkView(of: record.id, at: host).meshPorts
       meshes[record.id] = mesh
       for port in mesh { ports[NodePort(number: port.published, transport: port.transport, address: .any)] = true }
     }

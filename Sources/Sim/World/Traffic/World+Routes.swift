@@ -8,7 +8,7 @@ import SwarmNode
 import Workloads
 
 /// The result of routing a connection.
-enum Verdict: Sendable {
+enum RouteResult: Sendable {
   /// The connection reaches a listener.
   case reached(Listener, Way)
   /// The address exists, but nothing listens on the port.
@@ -41,14 +41,14 @@ extension World {
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
-  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: Transport) -> Verdict {
-    switch standing(origin) {
+  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: Transport) -> RouteResult {
+    switch effectiveOrigin(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
         let way = Way(entrance: Way.Leg(from: host, to: host, port: target.port, transport: transport))
-        return enter(host, at: target, over: transport, from: World.outsideAddress, way)
+        return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, way)
       }
       // An external caller is on the laptop, if the lab has one.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
@@ -57,40 +57,40 @@ extension World {
   }
 
   /// Returns the origin, with a laptop container that represents a node replaced by that node.
-  func standing(_ origin: Origin) -> Origin {
+  func effectiveOrigin(_ origin: Origin) -> Origin {
     if case .container(let host, let container) = origin, let machine = machine(container, on: host) {
       return .node(machine)
     }
     return origin
   }
 
-  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport) -> Verdict {
+  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport) -> RouteResult {
     if target.ip.isLoopback || target.ip == address(of: host) {
-      return enter(host, at: target, over: transport, from: target.ip, Way())
+      return routeToHostPort(host, at: target, over: transport, from: target.ip, Way())
     }
     for record in self[host].engine.networks
     where record.driver == "bridge" && record.subnet?.contains(target.ip) ?? false {
-      if target.ip == record.gateway { return enter(host, at: target, over: transport, from: target.ip, Way()) }
-      return reach(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
+      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: target.ip, Way()) }
+      return routeToLocalContainer(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
     }
     guard let other = self.host(at: target.ip) else {
       return routeOnLaptop(from: host, to: target, over: transport) ?? .outside
     }
-    return enter(
+    return routeToHostPort(
       other, at: target, over: transport, from: address(of: host),
-      Way().going(from: host, to: other, port: target.port, over: transport)
+      Way().addingLink(from: host, to: other, port: target.port, over: transport)
     )
   }
 
   /// Routes from a machine to an ordinary container that shares a network with it on the laptop's Docker engine.
   private mutating func routeOnLaptop(
     from host: HostID, to target: SocketAddress, over transport: Transport
-  ) -> Verdict? {
+  ) -> RouteResult? {
     for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
-        return enter(laptop, at: target, over: transport, from: address(of: host), Way())
+        return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), Way())
       }
-      return reach(target, of: record, on: laptop, over: transport, from: address(of: host))
+      return routeToLocalContainer(target, of: record, on: laptop, over: transport, from: address(of: host))
     }
     return nil
   }
@@ -107,7 +107,7 @@ extension World {
 
   private mutating func routeFromContainer(
     _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: Transport
-  ) -> Verdict {
+  ) -> RouteResult {
     guard let container = self[host].engine.namespace(of: id) else { return .silence }
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
@@ -122,15 +122,15 @@ extension World {
       if record.hasSwarmAddresses {
         return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
       }
-      if target.ip == record.gateway { return enter(host, at: target, over: transport, from: address, Way()) }
+      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: address, Way()) }
       // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
-      return reach(target, of: record, on: host, over: transport, from: address)
+      return routeToLocalContainer(target, of: record, on: host, over: transport, from: address)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
-    if target.ip == address(of: host) { return enter(host, at: target, over: transport, from: target.ip, Way()) }
+    if target.ip == address(of: host) { return routeToHostPort(host, at: target, over: transport, from: target.ip, Way()) }
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
-      return enter(host, at: target, over: transport, from: own.first ?? target.ip, Way())
+      return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, Way())
     }
     // A machine's bridge networks are isolated from each other.
     if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
@@ -143,36 +143,36 @@ extension World {
   private mutating func routeOnOverlay(
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
     over transport: Transport
-  ) -> Verdict {
-    let picture = picture(of: network, at: host)
+  ) -> RouteResult {
+    let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
-      guard let place = deal(rotation, on: network, at: host) else { return .refused(Way()) }
+      guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(Way()) }
       let source = self[host].balancerAddress(on: network) ?? address
-      return carry(to: place, target.port, over: transport, from: source, on: host, Way().balanced)
+      return routeToOverlayEndpoint(to: place, target.port, over: transport, from: source, on: host, Way().balanced)
     }
     if target.ip == self[host].balancerAddress(on: network) { return .refused(Way()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
-    return carry(to: place, target.port, over: transport, from: address, on: host, Way())
+    return routeToOverlayEndpoint(to: place, target.port, over: transport, from: address, on: host, Way())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
-  private mutating func deal(
+  private mutating func pickBackend(
     _ rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.KnownEndpoint? {
-    if let before = traffic.dealtBefore, let place = rotation.places.first(where: { $0.record.container == before }) {
+    if let before = traffic.previousBackend, let place = rotation.places.first(where: { $0.record.container == before }) {
       return place
     }
     guard let place = traffic.balancer.next(of: rotation, on: network, at: host) else { return nil }
-    traffic.sightings.append(.dealt(by: host, to: place.record.container, on: place.owner))
+    traffic.observations.append(.dealt(by: host, to: place.record.container, on: place.owner))
     return place
   }
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
-  private mutating func carry(
+  private mutating func routeToOverlayEndpoint(
     to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
     _ way: Way
-  ) -> Verdict {
-    let way = way.tunnelling(from: host, to: place.owner, on: place.record.network)
+  ) -> RouteResult {
+    let way = way.addingTunnel(from: host, to: place.owner, on: place.record.network)
     guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == place.record.address })
     else { return .silence }
@@ -180,10 +180,10 @@ extension World {
   }
 
   /// Routes to a container on one of a machine's local networks.
-  private mutating func reach(
+  private mutating func routeToLocalContainer(
     _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: Transport,
     from source: IPv4Address
-  ) -> Verdict {
+  ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
     return listener(on: container, target.port, over: transport, at: host, from: source, Way())
   }
@@ -191,9 +191,9 @@ extension World {
   private mutating func listener(
     on container: ContainerID, _ number: UInt16, over transport: Transport, at host: HostID, from source: IPv4Address,
     _ way: Way
-  ) -> Verdict {
+  ) -> RouteResult {
     if let machine = machine(container, on: host) {
-      return enter(machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
+      return routeToHostPort(machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
     }
     let port = ContainerPort(number, transport)
     guard self[host].engine.listens(container, on: port) else { return .refused(way) }
@@ -203,16 +203,16 @@ extension World {
   // MARK: At a node's own ports
 
   /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
-  private mutating func enter(
+  private mutating func routeToHostPort(
     _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
-  ) -> Verdict {
+  ) -> RouteResult {
     if !isOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
-      let mesh = picture(of: ingress, at: host).tasks(behind: target.port, over: transport)
+      let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
-      guard let place = deal(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
+      guard let place = pickBackend(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
       let source = self[host].balancerAddress(on: ingress) ?? source
-      return carry(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
+      return routeToOverlayEndpoint(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
     }
     let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
     if let published {
