@@ -6,7 +6,7 @@ import Testing
 @testable import BuildKit
 
 @Suite struct BuildKitServerTests {
-  private let shop = Workshop()
+  private let shop = BuildKitFixture()
 
   @Test("the server requests only the context files that the Dockerfile uses and that are not ignored") func fetching()
   {

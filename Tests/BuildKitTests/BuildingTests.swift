@@ -7,12 +7,12 @@ import Testing
 @testable import BuildKit
 
 @Suite struct BuildingTests {
-  private let shop = Workshop()
+  private let shop = BuildKitFixture()
 
   @Test("a build step is rerun only when its inputs have changed") func cache() throws {
     let file = "FROM busybox\nARG V=1\nWORKDIR /app\ncopy a .\nRUN echo \"v$V\" $NOPE; cat a\nCMD [\"sleep\", \"9\"]\n"
     let steps = ["[2/4] WORKDIR /app", "[3/4] COPY a .", "[4/4] RUN echo \"v1\" $NOPE; cat a"]
-    func cached(_ build: Workshop.Build) -> Int { build.steps.count { $0.hasPrefix("CACHED") } }
+    func cached(_ build: BuildKitFixture.Build) -> Int { build.steps.count { $0.hasPrefix("CACHED") } }
     shop.files["a"] = "one\n"
     let first = shop.build(file)
     #expect(first.steps.first?.hasPrefix("[1/4] FROM docker.io/library/busybox:latest@sha256:") == true)

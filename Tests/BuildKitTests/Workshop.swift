@@ -9,7 +9,7 @@ import World
 @testable import BuildKit
 
 /// An engine in process, its BuildKit, and a client that makes the calls that buildx makes.
-final class Workshop: BuildEngine {
+final class BuildKitFixture: BuildEngine {
   var lab = Simulation(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
   /// The files in the client's single context directory, and its secrets.
   var files = Table<String, String>()

@@ -8,7 +8,7 @@ import Testing
 /// relies on.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`validateServiceSpec`).
-private struct Fault: Sendable, CustomTestStringConvertible {
+private struct InvalidSpecCase: Sendable, CustomTestStringConvertible {
   let text: String
   var code = "InvalidArgument"
   let inflict: @Sendable (inout ServiceSpec) -> Void
@@ -21,97 +21,97 @@ private struct Fault: Sendable, CustomTestStringConvertible {
 
   var testDescription: String { text }
 
-  static let all: [Fault] = [
-    Fault("name must be valid as a DNS name component") { $0.annotations.name = "-web" },
-    Fault("name must be 63 characters or fewer") { $0.annotations.name = String(repeating: "a", count: 64) },
-    Fault("invalid cpu value 1e-07: Must be at least 0.001") { spec in
+  static let all: [InvalidSpecCase] = [
+    InvalidSpecCase("name must be valid as a DNS name component") { $0.annotations.name = "-web" },
+    InvalidSpecCase("name must be 63 characters or fewer") { $0.annotations.name = String(repeating: "a", count: 64) },
+    InvalidSpecCase("invalid cpu value 1e-07: Must be at least 0.001") { spec in
       spec.task.resources = resources { $0.nanoCPUs = 100 }
     },
-    Fault("invalid memory value 1048576: Must be at least 4MiB") { spec in
+    InvalidSpecCase("invalid memory value 1048576: Must be at least 4MiB") { spec in
       spec.task.resources = resources { $0.memoryBytes = 1 << 20 }
     },
-    Fault("TaskSpec: restart-delay cannot be negative") { spec in
+    InvalidSpecCase("TaskSpec: restart-delay cannot be negative") { spec in
       spec.task.restart = restart { $0.delay = .seconds(-1) }
     },
-    Fault("TaskSpec: restart-window cannot be negative") { spec in
+    InvalidSpecCase("TaskSpec: restart-window cannot be negative") { spec in
       spec.task.restart = restart { $0.window = .seconds(-1) }
     },
-    Fault("constraint expected one operator from ==, !=", code: "Unknown") { spec in
+    InvalidSpecCase("constraint expected one operator from ==, !=", code: "Unknown") { spec in
       spec.task.placement = Placement()
       spec.task.placement?.constraints = ["node.role=worker"]
     },
-    Fault("key 'n' is invalid", code: "Unknown") { spec in
+    InvalidSpecCase("key 'n' is invalid", code: "Unknown") { spec in
       spec.task.placement = Placement()
       spec.task.placement?.constraints = ["n==1"]
     },
-    Fault("malformed secret reference") { $0.container { $0.secrets = [secret("", "pw", file: "pw")] } },
-    Fault("malformed secret reference, no target provided") { spec in
+    InvalidSpecCase("malformed secret reference") { $0.container { $0.secrets = [secret("", "pw", file: "pw")] } },
+    InvalidSpecCase("malformed secret reference, no target provided") { spec in
       spec.container { $0.secrets = [secret("s", "pw", file: nil)] }
     },
-    Fault("malformed file secret reference, invalid target file name provided") { spec in
+    InvalidSpecCase("malformed file secret reference, invalid target file name provided") { spec in
       spec.container { $0.secrets = [secret("s", "pw", file: "")] }
     },
-    Fault("secret references 'a' and 'b' have a conflicting target: 'pw'") { spec in
+    InvalidSpecCase("secret references 'a' and 'b' have a conflicting target: 'pw'") { spec in
       spec.container { $0.secrets = [secret("s", "a", file: "pw"), secret("t", "b", file: "pw")] }
     },
-    Fault("malformed config reference") { $0.container { $0.configs = [config("c", "", file: "f")] } },
-    Fault("malformed config reference, no target provided") { spec in
+    InvalidSpecCase("malformed config reference") { $0.container { $0.configs = [config("c", "", file: "f")] } },
+    InvalidSpecCase("malformed config reference, no target provided") { spec in
       spec.container { $0.configs = [config("c", "conf", file: nil)] }
     },
-    Fault("malformed file config reference, invalid target file name provided") { spec in
+    InvalidSpecCase("malformed file config reference, invalid target file name provided") { spec in
       spec.container { $0.configs = [config("c", "conf", file: "")] }
     },
-    Fault("config references 'a' and 'b' have a conflicting target: 'f'") { spec in
+    InvalidSpecCase("config references 'a' and 'b' have a conflicting target: 'f'") { spec in
       spec.container { $0.configs = [config("c", "a", file: "f"), config("d", "b", file: "f")] }
     },
-    Fault("CredentialSpec references config 'c1', but that config isn't in config references with RuntimeTarget") {
+    InvalidSpecCase("CredentialSpec references config 'c1', but that config isn't in config references with RuntimeTarget") {
       $0.container { $0.privileges = #"{"CredentialSpec":{"Config":"c1","File":"","Registry":""}}"# }
     },
-    Fault(#"expanding env failed: expanding env "A={{.Task": template: expansion:1: unclosed action"#) { spec in
+    InvalidSpecCase(#"expanding env failed: expanding env "A={{.Task": template: expansion:1: unclosed action"#) { spec in
       spec.container { $0.env = ["A={{.Task"] }
     },
-    Fault(
+    InvalidSpecCase(
       "expanding hostname failed: template: expansion:1:7: executing \"expansion\" at <.Task.Foo>: "
         + "can't evaluate field Foo in type struct { ID string; Name string; Slot string }"
     ) { spec in spec.container { $0.hostname = "{{.Task.Foo}}" } },
-    Fault("ContainerSpec: image reference must be provided") { $0.container { $0.image = "" } },
-    Fault(#"ContainerSpec: "BAD" is not a valid repository/tag"#) { $0.container { $0.image = "BAD" } },
-    Fault("ContainerSpec: duplicate mount point: /y") { spec in
+    InvalidSpecCase("ContainerSpec: image reference must be provided") { $0.container { $0.image = "" } },
+    InvalidSpecCase(#"ContainerSpec: "BAD" is not a valid repository/tag"#) { $0.container { $0.image = "BAD" } },
+    InvalidSpecCase("ContainerSpec: duplicate mount point: /y") { spec in
       spec.container { container in
         var mount = Mount()
         mount.target = "/y"
         container.mounts = [mount, mount]
       }
     },
-    Fault("ContainerSpec: Interval in HealthConfig cannot be less than 1ms") { spec in
+    InvalidSpecCase("ContainerSpec: Interval in HealthConfig cannot be less than 1ms") { spec in
       spec.container { $0.healthcheck = health { $0.interval = .microseconds(1) } }
     },
-    Fault("ContainerSpec: Timeout in HealthConfig cannot be less than 1ms") { spec in
+    InvalidSpecCase("ContainerSpec: Timeout in HealthConfig cannot be less than 1ms") { spec in
       spec.container { $0.healthcheck = health { $0.timeout = .microseconds(1) } }
     },
-    Fault("ContainerSpec: StartPeriod in HealthConfig cannot be less than 1ms") { spec in
+    InvalidSpecCase("ContainerSpec: StartPeriod in HealthConfig cannot be less than 1ms") { spec in
       spec.container { $0.healthcheck = health { $0.startPeriod = .microseconds(1) } }
     },
-    Fault("ContainerSpec: StartInterval in HealthConfig cannot be less than 1ms") { spec in
+    InvalidSpecCase("ContainerSpec: StartInterval in HealthConfig cannot be less than 1ms") { spec in
       spec.container { $0.healthcheck = health { $0.startInterval = .nanoseconds(-1) } }
     },
-    Fault("ContainerSpec: Retries in HealthConfig cannot be negative") { spec in
+    InvalidSpecCase("ContainerSpec: Retries in HealthConfig cannot be negative") { spec in
       spec.container { $0.healthcheck = health { $0.retries = -1 } }
     },
-    Fault("Number of replicas must be non-negative") { $0.mode = .replicated(replicas: .max) },
-    Fault("TaskSpec: update-delay cannot be negative") { spec in spec.update = update { $0.delay = .seconds(-1) } },
-    Fault("TaskSpec: update-monitor cannot be negative") { spec in
+    InvalidSpecCase("Number of replicas must be non-negative") { $0.mode = .replicated(replicas: .max) },
+    InvalidSpecCase("TaskSpec: update-delay cannot be negative") { spec in spec.update = update { $0.delay = .seconds(-1) } },
+    InvalidSpecCase("TaskSpec: update-monitor cannot be negative") { spec in
       spec.update = update { $0.monitor = .seconds(-1) }
     },
-    Fault("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1") { spec in
+    InvalidSpecCase("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1") { spec in
       spec.update = update { $0.maxFailureRatio = 1.5 }
     },
-    Fault("EndpointSpec: port published with ingress mode can't be used with dnsrr mode") { spec in
+    InvalidSpecCase("EndpointSpec: port published with ingress mode can't be used with dnsrr mode") { spec in
       spec.endpoint = EndpointSpec()
       spec.endpoint?.mode = .dnsrr
       spec.endpoint?.ports = [port(0)]
     },
-    Fault("EndpointSpec: duplicate published ports provided") { spec in
+    InvalidSpecCase("EndpointSpec: duplicate published ports provided") { spec in
       spec.endpoint = EndpointSpec()
       spec.endpoint?.ports = [port(8080), port(8080, .host)]
     },
@@ -162,16 +162,16 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
 }
 
 @Suite struct ServiceValidationTests {
-  @Test("a spec with one invalid field is rejected with the matching error message", arguments: Fault.all)
-  fileprivate func oneFault(fault: Fault) {
+  @Test("a spec with one invalid field is rejected with the matching error message", arguments: InvalidSpecCase.all)
+  fileprivate func oneFault(fault: InvalidSpecCase) {
     let leader = Leader()
     #expect(leader.refusal(creation("web", fault.inflict))?.message == rpc(fault.code, fault.text))
     #expect(leader.store.services.isEmpty)
   }
 
-  @Test("a spec with two invalid fields reports the one that is validated first", arguments: 0..<Fault.all.count - 1)
+  @Test("a spec with two invalid fields reports the one that is validated first", arguments: 0..<InvalidSpecCase.all.count - 1)
   func order(place: Int) {
-    let (earlier, later) = (Fault.all[place], Fault.all[place + 1])
+    let (earlier, later) = (InvalidSpecCase.all[place], InvalidSpecCase.all[place + 1])
     // The earlier fault may write over the later one's place, never the other way round.
     var both = spec("web")
     later.inflict(&both)

@@ -26,7 +26,7 @@ import Testing
   }
 
   @Test("files can be copied into and out of a container, and appear in its diff") func copying() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.run("c1", ["Image": "busybox", "Cmd": ["sleep", "99"]])
     var archive = TarArchive()

@@ -9,25 +9,25 @@ import Testing
 import World
 
 /// A simulated lab, with shorthand methods that send Engine API requests to its nodes.
-struct Bench {
+struct EngineAPIFixture {
   var lab: Simulation
 
   /// Returns a lab of standalone engines.
-  static func plain(_ count: Int = 1) -> Bench {
+  static func plain(_ count: Int = 1) -> EngineAPIFixture {
     let nodes = (0..<count).map { WorldPlan.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
-    return Bench(lab: Simulation(WorldPlan(seed: 5, nodes: nodes)))
+    return EngineAPIFixture(lab: Simulation(WorldPlan(seed: 5, nodes: nodes)))
   }
 
   /// Returns a swarm of one manager and the given number of workers.
-  static func swarm(workers: Int = 0) throws -> Bench {
-    Bench(lab: try Simulation.makeSwarm(managers: 1, workers: workers, seed: 5))
+  static func swarm(workers: Int = 0) throws -> EngineAPIFixture {
+    EngineAPIFixture(lab: try Simulation.makeSwarm(managers: 1, workers: workers, seed: 5))
   }
 
   /// Sends a request and returns its response.
   mutating func ask(
     _ method: String, _ target: String, _ body: JSON = .null, on node: Int = 0
   ) throws -> EngineResponse {
-    try lab.send(Bench.request(method, target, body), to: HostID(node))
+    try lab.send(EngineAPIFixture.request(method, target, body), to: HostID(node))
   }
 
   /// The JSON in the answer to a GET.
@@ -72,14 +72,14 @@ struct Bench {
 
   /// Opens a request whose answer streams.
   mutating func open(_ method: String, _ target: String, _ body: JSON = .null, upgrades: Bool = false) -> RequestID {
-    var request = Bench.request(method, target, body)
+    var request = EngineAPIFixture.request(method, target, body)
     if upgrades { request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")] }
     return lab.open(request, at: HostID(0))
   }
 
   /// Opens a web socket, with the handshake of RFC 6455's example.
   mutating func openWebSocket(_ target: String) -> RequestID {
-    var request = Bench.request("GET", target, .null)
+    var request = EngineAPIFixture.request("GET", target, .null)
     request.headers += [
       HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "websocket"),
       HTTPHeader("Sec-WebSocket-Version", "13"),

@@ -11,7 +11,7 @@ import Testing
   private static let hungry: JSON = ["sh", "-c", "x=a; while :; do x=$x$x; done"]
 
   @Test("a task that fills its memory ends with 137, and its service says so") func task() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     let template: JSON = [
       "ContainerSpec": ["Image": "alpine", "Command": Self.hungry],
       "Resources": ["Limits": ["MemoryBytes": 10_000_000]], "RestartPolicy": ["MaxAttempts": 1],
@@ -28,7 +28,7 @@ import Testing
   }
 
   @Test("a step of a build that fills the memory ends the build with 137") func build() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     var archive = TarArchive()
     let file = "FROM busybox\nRUN x=a; while :; do x=$x$x; done\n"
     archive.add(TarArchive.Item(path: "Dockerfile", kind: .file(Array(file.utf8)), mode: 0o644))
@@ -39,7 +39,7 @@ import Testing
   }
 
   @Test("a log of many chunks arrives complete and in order, and following continues after it") func longLog() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.run("chat", ["Image": "busybox", "Cmd": ["sh", "-c", "seq 25000; sleep 5; echo end"]])
     bench.lab.advance(by: .seconds(1))

@@ -9,7 +9,7 @@ import Testing
   private func build(_ dockerfile: String, with items: [TarArchive.Item] = []) throws -> (status: Int, text: String) {
     var archive = TarArchive()
     for item in [file("Dockerfile", dockerfile)] + items { archive.add(item) }
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
     let answer = try bench.lab.send(
       EngineRequest("POST", "/v1.51/build", headers: headers, body: archive.bytes), to: HostID(0))

@@ -7,7 +7,7 @@ import Testing
 
 /// Dockerfiles and contexts in all the forms that a real engine takes.
 @Suite struct BuildLanguageTests {
-  private static func build(_ bench: inout Bench, _ file: String, named name: String = "Dockerfile", cut: Int = 0)
+  private static func build(_ bench: inout EngineAPIFixture, _ file: String, named name: String = "Dockerfile", cut: Int = 0)
     throws -> [JSON]
   {
     var archive = TarArchive()
@@ -20,7 +20,7 @@ import Testing
 
   @Test("a build context written on Windows builds, and its archive needs no padding") func forms() throws {
     let file = "FROM busybox\nRUN echo hi \\\n  && echo ho\nCMD [\"sh\"]\n"
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let plain = try Self.build(&bench, file).compactMap { $0["aux"]["ID"].string }
     #expect(plain.count == 1)
     for other in [file.replacing("\n", with: "\r\n"), "\u{FEFF}" + file] {
@@ -49,13 +49,13 @@ import Testing
       ("FROM busybox\nCOPY <<E /f\nE\n", "COPY failed: no source files were specified"),
     ])
   func ends(_ file: String, _ error: String) throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     #expect(try Self.build(&bench, file).last?["error"].string == error)
   }
 
   @Test("a build can copy a program from a published image, whether or not the simulator knows that program")
   func programs() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     for source in ["--from=composer /usr/bin/composer", "--from=busybox /bin/sh"] {
       let told = try Self.build(&bench, "FROM alpine\nCOPY \(source) /usr/bin/\n")
       #expect(told.last?["stream"] == "Successfully tagged made:latest\n")
@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test("a push without a tag pushes all of the repository's tags") func pushingAll() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     for tag in ["b", "a"] { try bench.post("/images/busybox/tag?repo=me/mine&tag=\(tag)", expecting: 201) }
     let told = JSON.parseStream(try bench.ask("POST", "/images/me/mine/push").body)

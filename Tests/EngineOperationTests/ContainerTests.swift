@@ -25,8 +25,8 @@ private let printer: JSON = [
   "HostConfig": .object(unsaid + [JSON.Field("PortBindings", [:])]),
 ]
 
-private func boxes() throws -> Bench {
-  var bench = Bench.plain()
+private func boxes() throws -> EngineAPIFixture {
+  var bench = EngineAPIFixture.plain()
   try bench.pull("busybox")
   try bench.post("/networks/create", ["Name": "local-net", "IPAM": ["Options": [:]]], expecting: 201)
   try bench.run("plain-box", sleeper)
@@ -56,7 +56,7 @@ private func boxes() throws -> Bench {
   @Test("lists that a client leaves out are shown as null, and those that it sends empty as empty") func leftOut()
     throws
   {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/containers/create?name=bare", ["Image": "busybox"], expecting: 201)
     try bench.post("/containers/create?name=full", ["Image": "busybox", "HostConfig": .object(unsaid)], expecting: 201)
@@ -130,7 +130,7 @@ private func boxes() throws -> Bench {
   }
 
   @Test("followed logs go on until the container ends") func following() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("lab/chatty")
     try bench.run("c1", ["Image": "lab/chatty"])
     let stream = bench.open("GET", "/containers/c1/logs?stdout=1&follow=1&tail=0")
@@ -141,7 +141,7 @@ private func boxes() throws -> Bench {
   }
 
   @Test("wait sends its response headers immediately, and the exit code when the container exits") func wait() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/containers/create?name=w1", ["Image": "busybox", "Cmd": ["sh", "-c", "exit 3"]], expecting: 201)
     let wait = bench.open("POST", "/containers/w1/wait?condition=next-exit")

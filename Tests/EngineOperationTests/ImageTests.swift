@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ImageTests {
   @Test("a pull reports its layers, digest and status, and is up to date the second time") func pull() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let first = try bench.ask("POST", "/images/create?fromImage=nginx&tag=alpine")
     let lines = JSON.parseStream(first.body)
     #expect(lines.first?.text == #"{"status":"Pulling from library/nginx","id":"alpine"}"#)
@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test("the digest that the registry reports matches the digest of the pulled image") func distribution() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let told = try bench.get("/distribution/nginx:alpine/json")
     #expect(form(told) == form(Recorded.answer("/distribution/nginx:alpine/json")))
     let digest = told["Descriptor"]["digest"].string ?? ""
@@ -34,7 +34,7 @@ import Testing
   }
 
   @Test("different registry failures give different errors") func refusals() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     #expect(try bench.refusal("GET", "/distribution/lab/crash:9/json") == "404 manifest unknown: manifest unknown")
     #expect(try bench.refusal("GET", "/distribution/lab/nosuch/json").hasPrefix("403 errors:\ndenied: "))
     #expect(
@@ -49,7 +49,7 @@ import Testing
   }
 
   @Test("a pull whose client disconnects leaves no image behind") func hangUp() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let stream = bench.open("POST", "/images/create?fromImage=nginx&tag=latest")
     _ = bench.read(stream, for: .milliseconds(100))
     bench.lab.close(stream)
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test("lists, inspect, history and disk use have a real engine's fields") func shapes() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("nginx", tag: "alpine")
     try bench.pull("busybox")
     try bench.post("/volumes/create", ["Name": "data", "Labels": ["keep": "yes"]], expecting: 201)
@@ -81,7 +81,7 @@ import Testing
   }
 
   @Test("tags can be added and removed, and removing the last tag deletes the image") func names() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/images/busybox/tag?repo=mine&tag=1", expecting: 201)
     #expect(try bench.get("/images/json")[0]["RepoTags"] == ["busybox:latest", "mine:1"])
@@ -101,7 +101,7 @@ import Testing
   }
 
   @Test("a push ends with the image's digest") func push() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/images/busybox/tag?repo=me/bb&tag=1", expecting: 201)
     let lines = JSON.parseStream(try bench.ask("POST", "/images/me/bb/push?tag=1").body)
@@ -112,7 +112,7 @@ import Testing
   }
 
   @Test("volumes are made, refused and pruned as Docker does it") func volumes() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/volumes/create", ["Name": "data"], expecting: 201)
     try bench.post("/volumes/create", ["Name": "data"], expecting: 201)

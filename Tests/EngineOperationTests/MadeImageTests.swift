@@ -19,7 +19,7 @@ import Testing
   }
 
   private static func send(
-    _ bench: inout Bench, _ target: String, _ body: [UInt8], on node: Int = 0
+    _ bench: inout EngineAPIFixture, _ target: String, _ body: [UInt8], on node: Int = 0
   ) throws -> [JSON] {
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
     let answer = try bench.lab.send(
@@ -28,7 +28,7 @@ import Testing
     return JSON.parseStream(answer.body)
   }
 
-  private static func output(_ bench: inout Bench, _ image: String, _ command: JSON = .null, on node: Int = 0) throws
+  private static func output(_ bench: inout EngineAPIFixture, _ image: String, _ command: JSON = .null, on node: Int = 0) throws
     -> String
   {
     var config: JSON = ["Image": .string(image)]
@@ -40,7 +40,7 @@ import Testing
   }
 
   @Test("a build prints its steps, applies them, and reuses them from the cache") func building() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     let file = "FROM busybox\nENV WHO=me\nCOPY a /b\nRUN echo $WHO >> /b\nCMD cat /b\n"
     let context = Self.archive([("Dockerfile", file), ("a", "hello\n")])
@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test("a failing RUN command ends the build with its exit code, and its container is kept") func failing() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let context = Self.archive([("Dockerfile", "FROM busybox\nRUN echo no >&2; exit 3\n")])
     let told = try Self.send(&bench, "/build", context)
     #expect(told.contains { $0["status"] == "Pulling from library/busybox" })
@@ -77,7 +77,7 @@ import Testing
   }
 
   @Test("a saved image is named by its ID, also one that was pulled") func savedName() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("redis")
     let items = try #require(TarArchive(try bench.ask("GET", "/images/get?names=redis").body)).items
     let id = try #require(try bench.get("/images/redis/json")["Id"].string).dropFirst(7)
@@ -86,7 +86,7 @@ import Testing
 
   @Test("an image from another engine loads through a linked layer, and keeps its creation date") func foreign() throws
   {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let layer = Self.archive([("note", "a")])
     let date = "2020-02-03T04:05:06+01:00"
     let config =
@@ -104,7 +104,7 @@ import Testing
   }
 
   @Test("an image saved on one engine loads on another, with its simulated behaviour") func carrying() throws {
-    var bench = Bench.plain(2)
+    var bench = EngineAPIFixture.plain(2)
     try bench.pull("nginx")
     let context = Self.archive([("Dockerfile", "FROM nginx\nCOPY page /page\n"), ("page", "mine")])
     _ = try Self.send(&bench, "/build?t=web", context)
@@ -126,7 +126,7 @@ import Testing
   }
 
   @Test("a registry running in the swarm stores pushed images and serves them to every node") func registry() throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     try bench.pull("busybox")
     _ = try Self.send(
       &bench, "/build?t=localhost:5000/mine", Self.archive([("Dockerfile", "FROM busybox\nRUN echo 1 > /f\n")]))
@@ -163,7 +163,7 @@ import Testing
       ("FROM python\nCMD python main.py\n", "Behaves like get-started: its name is known. It is modelled, not run"),
     ]) func behaviour(file: String, sentence: String) throws
   {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let app = "from redis import Redis\n'Hello World! I have been seen {} times.'\n"
     let context = Self.archive([("Dockerfile", file), ("app.py", app)])
     let told = try Self.send(&bench, "/build?t=friendlyhello", context).compactMap { $0["stream"].string }
@@ -173,7 +173,7 @@ import Testing
   }
 
   @Test("the files that a build stage would have compiled exist for the next stage") func compiled() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let file =
       "FROM golang AS build\nRUN go build -o /out/app .\nFROM alpine\nCOPY --from=build /out/app /app\nCMD [\"/app\"]\n"
     let told = try Self.send(&bench, "/build?t=mine", Self.archive([("Dockerfile", file)]))

@@ -7,7 +7,7 @@ import World
 
 @Suite struct NetworkTests {
   @Test("a swarm's networks have a real engine's fields, on managers and on workers") func shapes() throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     bench.lab.advance(by: .seconds(2))
     for name in ["ingress", "docker_gwbridge"] {
       #expect(form(try bench.get("/networks/\(name)")) == form(Recorded.answer("/networks/\(name)")), "\(name)")
@@ -27,7 +27,7 @@ import World
   @Test("ingress lists its sandbox and all nodes as peers; docker_gwbridge lists that sandbox first") func ingress()
     throws
   {
-    var bench = try Bench.swarm(workers: 2)
+    var bench = try EngineAPIFixture.swarm(workers: 2)
     bench.lab.advance(by: .seconds(2))
     let ingress = try bench.get("/networks/ingress")
     #expect(ingress["Containers"]["ingress-sbox"]["Name"] == "ingress-endpoint")
@@ -37,7 +37,7 @@ import World
   }
 
   @Test("an overlay is made by managers alone, and seen by workers only while they use it") func overlay() throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     let made = try bench.post("/networks/create", ["Name": "ov1", "Driver": "overlay"], expecting: 201)
     #expect(made["Id"].string?.utf8.count == 25 && made["Warning"] == "")
     #expect(
@@ -59,7 +59,7 @@ import World
 
   @Test("inspecting a task's overlay network shows its container, the load balancer's endpoint and the node")
   func task() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     try bench.post("/networks/create", ["Name": "ov1", "Driver": "overlay"], expecting: 201)
     try bench.post(
       "/services/create",
@@ -87,7 +87,7 @@ import World
 
   @Test("a standalone container gets an address on an attachable swarm network, and releases it", arguments: [0, 1])
   func attaching(node: Int) throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     for (name, isAttachable) in [("ov1", true), ("ov2", false)] {
       try bench.post(
         "/networks/create", ["Name": .string(name), "Driver": "overlay", "Attachable": .bool(isAttachable)],
@@ -123,7 +123,7 @@ import World
 
   @Test("a running container can be connected to an attachable network and taken off it again") func connecting() throws
   {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     try bench.post(
       "/networks/create", ["Name": "ov1", "Driver": "overlay", "Attachable": true], expecting: 201)
     try bench.pull("busybox")
@@ -141,7 +141,7 @@ import World
 
   @Test("a restarted container gets a new overlay address, or the same one if it requested it")
   func restarting() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     try bench.post(
       "/networks/create",
       ["Name": "ov1", "Driver": "overlay", "Attachable": true, "IPAM": ["Config": [["Subnet": "10.9.0.0/28"]]]],
@@ -173,7 +173,7 @@ import World
   func leaving()
     throws
   {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     try bench.post("/networks/create", ["Name": "ov1", "Driver": "overlay", "Attachable": true], expecting: 201)
     try bench.pull("busybox", on: 1)
     let config: JSON = ["Image": "busybox", "Cmd": ["sleep", "999"], "HostConfig": ["NetworkMode": "ov1"]]
@@ -189,7 +189,7 @@ import World
     "after a crash a restarted container keeps its network attachment, and a stopped one releases it",
     arguments: [0, 1])
   func crashing(node: Int) throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     for (name, policy) in [("lost", "no"), ("kept", "always")] {
       try bench.post(
         "/networks/create", ["Name": .string(name), "Driver": "overlay", "Attachable": true], expecting: 201)
@@ -215,7 +215,7 @@ import World
   }
 
   @Test("with verbose a network shows its services wherever their tasks run, also on a worker") func verbose() throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     try bench.post("/networks/create", ["Name": "ov1", "Driver": "overlay"], expecting: 201)
     try bench.post(
       "/services/create",
@@ -236,7 +236,7 @@ import World
   }
 
   @Test("local networks are made, joined, left, refused and pruned as Docker does it") func local() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post("/networks/create", ["Name": "local-net", "IPAM": ["Options": [:]]], expecting: 201)
     let id = try bench.run("c1", ["Image": "busybox", "Cmd": ["sleep", "99"]])
@@ -262,7 +262,7 @@ import World
   }
 
   @Test("a manager's events cover services, nodes and networks; a worker's do not") func swarmEvents() throws {
-    var bench = try Bench.swarm(workers: 1)
+    var bench = try EngineAPIFixture.swarm(workers: 1)
     let stream = bench.open("GET", "/events?filters=%7B%22scope%22%3A%5B%22swarm%22%5D%7D")
     try bench.post(
       "/services/create",

@@ -47,7 +47,7 @@ import Testing
   ]
 
   @Test("invalid container settings are rejected at creation") func containers() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     for (host, answer) in Self.refusedHosts {
       let refusal = try bench.refusal("POST", "/containers/create", ["Image": "busybox", "HostConfig": host])
@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test("updated resource limits must be consistent with the container's existing limits") func updates() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     let free = try bench.run("free", ["Image": "busybox", "Cmd": ["sleep", "100"]])
     let swap =
@@ -84,7 +84,7 @@ import Testing
   }
 
   @Test("a bridge network's options are validated at creation") func networks() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     func refusal(_ options: JSON, _ more: [JSON.Field] = []) throws -> String {
       let body = JSON.object([JSON.Field("Name", "n"), JSON.Field("Options", options)] + more)
       return try bench.refusal("POST", "/networks/create", body)
@@ -104,7 +104,7 @@ import Testing
   }
 
   @Test("a request is interpreted according to its API version") func versions() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     func create(_ version: String, _ more: JSON) throws -> JSON {
       let body = JSON.object([JSON.Field("Image", "busybox")] + (more.fields ?? []))
@@ -147,7 +147,7 @@ import Testing
   }
 
   @Test("filters and signals are validated in Docker's order") func orders() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     #expect(
       try bench.refusal("GET", "/plugins?filters=%7B%22enabled%22:%5B%22a%22%5D%7D")
         == "400 invalid filter 'enabled=[a]'")

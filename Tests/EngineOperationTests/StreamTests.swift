@@ -4,14 +4,14 @@ import Simulation
 import Testing
 
 @Suite struct StreamTests {
-  private func box(_ config: JSON = ["Image": "busybox", "Cmd": ["sleep", "1000"]]) throws -> Bench {
-    var bench = Bench.plain()
+  private func box(_ config: JSON = ["Image": "busybox", "Cmd": ["sleep", "1000"]]) throws -> EngineAPIFixture {
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.run("c1", config)
     return bench
   }
 
-  private func exec(_ bench: inout Bench, _ spec: JSON) throws -> String {
+  private func exec(_ bench: inout EngineAPIFixture, _ spec: JSON) throws -> String {
     try bench.post("/containers/c1/exec", spec, expecting: 201)["Id"].string ?? ""
   }
 
@@ -80,7 +80,7 @@ import Testing
   }
 
   @Test("attaching before the start gives all output, as `docker run` does it") func attach() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     try bench.post(
       "/containers/create?name=c1", ["Image": "busybox", "Cmd": ["echo", "hi"], "AttachStdout": true], expecting: 201)
@@ -139,7 +139,7 @@ import Testing
 
   @Test("a shell that exhausts its memory is killed, and the container reports the OOM kill") func outOfMemory() throws
   {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     try bench.pull("busybox")
     let loop = "x=a; while true; do x=$x$x$x$x; done"
     try bench.post(
@@ -152,7 +152,7 @@ import Testing
   }
 
   @Test("an attach error is plain text on the hijacked connection") func refusedAttach() throws {
-    var bench = Bench.plain()
+    var bench = EngineAPIFixture.plain()
     let answer = try bench.ask("POST", "/containers/nope/attach?stream=1")
     #expect(answer.status == 404 && answer.headers.map(\.name) == ["Content-Type"])
     #expect(String(decoding: answer.body, as: UTF8.self) == "No such container: nope\r\n")

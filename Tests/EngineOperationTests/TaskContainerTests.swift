@@ -6,7 +6,7 @@ import Testing
 
 /// Tests the containers that engines create for a service's tasks.
 @Suite struct TaskContainerTests {
-  private static func service(_ bench: inout Bench, _ name: String, _ container: JSON, ports: JSON = []) throws {
+  private static func service(_ bench: inout EngineAPIFixture, _ name: String, _ container: JSON, ports: JSON = []) throws {
     let spec: JSON = [
       "Name": .string(name), "TaskTemplate": ["ContainerSpec": container], "EndpointSpec": ["Ports": ports],
     ]
@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test("a host-mode published port is exposed by the task's container") func ports() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     let ports: JSON = [
       ["Protocol": "udp", "TargetPort": 53, "PublishedPort": 53, "PublishMode": "host"],
       ["Protocol": "tcp", "TargetPort": 81, "PublishedPort": 81, "PublishMode": "ingress"],
@@ -26,7 +26,7 @@ import Testing
   }
 
   @Test("a task with a Windows credential spec is rejected with the reason") func credentials() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     let container: JSON = ["Image": "busybox", "Privileges": ["CredentialSpec": ["File": "x"]]]
     try Self.service(&bench, "win", container)
     let status = try bench.get("/tasks")[0]["Status"]
@@ -35,7 +35,7 @@ import Testing
   }
 
   @Test("a config template sees an environment variable's expanded value, not its template") func templates() throws {
-    var bench = try Bench.swarm()
+    var bench = try EngineAPIFixture.swarm()
     let config: JSON = [
       "Name": "c", "Data": .string(Base64.text(Array("T={{env \"T\"}}".utf8))), "Templating": ["Name": "golang"],
     ]

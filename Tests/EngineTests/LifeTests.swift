@@ -3,7 +3,7 @@ import SimBase
 import Testing
 import Workloads
 
-@Suite struct LifeTests {
+@Suite struct LifecycleTests {
   @Test("a server container runs until it is stopped, then exits immediately with 0") func polite() throws {
     var rig = Rig()
     let id = try rig.start("nginx:alpine", name: "web")

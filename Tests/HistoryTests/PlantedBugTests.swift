@@ -20,11 +20,11 @@ import Testing
   struct Bug: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let invariant: Invariant
-    let harm: @Sendable (inout Storm, Harm) -> Void
+    let harm: @Sendable (inout Storm, BugContext) -> Void
   }
 
   /// The context that a planted bug acts on: the leader and its state.
-  struct Harm {
+  struct BugContext {
     let leader: HostID
     let store: Store
   }
@@ -102,7 +102,7 @@ import Testing
         guard let leader = world.hosts.first(where: { world[$0].isLeading }), let store = world[leader].store else {
           return
         }
-        bug.harm(&storm, Harm(leader: leader, store: store))
+        bug.harm(&storm, BugContext(leader: leader, store: store))
       }
       guard let first = report.violations.first else { continue }
       #expect(first.invariant == bug.invariant, "\(first)")

@@ -8,7 +8,7 @@ import Testing
 @testable import Invariants
 
 /// Violates each invariant of the swarm's objects with a log that no manager would write, and expects a report.
-@Suite struct LawTests {
+@Suite struct InvariantTests {
   /// A swarm's record and the log that is fed to it.
   struct Rig {
     var record = SwarmCheckerState.empty
@@ -65,9 +65,9 @@ import Testing
     return task
   }
 
-  let web = LawTests.service(1)
-  let here = LawTests.node(1)
-  let there = LawTests.node(2)
+  let web = InvariantTests.service(1)
+  let here = InvariantTests.node(1)
+  let there = InvariantTests.node(2)
   var basis: [StoreChange] { [.putNode(Shared(here)), .putNode(Shared(there)), .putService(Shared(web))] }
 
   @Test("a normal task lifecycle violates no invariant") func peace() {

@@ -16,7 +16,7 @@ struct Behaviour {
 }
 
 /// A stand-in for the allocator, the scheduler and the agents, which advances each task one state at a time.
-struct Platform: LeaderComponent {
+struct FakeTaskPlatform: LeaderComponent {
   /// The behaviour of each image. Other images run forever.
   var behaviours: [String: Behaviour] = [
     "crashes": Behaviour(run: .seconds(1), end: .failed), "finishes": Behaviour(run: .seconds(1)),
@@ -38,7 +38,7 @@ struct Platform: LeaderComponent {
 
   mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
     let kept = (behaviours, isIdle, silent)
-    self = Platform()
+    self = FakeTaskPlatform()
     (behaviours, isIdle, silent) = kept
     for (_, task) in store.tasks { plan(task.value, at: now) }
   }

@@ -12,7 +12,7 @@ struct Rig {
   var now = Instant.zero
   var store = Store()
   var dice = Dice(seed: 1, label: "rig")
-  var platform = Platform()
+  var platform = FakeTaskPlatform()
   /// The delay between a proposal and its commit.
   var latency = Duration.milliseconds(1)
   /// Every committed task change, for tests that ask what happened in between.

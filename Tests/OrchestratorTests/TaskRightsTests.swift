@@ -4,7 +4,7 @@ import SwarmStore
 import Testing
 
 /// Checks the table of permitted task changes against an independently written table.
-@Suite struct TaskRightsTests {
+@Suite struct TaskPermissionTests {
   /// A row per writer: the moves that it may make, from → to. N PE AS AC PR RE ST RU are the states on the way, in order; C S F
   /// J O the ends (complete, shutdown, failed, rejected, orphaned).
   static let expected: [(TaskWriter, [TaskState: [TaskState]])] = {

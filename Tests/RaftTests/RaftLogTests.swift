@@ -6,7 +6,7 @@ import Testing
 /// Compares the Raft log with a reference model: a plain array of every entry ever stored.
 @Suite struct RaftLogTests {
   /// Index and term of every entry from 1, those compacted away included.
-  private struct Twin {
+  private struct ReferenceLog {
     var terms: [UInt64] = []
     var first: UInt64 = 1
     var committed = 0
@@ -18,14 +18,14 @@ import Testing
     }
   }
 
-  private func log(of twin: Twin) -> RaftLog<Note> { RaftLog(snapshot: nil, entries: entries(1, twin.terms)) }
+  private func log(of twin: ReferenceLog) -> RaftLog<TextPayload> { RaftLog(snapshot: nil, entries: entries(1, twin.terms)) }
 
   @Test(
     "the Raft log's append, truncate, commit, compact and restore agree with a simple array model",
     arguments: UInt64(1)...30)
   func againstArray(seed: UInt64) {
     var dice = Dice(seed: seed, label: "log")
-    var twin = Twin()
+    var twin = ReferenceLog()
     var log = log(of: twin)
     var term: UInt64 = 1
     for _ in 0..<60 {
@@ -94,7 +94,7 @@ import Testing
     var dice = Dice(seed: seed, label: "hint")
     var terms: [UInt64] = []
     for _ in 0..<dice.int(in: 1..<20) { terms.append((terms.last ?? 1) + dice.below(3)) }
-    let log = log(of: Twin(terms: terms))
+    let log = log(of: ReferenceLog(terms: terms))
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {
         let place = (1...max(index, 1)).last { $0 <= index && terms[Int($0) - 1] <= term }

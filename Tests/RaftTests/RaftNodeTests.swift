@@ -12,7 +12,7 @@ import Testing
   @Test("Raft ticks occur once a second at the member's own phase, and early wake-ups do nothing") func ticks() throws {
     var phases = Set<Instant>()
     for seed in UInt64(1)...20 {
-      var member = Lone(of: 3, seed: seed)
+      var member = SingleMemberRig(of: 3, seed: seed)
       let first = try #require(member.node.nextDeadline)
       phases.insert(first)
       #expect(first > .zero && first <= Self.seconds(1))
@@ -27,14 +27,14 @@ import Testing
   @Test("a frozen member gets a single tick when it resumes, and then keeps its original phase") func missedTicks()
     throws
   {
-    var member = Lone(of: 3)
+    var member = SingleMemberRig(of: 3)
     let first = try #require(member.node.nextDeadline)
     member.node.step(.wake, at: first + .milliseconds(7_300), dice: &member.dice)
     #expect(member.node.electionElapsedTicks == 1 && member.node.nextDeadline == first + .seconds(8))
   }
 
   @Test("requests are rejected at once after more than ten ticks without a leader") func lostQuorum() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.tick(10)
     #expect(member.node.ticksWithoutLeader == 10 && !member.node.hasLostQuorum)
     member.tick()
@@ -50,7 +50,7 @@ import Testing
 
   @Test("a leader that gets no responses steps down 10 to 20 ticks later", arguments: 0..<10)
   func isolatedLeader(ticksBefore: Int) {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.becomeLeader()
     for _ in 0..<ticksBefore {
       member.tick()
@@ -75,14 +75,14 @@ import Testing
       ([1, 2, 3, 4, 5], [2, 3], 2, false), ([1, 2, 3, 4, 5], [2, 3], 5, true),
     ] as [([RaftID], [RaftID], RaftID, Bool)])
   func canRemove(members: [RaftID], reachable: [RaftID], target: RaftID, isAllowed: Bool) {
-    var member = Lone(of: members.count)
+    var member = SingleMemberRig(of: members.count)
     member.node.membership = RaftMembership(members: members.map { RaftMember(id: $0, payload: nil) })
     #expect(member.node.canRemove(target, reachable: reachable) == isAllowed)
   }
 
   @Test("messages from removed members, vote requests from non-members, and misaddressed messages are dropped")
   func receptions() {
-    var member = Lone(of: 3)
+    var member = SingleMemberRig(of: 3)
     member.node.membership = RaftMembership(members: [RaftMember(id: 2, payload: nil)], removed: [8])
     let vote = Message.Kind.vote(lastIndex: 1, lastTerm: 1, isTransfer: false)
     func reception(_ from: RaftID, _ to: RaftID, _ kind: Message.Kind) -> RaftMessageDisposition {
@@ -97,7 +97,7 @@ import Testing
   }
 
   @Test("responses from a non-voter are ignored") func strangersAnswers() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.step(.campaign)
     member.drain()
     member.hear(.voteReply(isGranted: true), from: 9)
@@ -106,7 +106,7 @@ import Testing
   }
 
   @Test("the last voter cannot be removed, and a removed leader takes no proposals") func lastVoter() {
-    var member = Lone(of: 1, term: 1)
+    var member = SingleMemberRig(of: 1, term: 1)
     member.becomeLeader()
     #expect(member.step(.proposeChange(RaftMembershipChange(.remove, 1), nil, size: 0)) == .dropped)
     #expect(member.step(.proposeChange(RaftMembershipChange(.add, 2), nil, size: 0)) == .appended(index: 2, term: 2))
@@ -116,7 +116,7 @@ import Testing
 
   @Test("a leader rejects proposals during a leadership transfer, and accepts them again once it is aborted")
   func handingOver() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.becomeLeader()
     for peer in [2, 3] as [RaftID] { member.hear(.appendReply(index: member.node.status.lastIndex), from: peer) }
     #expect(member.node.isReadyForProposals)
@@ -137,10 +137,10 @@ import Testing
 
   @Test("a heartbeat whose commit is beyond the end of a follower's log commits what there is, and no more")
   func commitBeyondTheLog() {
-    var member = Lone(of: 3, terms: [1, 1], term: 1)
+    var member = SingleMemberRig(of: 3, terms: [1, 1], term: 1)
     member.hear(.heartbeat(commit: 40), from: 2)
     #expect(member.node.status.committed == 2 && member.node.status.lastIndex == 2)
-    var empty = Lone(of: 3, term: 1)
+    var empty = SingleMemberRig(of: 3, term: 1)
     let answers = empty.hear(.heartbeat(commit: 40), from: 2)
     #expect(
       empty.node.status.committed == 0 && answers.contains { if case .heartbeatReply = $0.kind { true } else { false } }
@@ -148,7 +148,7 @@ import Testing
   }
 
   @Test("a member with a committed change that is not applied does not campaign") func unappliedChange() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     let change = Entry(term: 1, index: 1, kind: .change(RaftMembershipChange(.add, 4)))
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: [change], commit: 1)
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: append)))
@@ -168,7 +168,7 @@ import Testing
   // MARK: The ready loop
 
   @Test("each batch of Raft work is returned once, and only one is outstanding at a time") func oneReadyAtATime() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.step(.campaign)
     #expect(member.node.hasReady)
     let (first, second) = (member.node.takeReady(), member.node.takeReady())
@@ -182,7 +182,7 @@ import Testing
   }
 
   @Test("a new term, vote or entry must be synced to disk, but a new commit index alone need not be") func syncing() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1]), commit: 0)
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: append)))
     let appended = member.node.takeReady()
@@ -200,7 +200,7 @@ import Testing
   @Test("the entries applied in one batch are limited to the maximum message size") func applyInPieces() {
     var config = RaftConfig()
     config.maxBytesPerMessage = 100
-    var member = Lone(of: 1, terms: Array(repeating: 1, count: 50), config: config)
+    var member = SingleMemberRig(of: 1, terms: Array(repeating: 1, count: 50), config: config)
     member.node.log.commitUp(to: 50)
     var pieces: [Int] = []
     while let ready = member.node.takeReady() {
@@ -214,12 +214,12 @@ import Testing
 
   @Test("a snapshot is due after the configured number of entries, and keeps the last 500 for slow followers")
   func compaction() throws {
-    var member = Lone(of: 1, terms: Array(repeating: 1, count: 1_200))
+    var member = SingleMemberRig(of: 1, terms: Array(repeating: 1, count: 1_200))
     member.node.log.commitUp(to: 1_200)
     member.drain()
     #expect(member.node.isSnapshotDue(interval: 1_200) && !member.node.isSnapshotDue(interval: 1_201))
     #expect(!member.node.isSnapshotDue(interval: 0))
-    let snapshot = try #require(member.node.makeSnapshot(Shared(Note("state")), size: 5))
+    let snapshot = try #require(member.node.makeSnapshot(Shared(TextPayload("state")), size: 5))
     #expect(snapshot.index == 1_200 && snapshot.term == 1 && snapshot.voters == [1] && member.node.firstIndex == 1)
     let results = [member.node.compact(to: snapshot), member.node.compact(to: snapshot)]
     #expect(results == [true, false])
@@ -230,7 +230,7 @@ import Testing
   @Test("a member's own snapshot is discarded if one arrives from the leader in the meantime") func snapshotsCross()
     throws
   {
-    var member = Lone(of: 3, terms: [1, 1, 1], term: 1)
+    var member = SingleMemberRig(of: 3, terms: [1, 1, 1], term: 1)
     member.node.log.commitUp(to: 3)
     member.drain()
     let own = try #require(member.node.makeSnapshot(nil, size: 0))
@@ -244,7 +244,7 @@ import Testing
 
   @Test("a snapshot is sent with the current voters, and rejected by a member that is not among them")
   func snapshotVoters() {
-    var member = Lone(of: 3, terms: [1], term: 1)
+    var member = SingleMemberRig(of: 3, terms: [1], term: 1)
     let foreign = Snapshot(index: 5, term: 1, voters: [2, 3], membership: RaftMembership())
     #expect(member.hear(.snapshot(foreign), from: 2).map(\.gist) == ["AppendReply index=0 term=1"])
     #expect(member.terms == [1])

@@ -8,8 +8,8 @@ import Testing
 /// Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014.
 @Suite struct RaftPaperTests {
   /// Returns a Raft member in the given role, in term 1 or 2.
-  private static func inRole(_ role: RaftRole) -> Lone {
-    var member = Lone(of: 3, term: 1)
+  private static func inRole(_ role: RaftRole) -> SingleMemberRig {
+    var member = SingleMemberRig(of: 3, term: 1)
     switch role {
     case .follower: break
     case .candidate: member.step(.campaign)
@@ -30,16 +30,16 @@ import Testing
   }
 
   @Test("a Raft request from an earlier term changes nothing") func lowerTerm() {
-    var member = Lone(of: 3, terms: [1, 2])
+    var member = SingleMemberRig(of: 3, terms: [1, 2])
     member.hear(.append(previousIndex: 1, previousTerm: 1, entries: entries(2, [1, 1]), commit: 3), from: 2, term: 1)
     #expect(member.terms == [1, 2] && member.node.status.leader == nil && member.node.status.committed == 0)
     #expect(member.hear(.vote(lastIndex: 9, lastTerm: 9, isTransfer: false), from: 2, term: 1).isEmpty)
   }
 
   @Test("a leader of an earlier term is told of the later one") func oldLeaderIsTold() {
-    var member = Lone(of: 3, term: 5)
+    var member = SingleMemberRig(of: 3, term: 5)
     #expect(member.hear(.heartbeat(commit: 0), from: 2, term: 4).map(\.gist) == ["AppendReply index=0 term=5"])
-    var old = Lone(of: 3, term: 3)
+    var old = SingleMemberRig(of: 3, term: 3)
     old.becomeLeader()
     old.hear(.appendReply(index: 0), from: 2, term: 5)
     #expect(old.node.status.role == .follower && old.node.status.term == 5)
@@ -48,7 +48,7 @@ import Testing
   // MARK: §5.2 Elections
 
   @Test("Raft members start as followers") func startAsFollowers() {
-    #expect(Lone(of: 3).node.status.role == .follower)
+    #expect(SingleMemberRig(of: 3).node.status.role == .follower)
   }
 
   @Test("a leader sends a heartbeat to everybody at every tick, and without entries") func heartbeats() {
@@ -70,7 +70,7 @@ import Testing
   }
 
   @Test("a message from the leader resets the election timer") func heartbeatsPutElectionOff() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     for _ in 0..<50 {
       member.tick(5)
       member.hear(.heartbeat(commit: 0), from: 2)
@@ -97,7 +97,7 @@ import Testing
       Poll(size: 4, granted: 1, refused: 1, role: .candidate),
     ])
   func electionInOneRound(poll: Poll) {
-    var member = Lone(of: poll.size, term: 1)
+    var member = SingleMemberRig(of: poll.size, term: 1)
     member.step(.campaign)
     member.drain()
     for voter in 0..<poll.granted + poll.refused {
@@ -107,7 +107,7 @@ import Testing
   }
 
   @Test("a duplicate vote response counts once") func repeatedVote() {
-    var member = Lone(of: 5, term: 1)
+    var member = SingleMemberRig(of: 5, term: 1)
     member.step(.campaign)
     member.drain()
     for _ in 0..<3 { member.hear(.voteReply(isGranted: true), from: 2) }
@@ -116,7 +116,7 @@ import Testing
 
   @Test("a member votes for one candidate in a term, first come, first served; and again for the same one")
   func oneVotePerTerm() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     let request = Message.Kind.vote(lastIndex: 0, lastTerm: 0, isTransfer: false)
     #expect(member.hear(request, from: 2, term: 2).map(\.gist) == ["VoteReply granted term=2"])
     #expect(member.hear(request, from: 3, term: 2).map(\.gist) == ["VoteReply refused term=2"])
@@ -125,14 +125,14 @@ import Testing
   }
 
   @Test("a vote is on the disk before it is given, and holds after a restart") func voteIsDurable() throws {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     let request = Message(from: 2, to: 1, term: 2, kind: .vote(lastIndex: 0, lastTerm: 0, isTransfer: false))
     member.step(.message(request))
     let taken = member.node.takeReady()
     let ready = try #require(taken)
     #expect(ready.mustSync && ready.hardState == RaftHardState(term: 2, vote: 2, commit: 0))
     #expect(ready.messages.map(\.gist) == ["VoteReply granted term=2"])
-    var again = Lone(of: 3, term: 2, vote: 2)
+    var again = SingleMemberRig(of: 3, term: 2, vote: 2)
     #expect(
       again.hear(.vote(lastIndex: 0, lastTerm: 0, isTransfer: false), from: 3).map(\.gist) == [
         "VoteReply refused term=2"
@@ -154,7 +154,7 @@ import Testing
   @Test("election timeouts cover the whole range from 10 to 19 ticks, and are redrawn each time") func randomTimeouts()
   {
     var drawn = Set<Int>()
-    var member = Lone(of: 3)
+    var member = SingleMemberRig(of: 3)
     for _ in 0..<300 {
       member.timeOut()
       drawn.insert(member.node.electionTimeoutTicks)
@@ -166,7 +166,7 @@ import Testing
   @Test("five members whose leader died seldom time out in the same tick") func splitVotesAreRare() {
     var splits = 0
     for seed in UInt64(1)...400 {
-      let timeouts = (0..<4).map { Lone(of: 5, seed: seed * 7 + $0).node.electionTimeoutTicks }.sorted()
+      let timeouts = (0..<4).map { SingleMemberRig(of: 5, seed: seed * 7 + $0).node.electionTimeoutTicks }.sorted()
       if timeouts[0] == timeouts[1] { splits += 1 }
     }
     // The first two of four equal draws of ten agree in about 0.42 of the cases.
@@ -188,7 +188,7 @@ import Testing
     "an entry is committed when a majority has it",
     arguments: [(1, 0, true), (3, 0, false), (3, 1, true), (3, 2, true), (5, 1, false), (5, 2, true), (4, 1, false)])
   func majorityCommits(size: Int, acknowledgements: Int, isCommitted: Bool) {
-    var member = Lone(of: size, term: 1)
+    var member = SingleMemberRig(of: size, term: 1)
     member.becomeLeader()
     member.propose("x")
     member.drain()
@@ -200,7 +200,7 @@ import Testing
     "committing an entry commits all before it, earlier leaders' too",
     arguments: [[], [2], [1, 2], [1, 1, 2, 2]] as [[UInt64]])
   func precedingEntriesAreCommitted(terms: [UInt64]) {
-    var member = Lone(of: 3, terms: terms, term: 2)
+    var member = SingleMemberRig(of: 3, terms: terms, term: 2)
     member.becomeLeader()
     member.propose("x")
     member.drain()
@@ -213,7 +213,7 @@ import Testing
     "a follower applies committed entries in log order", arguments: 0...3 as ClosedRange<UInt64>
   )
   func followerApplies(commit: UInt64) {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1]), commit: commit), from: 2)
     #expect(member.applied.map(\.index) == Array([1, 2].prefix(Int(commit))))
   }
@@ -226,7 +226,7 @@ import Testing
       (3, 3, "AppendRejection index=3 hint=2/2"),
     ] as [(UInt64, UInt64, String)])
   func consistencyCheck(index: UInt64, term: UInt64, answer: String) {
-    var member = Lone(of: 3, terms: [1, 2], term: 3)
+    var member = SingleMemberRig(of: 3, terms: [1, 2], term: 3)
     let sent = member.hear(.append(previousIndex: index, previousTerm: term, entries: [], commit: 0), from: 2)
     #expect(sent.map(\.gist) == ["\(answer) term=3"])
   }
@@ -248,7 +248,7 @@ import Testing
       Merge(after: 0, afterTerm: 0, sent: [3], result: [3], saved: [1]),
     ])
   func conflictsAreOverwritten(merge: Merge) throws {
-    var member = Lone(of: 3, terms: [1, 2], term: 4)
+    var member = SingleMemberRig(of: 3, terms: [1, 2], term: 4)
     let kind = Message.Kind.append(
       previousIndex: merge.after, previousTerm: merge.afterTerm, entries: entries(merge.after + 1, merge.sent),
       commit: 0)
@@ -265,9 +265,9 @@ import Testing
       [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7], [1, 1, 1, 4, 4, 4, 4], [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ] as [[UInt64]])
   func logsConverge(terms: [UInt64]) {
-    var leader = Lone(of: 3, terms: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], term: 8)
+    var leader = SingleMemberRig(of: 3, terms: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6], term: 8)
     leader.becomeLeader()
-    var follower = Lone(of: 3, terms: terms, term: 9)
+    var follower = SingleMemberRig(of: 3, terms: terms, term: 9)
     // The first appends were not collected. A probe begins the exchange, as after a heartbeat's answer.
     var toFollower = leader.hear(.heartbeatReply, from: 2)
     for _ in 0..<20 {
@@ -282,7 +282,7 @@ import Testing
 
   @Test("a vote request carries the index and term of the candidate's last log entry") func voteRequestNamesLastEntry()
   {
-    var member = Lone(of: 3, terms: [1, 2, 2])
+    var member = SingleMemberRig(of: 3, terms: [1, 2, 2])
     member.step(.campaign)
     #expect(member.drain().map(\.gist) == Array(repeating: "Vote last=3/2 term=3", count: 2))
   }
@@ -294,7 +294,7 @@ import Testing
       ([2], 1, 1, false), ([2], 9, 1, false), ([2, 2], 1, 2, false), ([1, 1], 1, 1, false),
     ] as [([UInt64], UInt64, UInt64, Bool)])
   func upToDate(terms: [UInt64], lastIndex: UInt64, lastTerm: UInt64, isGranted: Bool) {
-    var member = Lone(of: 3, terms: terms)
+    var member = SingleMemberRig(of: 3, terms: terms)
     let sent = member.hear(.vote(lastIndex: lastIndex, lastTerm: lastTerm, isTransfer: false), from: 2, term: 5)
     #expect(sent.map(\.gist) == ["VoteReply \(isGranted ? "granted" : "refused") term=5"])
   }
@@ -303,7 +303,7 @@ import Testing
     "entries of earlier terms are not committed by counting copies, but with one of the leader's own (§5.4.2, Figure 8)"
   )
   func earlierTermsAreNotCounted() {
-    var member = Lone(of: 5, terms: [1, 2], term: 3)
+    var member = SingleMemberRig(of: 5, terms: [1, 2], term: 3)
     member.becomeLeader()
     for peer in [2, 3, 4] as [RaftID] { member.hear(.appendReply(index: 2), from: peer) }
     #expect(member.node.status.committed == 0 && member.node.status.term == 4)
@@ -315,7 +315,7 @@ import Testing
   // MARK: §5.5 Crashes
 
   @Test("a duplicate Raft request changes nothing") func repeatedRequests() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     let append = Message.Kind.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1]), commit: 1)
     #expect(member.hear(append, from: 2).map(\.gist) == ["AppendReply index=2 term=1"])
     // What is committed is known to agree, and nothing more is looked at.
@@ -324,7 +324,7 @@ import Testing
   }
 
   @Test("a delayed, shorter append does not remove entries that a later append added") func lateAppend() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1, 1, 1]), commit: 0), from: 2)
     member.hear(.append(previousIndex: 0, previousTerm: 0, entries: entries(1, [1]), commit: 0), from: 2)
     #expect(member.terms == [1, 1, 1])
@@ -334,7 +334,7 @@ import Testing
 
   @Test("a member that heard from a leader within the minimum election timeout ignores vote requests")
   func votesAreIgnoredWithinTheLease() {
-    var member = Lone(of: 3, term: 1)
+    var member = SingleMemberRig(of: 3, term: 1)
     member.hear(.heartbeat(commit: 0), from: 2)
     member.tick(9)
     let request = Message.Kind.vote(lastIndex: 9, lastTerm: 9, isTransfer: false)
@@ -348,14 +348,14 @@ import Testing
 
   @Test("a snapshot with new state replaces the log; one that matches the log keeps the later entries")
   func installSnapshot() {
-    let list = RaftMembership<Note>(members: [])
+    let list = RaftMembership<TextPayload>(members: [])
     func snapshot(_ index: UInt64, _ term: UInt64) -> Message.Kind {
-      .snapshot(Snapshot(index: index, term: term, voters: [1, 2, 3], membership: list, payload: Shared(Note("s"))))
+      .snapshot(Snapshot(index: index, term: term, voters: [1, 2, 3], membership: list, payload: Shared(TextPayload("s"))))
     }
-    var agreeing = Lone(of: 3, terms: [1, 1, 2, 2], term: 3)
+    var agreeing = SingleMemberRig(of: 3, terms: [1, 1, 2, 2], term: 3)
     #expect(agreeing.hear(snapshot(2, 1), from: 2).map(\.gist) == ["AppendReply index=2 term=3"])
     #expect(agreeing.terms == [1, 1, 2, 2] && agreeing.applied.map(\.index) == [1, 2])
-    var differing = Lone(of: 3, terms: [1, 1, 2, 2], term: 3)
+    var differing = SingleMemberRig(of: 3, terms: [1, 1, 2, 2], term: 3)
     #expect(differing.hear(snapshot(3, 3), from: 2).map(\.gist) == ["AppendReply index=3 term=3"])
     #expect(differing.terms.isEmpty && differing.node.status.applied == 3 && differing.durable.snapshot?.index == 3)
     // One from the past says nothing.
@@ -367,7 +367,7 @@ import Testing
 
   @Test("a new leader commits an empty entry of its term, and takes proposals once it has applied its whole log")
   func emptyEntryFirst() {
-    var member = Lone(of: 3, terms: [1, 1], term: 1)
+    var member = SingleMemberRig(of: 3, terms: [1, 1], term: 1)
     member.becomeLeader()
     #expect(member.terms == [1, 1, 2] && !member.node.isReadyForProposals)
     member.hear(.appendReply(index: 3), from: 3)

@@ -5,19 +5,19 @@ import Testing
 
 /// Tests the write-ahead log's format and its recovery after a crash.
 @Suite struct RaftWALTests {
-  private typealias Record = RaftRecord<Note>
+  private typealias Record = RaftRecord<TextPayload>
 
   private static let list = RaftMembership(
-    members: [RaftMember(id: 1, payload: Shared(Note("one"))), RaftMember(id: 7, payload: nil)], removed: [4, 9])
+    members: [RaftMember(id: 1, payload: Shared(TextPayload("one"))), RaftMember(id: 7, payload: nil)], removed: [4, 9])
 
   /// One record of every kind, in an order that a member could have written.
   private static let records: [Record] = [
     .owner(7),
-    .snapshot(Snapshot(index: 3, term: 2, voters: [1, 7], membership: list, size: 5, payload: Shared(Note("state")))),
+    .snapshot(Snapshot(index: 3, term: 2, voters: [1, 7], membership: list, size: 5, payload: Shared(TextPayload("state")))),
     .hardState(RaftHardState(term: 2, vote: 1, commit: 3)),
     .entry(Entry(4, 2, "a")), .entry(Entry(5, 2, "b")), .entry(Entry(6, 2)),
     .hardState(RaftHardState(term: 3, vote: nil, commit: 4)),
-    .entry(RaftEntry(term: 3, index: 5, kind: .change(RaftMembershipChange(.remove, 1)), size: 4, payload: Shared(Note("bye")))),
+    .entry(RaftEntry(term: 3, index: 5, kind: .change(RaftMembershipChange(.remove, 1)), size: 4, payload: Shared(TextPayload("bye")))),
     .truncation(after: 4),
     .entry(Entry(5, 3, "c")),
   ]
@@ -38,13 +38,13 @@ import Testing
   }
 
   @Test("a write-ahead log reads back what was written to it") func roundTrip() throws {
-    let (durable, whole) = try RaftWAL.read(RaftWAL.encodeFile(Self.records), of: Note.self)
+    let (durable, whole) = try RaftWAL.read(RaftWAL.encodeFile(Self.records), of: TextPayload.self)
     #expect(whole == RaftWAL.encodeFile(Self.records).count)
     #expect(describe(durable) == describe(sum(Self.records[...])))
     #expect(durable.entries.map(\.text) == ["4/2 \"a\"", "5/3 \"c\""] && durable.commit == 4)
-    #expect(durable.snapshot?.payload?.value == Note("state"))
+    #expect(durable.snapshot?.payload?.value == TextPayload("state"))
     // A tidied file says the same.
-    let tidy = try RaftWAL.read(RaftWAL.encodeFile(durable.records), of: Note.self).durable
+    let tidy = try RaftWAL.read(RaftWAL.encodeFile(durable.records), of: TextPayload.self).durable
     #expect(describe(tidy) == describe(durable))
   }
 
@@ -56,9 +56,9 @@ import Testing
       let torn = Array(bytes[..<cut])
       let count = ends.lastIndex { $0 <= cut } ?? 0
       if count == 0 {
-        #expect(throws: RaftWAL.ReadError.noOwner) { try RaftWAL.read(torn, of: Note.self) }
+        #expect(throws: RaftWAL.ReadError.noOwner) { try RaftWAL.read(torn, of: TextPayload.self) }
       } else {
-        let (durable, whole) = try RaftWAL.read(torn, of: Note.self)
+        let (durable, whole) = try RaftWAL.read(torn, of: TextPayload.self)
         #expect(whole == ends[count] && describe(durable) == describe(sum(Self.records[..<count])))
       }
     }
@@ -71,7 +71,7 @@ import Testing
       var rotten = bytes
       rotten[place] ^= 1 << UInt8(place % 8)
       do {
-        let (durable, whole) = try RaftWAL.read(rotten, of: Note.self)
+        let (durable, whole) = try RaftWAL.read(rotten, of: TextPayload.self)
         #expect(place >= last && whole == last && describe(durable) == describe(sum(Self.records.dropLast()[...])))
       } catch { #expect(error != .noOwner) }
     }
@@ -87,14 +87,14 @@ import Testing
   @Test("a write-ahead log with another version, wrong magic bytes or a gap is rejected") func refusals() {
     var bytes = RaftWAL.encodeFile(Self.records)
     bytes[4] = 2
-    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(bytes, of: Note.self) }
-    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(Array("hello".utf8), of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(bytes, of: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.read(Array("hello".utf8), of: TextPayload.self) }
     let gap = RaftWAL.encodeFile([Record.owner(7), .entry(Entry(2, 1))])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(gap, of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(gap, of: TextPayload.self) }
     let stranger = RaftWAL.encodeFile([Record.owner(7), .owner(8)])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(stranger, of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.read(stranger, of: TextPayload.self) }
     let orphan = RaftWAL.encodeFile([Record.entry(Entry(1, 1))])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) { try RaftWAL.read(orphan, of: Note.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) { try RaftWAL.read(orphan, of: TextPayload.self) }
   }
 
   @Test("a snapshot keeps the entries after it if the log agrees, and drops them if not")
@@ -125,8 +125,8 @@ import Testing
         .entry(Entry(5, 2, "uncommitted")), hard,
       ], owner: 9)
     var file = RaftWAL.encodeFile(durable.records)
-    RaftWAL.append(durable.forceNewCluster(payload: Shared(Note("me")), size: 2), to: &file)
-    let read = try RaftWAL.read(file, of: Note.self).durable
+    RaftWAL.append(durable.forceNewCluster(payload: Shared(TextPayload("me")), size: 2), to: &file)
+    let read = try RaftWAL.read(file, of: TextPayload.self).durable
     #expect(describe(read) == describe(durable) && read.commit == 7)
     #expect(read.entries.dropFirst(4).map(\.text) == ["5/2 add m9", "6/2 remove m3", "7/2 remove m5"])
     var dice = Dice(seed: 1, label: "x")

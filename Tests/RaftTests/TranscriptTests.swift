@@ -7,7 +7,7 @@ import Transcripts
 @Suite struct TranscriptTests {
   @Test("every Raft member's output matches the transcript", arguments: Transcript.names())
   func transcript(name: String) throws {
-    var lab = TextLab()
+    var lab = ScriptedRaftCluster()
     let outcomes = try Transcript(name).play { lab.run($0) }
     for outcome in outcomes { #expect(outcome.printed == outcome.expected, "\(outcome.place)") }
     #expect(!outcomes.isEmpty)

@@ -8,7 +8,7 @@ import Workloads
 @testable import RealContainers
 
 /// An engine of the lab whose one container has been ordered to start; the tests play the real engine.
-@Suite struct SeamTests {
+@Suite struct RealEngineReportTests {
   private var engine = Engine(hostname: "node", dice: Dice(seed: 1, label: "test"))
   private var out = Outbox<EngineNotice>()
   private var run = RealProcessID()

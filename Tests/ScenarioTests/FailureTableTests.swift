@@ -8,7 +8,7 @@ import Testing
 /// Four nodes have a task of `web` each, on one overlay. The fault hits `worker3`.
 @Suite struct FailureTableTests {
   /// An observation that a test can check.
-  enum Sight: Sendable {
+  enum ExpectedObservation: Sendable {
     /// How many addresses `tasks.web` has on another node.
     case names(Int)
     /// How many addresses `tasks.web` has on the faulty node.
@@ -36,10 +36,10 @@ import Testing
   /// A fault, and what is seen after each further wait, in seconds.
   struct Row: Sendable, CustomTestStringConvertible {
     let fault: String
-    let stages: [(wait: Int, sights: [Sight])]
+    let stages: [(wait: Int, sights: [ExpectedObservation])]
     var testDescription: String { fault }
 
-    init(_ fault: String, _ stages: (wait: Int, sights: [Sight])...) { (self.fault, self.stages) = (fault, stages) }
+    init(_ fault: String, _ stages: (wait: Int, sights: [ExpectedObservation])...) { (self.fault, self.stages) = (fault, stages) }
   }
 
   private static let manager = "[root@manager1 ~]# "
@@ -98,7 +98,7 @@ import Testing
       \(worker)docker run -qd --name far --network app alpine sleep 1d > /dev/null
       \(manager)id=$(docker service ps -qf node=worker3 web)
       \(manager)task=$(docker inspect -f '{{index (index .NetworksAttachments 1).Addresses 0}}' $id | cut -d/ -f1)
-      \(Sight.payload(true).lines)
+      \(ExpectedObservation.payload(true).lines)
       \(lines.joined(separator: "\n"))
       ```
       """

@@ -7,7 +7,7 @@ import Testing
 @testable import SwarmManager
 
 /// Compares the scheduler with its reference model on random swarms.
-@Suite struct TwinTests {
+@Suite struct ReferenceModelTests {
   @Test("the scheduler's decisions and explanations match a simple reference model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
     var world = RandomWorld(seed: seed)

@@ -4,7 +4,7 @@ import Testing
 @testable import Shell
 
 /// Tests that the shell and its applets print busybox's error messages.
-@Suite struct ComplaintTests {
+@Suite struct ErrorMessageTests {
   @Test(
     "a failing command has busybox's error message and exit status",
     arguments: [

@@ -5,14 +5,14 @@ import Testing
 @testable import Shell
 
 /// The shell against `Tests/Sentences/shell.txt`: each command with what a POSIX `sh` and the GNU tools print for it.
-@Suite struct SentenceTests {
-  struct Sentence: Sendable {
+@Suite struct RecordedShellTests {
+  struct RecordedShellCase: Sendable {
     var script: String
     var output: String
     var status: Int
   }
 
-  static let all: [Sentence] = {
+  static let all: [RecordedShellCase] = {
     let folder = #filePath.split(separator: "/").dropLast(2).joined(separator: "/")
     let text = (try? String(contentsOfFile: "/\(folder)/Sentences/shell.txt", encoding: .utf8)) ?? ""
     return text.split(separator: "====\n").compactMap { entry in
@@ -28,15 +28,15 @@ import Testing
       }
       var output = lines.joined(separator: "\n")
       if output.hasSuffix("\\\n") { output.removeLast(2) }
-      return Sentence(script: script, output: output, status: status)
+      return RecordedShellCase(script: script, output: output, status: status)
     }
   }()
 
-  @Test("the recorded shell test cases are found") func present() { #expect(SentenceTests.all.count > 200) }
+  @Test("the recorded shell test cases are found") func present() { #expect(RecordedShellTests.all.count > 200) }
 
   @Test("each recorded shell command prints what a real shell prints")
   func sentences() {
-    for sentence in SentenceTests.all {
+    for sentence in RecordedShellTests.all {
       let run = ShellRunner.run(sentence.script)
       #expect(run.out == sentence.output, "\(sentence.script)\n\(run.err)")
       #expect(run.status == sentence.status, "\(sentence.script)\n\(run.err)")

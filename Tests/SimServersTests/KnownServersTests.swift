@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct KnownServersTests {
   @Test func `whoami tells its host, its addresses and the request`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "traefik/whoami", as: "who")
     let request = "GET /x?y=1 HTTP/1.1\r\nHost: who\r\nx-b: 2\r\nUser-Agent: curl/8.5.0\r\nAccept: */*\r\n\r\n"
     let head = "Hostname: who\nIP: 127.0.0.1\nIP: ::1\nIP: 10.0.0.3\nRemoteAddr: 10.0.0.2:40000\n"
@@ -23,14 +23,14 @@ import Testing
   }
 
   @Test func `the lab's own whoami answers on one path`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "lab/whoami", as: "af8706b80275")
     #expect(town.get("af8706b80275", "/cgi-bin/who") == "af8706b80275 sees [::ffff:10.0.0.2]\n")
     #expect(town.ask("af8706b80275", "GET / HTTP/1.1\r\n\r\n").hasPrefix("HTTP/1.1 404 Not Found\r\n"))
   }
 
   @Test func `http-echo says its text on the port that it is told`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add("echo", 5_678, .httpEcho, arguments: ["/http-echo", "-listen=:80", "-text", "hi there"])
     #expect(town.get("echo", "/any") == "hi there\n")
     func port(_ words: [String]) -> UInt16 {
@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test func `a registry lists the images that its machine has`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(
       image: "registry", as: "registry", files: ["/var/lib/registry/catalog": Array("b/c 2\na latest\nb/c 1\n".utf8)])
     #expect(town.get("registry", "/v2/") == "{}")
@@ -56,7 +56,7 @@ import Testing
   }
 
   @Test func `the stack's page counts in redis, and breaks without it`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "127.0.0.1:5000/stackdemo", as: "web")
     #expect(town.ask("web", "GET / HTTP/1.1\r\n\r\n").hasPrefix("HTTP/1.0 500 INTERNAL SERVER ERROR\r\n"))
     town.add(image: "redis", as: "redis")
@@ -66,7 +66,7 @@ import Testing
   }
 
   @Test func `the first tutorial's page does without redis`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "sshplendid/get-started", as: "web")
     let start = "<h3>Hello World!</h3><b>Hostname:</b> web<br/><b>Visits:</b> "
     #expect(town.get("web") == start + "<i>cannot connect to Redis, counter disabled</i>")
@@ -75,7 +75,7 @@ import Testing
   }
 
   @Test func `accounts come with a quote where there are quotes`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "jong1994/accountservice", as: "accountservice")
     #expect(town.get("accountservice", "/accounts/10000") == "{\"id\":\"10000\",\"name\":\"Person_0\"}")
     #expect(town.get("accountservice", "/health") == "{\"result\":\"OK\"}")
@@ -90,7 +90,7 @@ import Testing
   }
 
   @Test func `Spring's services know their health, and say in JSON what they do not know`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "phantasmicmeans/eureka_server", as: "eureka")
     #expect(town.get("eureka", "/actuator/health") == "{\"status\":\"UP\"}")
     #expect(town.get("eureka", "/eureka/apps").hasPrefix("<applications>"))
@@ -102,7 +102,7 @@ import Testing
   }
 
   @Test func `a vote goes from the page through queue and worker to the result`() throws {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "dockersamples/examplevotingapp_worker", as: "worker")
     #expect(town.houses[0].errors == "Waiting for db\n")
     for (image, name) in [("postgres", "db"), ("redis", "redis"), ("vote", "vote"), ("result", "result")] {
@@ -132,7 +132,7 @@ import Testing
   }
 
   @Test func `a worker keeps its job while its database is away`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     for (image, name) in [("postgres", "db"), ("redis", "redis"), ("worker", "worker")] {
       town.add(image: image, as: name)
     }
@@ -150,7 +150,7 @@ import Testing
     #expect(KnownServers.names.count > 30)
     for name in KnownServers.names {
       #expect(!KnownServers.servers(of: name).isEmpty, "\(name)")
-      var town = Town()
+      var town = ServerNetworkRig()
       town.add(image: name, as: "it")
       for house in town.houses where house.port != nil {
         let connection = town.connect("it")

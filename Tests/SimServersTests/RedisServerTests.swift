@@ -48,7 +48,7 @@ import Testing
     ],
   ])
   func `commands are answered as redis answers them`(talk: [(String, String)]) {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let connection = town.connect("redis")
     for (command, answer) in talk {
@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test func `commands in RESP come in any pieces and hold any bytes`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let connection = town.connect("redis")
     let set: [UInt8] = Array("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\n".utf8) + [0, 13, 10, 255, 13, 10]
@@ -70,7 +70,7 @@ import Testing
   }
 
   @Test func `keys go when their time has come`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let connection = town.connect("redis")
     town.say("set a 1 px 1500\r\n", on: connection)
@@ -81,7 +81,7 @@ import Testing
   }
 
   @Test func `who waits for an entry gets it first come first served, or gives up`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let (first, second, third) = (town.connect("redis"), town.connect("redis"), town.connect("redis"))
     #expect(town.say("blpop l 0\r\nping\r\n", on: first) == "")
@@ -93,7 +93,7 @@ import Testing
   }
 
   @Test func `messages go to those who listen`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let (ear, mouth) = (town.connect("redis"), town.connect("redis"))
     #expect(town.say("subscribe news\r\n", on: ear) == "*3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n")
@@ -102,7 +102,7 @@ import Testing
   }
 
   @Test func `what was saved is there after a new start`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let old = town.connect("redis")
     town.say(
@@ -120,7 +120,7 @@ import Testing
   }
 
   @Test func `a full memory takes nothing more until something goes`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "redis", as: "redis")
     let connection = town.connect("redis")
     let block = String(repeating: "x", count: 8 << 20)

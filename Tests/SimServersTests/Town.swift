@@ -3,8 +3,8 @@ import SimServers
 import SimSockets
 
 /// A few server containers and a client on a zero-latency network with name resolution.
-struct Town {
-  struct House {
+struct ServerNetworkRig {
+  struct HostedServer {
     var name: String
     var address: IPv4Address
     var port: UInt16?
@@ -25,7 +25,7 @@ struct Town {
   }
 
   var now = Instant.zero + .seconds(10)
-  var houses: [House] = []
+  var houses: [HostedServer] = []
   private(set) var heard: [Int: [UInt8]] = [:]
   private(set) var closed: Set<Int> = []
   private var peers: Table<End, End> = [:]
@@ -39,7 +39,7 @@ struct Town {
   ) {
     let address = IPv4Address(raw: IPv4Address(10, 0, 0, 3).raw + UInt32(houses.count))
     houses.append(
-      House(
+      HostedServer(
         name: name, address: address, port: port, server: Server(server), files: files, arguments: arguments,
         environment: environment))
     tell(houses.count - 1, .started)
@@ -56,7 +56,7 @@ struct Town {
     let connection = count
     guard let house = houses.firstIndex(where: { $0.name == name && $0.exit == nil }) else { return connection }
     link(
-      End(house: Town.client, socket: .own(connection)), to: house,
+      End(house: ServerNetworkRig.client, socket: .own(connection)), to: house,
       from: SocketAddress(IPv4Address(10, 0, 0, 2), 40_000))
     return connection
   }
@@ -68,7 +68,7 @@ struct Town {
   @discardableResult
   mutating func say(_ bytes: [UInt8], on connection: Int) -> String {
     heard[connection] = []
-    if let peer = peers[End(house: Town.client, socket: .own(connection))] {
+    if let peer = peers[End(house: ServerNetworkRig.client, socket: .own(connection))] {
       tell(peer.house, .received(peer.socket, bytes))
     }
     return String(decoding: heard[connection] ?? [], as: UTF8.self)
@@ -91,7 +91,7 @@ struct Town {
 
   /// Closes the client's connection, with a reset or gracefully.
   mutating func hangUp(_ connection: Int, reset: Bool = true) {
-    let end = End(house: Town.client, socket: .own(connection))
+    let end = End(house: ServerNetworkRig.client, socket: .own(connection))
     guard let peer = peers[end] else { return }
     if reset { (peers[end], peers[peer]) = (nil, nil) }
     tell(peer.house, reset ? .reset(peer.socket) : .finished(peer.socket))
@@ -133,7 +133,7 @@ struct Town {
       tell(index, .connected(socket))
     case .send(let socket, let bytes):
       guard let peer = peers[End(house: index, socket: socket)] else { return }
-      if peer.house == Town.client {
+      if peer.house == ServerNetworkRig.client {
         if case .own(let number) = peer.socket { heard[number, default: []] += bytes }
       } else {
         tell(peer.house, .received(peer.socket, bytes))
@@ -142,7 +142,7 @@ struct Town {
       let end = End(house: index, socket: socket)
       guard let peer = peers.removeValue(end) else { return }
       peers[peer] = nil
-      if peer.house == Town.client {
+      if peer.house == ServerNetworkRig.client {
         if case .own(let number) = peer.socket { closed.insert(number) }
       } else {
         tell(peer.house, .finished(peer.socket))

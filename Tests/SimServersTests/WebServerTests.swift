@@ -6,8 +6,8 @@ import Testing
 @Suite struct WebServerTests {
   static let curl = "Host: localhost\r\nUser-Agent: curl/8.5.0\r\nAccept: */*\r\n\r\n"
 
-  static func nginx() -> Town {
-    var town = Town()
+  static func nginx() -> ServerNetworkRig {
+    var town = ServerNetworkRig()
     town.add(
       image: "nginx", as: "web",
       files: [
@@ -117,7 +117,7 @@ import Testing
   }
 
   @Test func `httpd has its own order of headers`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(
       image: "httpd:2.4".components(":")[0], as: "web",
       files: ["/usr/local/apache2/htdocs/index.html": Array("hi\n".utf8)])
@@ -132,7 +132,7 @@ import Testing
       "GET", "/hello/{name}", "{name} asked {quote}, {query:x|nothing} {color} {\"json\": 1}",
       calls: [try ServiceCall("quote", "GET http://quotes:8080/api/{name}")], delay: .milliseconds(300))
     route.failure = WebReply(503, "no quotes today\n")
-    var town = Town()
+    var town = ServerNetworkRig()
     let crash = WebSite.Crash(after: 3, code: 7)
     town.add("web", 80, .site(WebSite(.go, routes: [route], crash: crash)))
     let connection = town.connect("web")
@@ -146,7 +146,7 @@ import Testing
   }
 
   @Test func `a slow answer holds up those behind it, and a client that has finished still hears them`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     var slow = WebRoute("GET", "/slow", "slow\n")
     slow.delay = .seconds(1)
     town.add("web", 80, .site(WebSite(.go, routes: [slow, WebRoute("GET", "/", "quick\n")])))
@@ -160,7 +160,7 @@ import Testing
   }
 
   @Test func `waiting for an answer is not being idle`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     var slow = WebRoute("GET", "/", "slow\n")
     slow.delay = .seconds(12)
     town.add("web", 80, .site(WebSite(.apache, routes: [slow])))
@@ -174,7 +174,7 @@ import Testing
   }
 
   @Test func `a client that leaves takes its call along`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(
       "web", 80, .site(WebSite(.go, routes: [WebRoute("GET", "/", "{x}", calls: [.web("x", "GET", "http://deaf/")])])))
     town.add("deaf", 80, .opaque)
@@ -187,7 +187,7 @@ import Testing
   }
 
   @Test func `a WebSocket sends back each frame`() {
-    var town = Town()
+    var town = ServerNetworkRig()
     town.add(image: "traefik/whoami", as: "who")
     let connection = town.connect("who")
     let key = "Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"

@@ -148,7 +148,7 @@ import Testing
 }
 
 /// Tests subcommands that run concurrently.
-@Suite(.serialized) struct MeetingTests {
+@Suite(.serialized) struct ConcurrentCommandTests {
   let command: Command
   init() throws { command = try Command() }
 
@@ -162,7 +162,7 @@ import Testing
   @Test("of two concurrent up commands for a new lab, one creates it and the other reports it already running")
   func twoUps() throws {
     for _ in 0..<5 {
-      let ups = try [0, 1].map { _ in try command.start(MeetingTests.make) }.map { $0.wait() }
+      let ups = try [0, 1].map { _ in try command.start(ConcurrentCommandTests.make) }.map { $0.wait() }
       #expect(ups.map(\.code).sorted() == [0, 1], "\(ups)")
       let refused = try #require(ups.first { $0.code == 1 })
       #expect(refused.error.contains("lab lab is running already (process "), "\(refused.error)")
@@ -177,7 +177,7 @@ import Testing
     arguments: [["up", "down"], ["down", "down"], ["stop", "up"], ["up", "stop", "down"]])
   func meeting(verbs: [String]) throws {
     for isRunning in [true, false] {
-      #expect(try command.run(MeetingTests.make).code == 0)
+      #expect(try command.run(ConcurrentCommandTests.make).code == 0)
       if !isRunning { try command.run("stop") }
       let ends = try verbs.map { try command.start([$0]) }.map { $0.wait() }
       for (verb, end) in zip(verbs, ends) where verb == "down" {

@@ -80,9 +80,9 @@ struct Ban: Sendable, CustomStringConvertible {
     #expect(bad.count == Ban.inSimulatedModules.count)
     for (ban, line) in zip(Ban.inSimulatedModules, bad) {
       let isFound = try ban.finder()
-      #expect(isFound(Blanking.code(of: line)), "\(ban) misses \(line)")
+      #expect(isFound(CommentAndStringBlanker.code(of: line)), "\(ban) misses \(line)")
       for harmless in ["// \(line)", "/* \(line) */", "let text = \"\(line)\"", "let task = SwarmTask()"] {
-        #expect(!isFound(Blanking.code(of: harmless)), "\(ban) takes \(harmless) for a use")
+        #expect(!isFound(CommentAndStringBlanker.code(of: harmless)), "\(ban) takes \(harmless) for a use")
       }
     }
   }

@@ -12,7 +12,7 @@ struct SourceFile: CustomStringConvertible {
   init(_ path: String, _ text: String) {
     self.path = path
     lines = text.components(separatedBy: "\n")
-    code = path.hasSuffix(".swift") ? Blanking.code(of: text).components(separatedBy: "\n") : []
+    code = path.hasSuffix(".swift") ? CommentAndStringBlanker.code(of: text).components(separatedBy: "\n") : []
   }
 
   var description: String { path }
@@ -62,13 +62,13 @@ enum Repository {
 }
 
 /// Blanks comments and the texts of literals, keeping lines; what is interpolated stays code.
-struct Blanking {
+struct CommentAndStringBlanker {
   private let bytes: [UInt8]
   private var place = 0
   private var result: [UInt8] = []
 
   static func code(of text: String) -> String {
-    var blanking = Blanking(bytes: Array(text.utf8))
+    var blanking = CommentAndStringBlanker(bytes: Array(text.utf8))
     while blanking.place < blanking.bytes.count { blanking.step() }
     return String(decoding: blanking.result, as: UTF8.self)
   }

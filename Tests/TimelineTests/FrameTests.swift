@@ -14,7 +14,7 @@ import World
     "under random faults, the incremental frames add up to a fresh snapshot, and observing changes nothing",
     arguments: 1...4)
   func frames(seed: Int) throws {
-    var lab = try Onlooker(seed: UInt64(seed))
+    var lab = try ObservedSwarm(seed: UInt64(seed))
     var dice = Dice(seed: UInt64(seed), label: "faults")
     try lab.deploy(replicas: 7)
     // So that the leader's election is part of the chronicle.
@@ -34,7 +34,7 @@ import World
 
   @Test("a partitioned manager keeps the old replica count until it reconnects")
   func beliefs() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy()
     try lab.chaos("cut manager3")
     try lab.deploy(replicas: 2)
@@ -47,7 +47,7 @@ import World
 
   @Test("a viewer that connects after all managers have died sees the swarm's last state")
   func deadManagers() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     // A log that is too long to be applied in one piece.
     lab.post("/configs/create", ["Name": "long", "Data": .string(String(repeating: "A", count: 200_000))])
     try lab.deploy(replicas: 5)
@@ -59,7 +59,7 @@ import World
 
   @Test("an idle swarm produces no timeline frames, and has no next step")
   func quiet() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy()
     let count = lab.frames.count
     lab.wait(seconds: 120)
@@ -68,7 +68,7 @@ import World
 
   @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")
   func film() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(replicas: 3)
     lab.run("load http://worker2:8080/ --rate 5 --for 60s")
     lab.wait(seconds: 61)

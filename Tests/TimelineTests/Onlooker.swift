@@ -10,7 +10,7 @@ import World
 @testable import Timeline
 
 /// A swarm of three managers and two workers whose timeline is recorded, and an identical one that is not observed.
-struct Onlooker {
+struct ObservedSwarm {
   private(set) var world: World
   private(set) var twin: World
   private(set) var chronicler: TimelineRecorder

@@ -7,7 +7,7 @@ import Testing
 @Suite struct StoryTests {
   @Test("a task moved off a partitioned worker is attributed to that partition, not to unrelated faults")
   func cut() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(constraints: ["node.hostname==worker1"])
     for fault in ["slow worker1 10ms", "kill worker2", "cut worker1"] { try lab.chaos(fault) }
     lab.wait(seconds: 30)
@@ -30,7 +30,7 @@ import Testing
     "an election is attributed to the fault that hit the previous leader",
     arguments: ["kill", "power-cut", "freeze", "cut"])
   func election(fault: String) throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.chaos("\(fault) manager1")
     lab.wait(seconds: 60)
     let story = try lab.story(of: "wins the election")
@@ -39,7 +39,7 @@ import Testing
 
   @Test("the timeline distinguishes a drain, an update and a scale")
   func orders() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(replicas: 5)
     try lab.update("/nodes/worker1", ["Role": "worker", "Availability": "drain"])
     #expect(try lab.story(of: "makes a new").first == "worker1 is set to drain: its tasks have to leave.")
@@ -51,7 +51,7 @@ import Testing
 
   @Test("a rollback is attributed to the failed task, with its last log output")
   func rollback() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(constraints: ["node.hostname==worker1"])
     try lab.deploy(
       command: ["sh", "-c", "echo no luck; exit 3"], constraints: ["node.hostname==worker1"], onFailure: "rollback")
@@ -64,7 +64,7 @@ import Testing
 
   @Test("a task found dead after a quick node restart is attributed to the kill")
   func quickRestart() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(constraints: ["node.hostname==worker1"])
     try lab.chaos("kill worker1 --for 2s")
     lab.wait(seconds: 30)
@@ -73,7 +73,7 @@ import Testing
 
   @Test("a leader stepping down after other managers were wiped is attributed to their lost disks")
   func wiped() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.chaos("wipe followers --for 1s")
     lab.wait(seconds: 30)
     #expect(try lab.story(of: "steps down").dropLast() == (2...3).map { "manager\($0) dies and loses its disk." })
@@ -81,14 +81,14 @@ import Testing
 
   @Test("a worker's Down status is attributed to its leaving the swarm")
   func leaving() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     lab.post("/swarm/leave", [:], at: 3)
     #expect(try lab.story(of: "marks worker1 Down").first == "worker1 leaves the swarm.")
   }
 
   @Test("every request is counted once, and those that fail are attributed to the blocked port")
   func requests() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(replicas: 5)
     try lab.chaos("block-port worker1 4789/udp")
     lab.run("load http://worker2:8080/ --rate 10 --for 5s --timeout 900ms")
@@ -103,7 +103,7 @@ import Testing
 
   @Test("the recovery of requests is reported once, and only when none fails any more")
   func recovery() throws {
-    var lab = try Onlooker()
+    var lab = try ObservedSwarm()
     try lab.deploy(replicas: 5)
     func recoveries() -> [String] {
       lab.frames.flatMap(\.happenings).map(\.text).filter { $0.includes("answered again") }

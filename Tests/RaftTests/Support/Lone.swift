@@ -3,7 +3,7 @@ import SimBase
 @testable import Raft
 
 /// A single Raft member whose peers are played by the test, which delivers messages and collects the replies.
-struct Lone {
+struct SingleMemberRig {
   var node: Node
   var dice: Dice
   var durable: Durable
@@ -19,7 +19,7 @@ struct Lone {
   ) {
     durable = Durable(owner: 1)
     let hard = RaftHardState(term: term ?? terms.last ?? 0, vote: vote, commit: 0)
-    var records: [RaftRecord<Note>] = [.hardState(hard)]
+    var records: [RaftRecord<TextPayload>] = [.hardState(hard)]
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 1, term))) }
     for record in records { _ = durable.add(record) }
     dice = Dice(seed: seed, label: "lone")
@@ -42,7 +42,7 @@ struct Lone {
   }
 
   @discardableResult
-  mutating func step(_ input: RaftInput<Note>) -> RaftOutcome { node.step(input, at: .zero, dice: &dice) }
+  mutating func step(_ input: RaftInput<TextPayload>) -> RaftOutcome { node.step(input, at: .zero, dice: &dice) }
 
   /// Delivers a message, by default in the member's own term, and returns the replies.
   @discardableResult
@@ -69,7 +69,7 @@ struct Lone {
   }
 
   @discardableResult
-  mutating func propose(_ text: String) -> RaftOutcome { step(.propose(Shared(Note(text)), size: text.utf8.count)) }
+  mutating func propose(_ text: String) -> RaftOutcome { step(.propose(Shared(TextPayload(text)), size: text.utf8.count)) }
 
   /// The terms of the log's entries, from its first.
   var terms: [UInt64] {
@@ -83,7 +83,7 @@ func entries(_ index: UInt64, _ terms: [UInt64]) -> [Entry] {
   terms.enumerated().map { Entry(index + UInt64($0), $1) }
 }
 
-extension RaftMessage<Note> {
+extension RaftMessage<TextPayload> {
   /// The message without its addresses, for comparing.
   var gist: String { text.split(separator: " ").dropFirst(3).joined(separator: " ") }
 }

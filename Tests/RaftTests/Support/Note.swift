@@ -2,7 +2,7 @@ import Raft
 import SimBase
 
 /// A short string, used as the payload of Raft entries in these tests.
-struct Note: Archivable, Hashable {
+struct TextPayload: Archivable, Hashable {
   var text: String
 
   init() { text = "" }
@@ -11,12 +11,12 @@ struct Note: Archivable, Hashable {
   mutating func archive(_ a: inout Archive) { a.field(&text) }
 }
 
-typealias Node = RaftNode<Note>
-typealias Message = RaftMessage<Note>
-typealias Entry = RaftEntry<Note>
-typealias Snapshot = RaftSnapshot<Note>
-typealias Durable = RaftPersistedState<Note>
-typealias Ready = RaftReady<Note>
+typealias Node = RaftNode<TextPayload>
+typealias Message = RaftMessage<TextPayload>
+typealias Entry = RaftEntry<TextPayload>
+typealias Snapshot = RaftSnapshot<TextPayload>
+typealias Durable = RaftPersistedState<TextPayload>
+typealias Ready = RaftReady<TextPayload>
 
 extension RaftID: ExpressibleByIntegerLiteral {
   /// The member with this number.
@@ -26,11 +26,11 @@ extension RaftID: ExpressibleByIntegerLiteral {
 /// Formats a member ID as `m3`, or nil as `-`.
 func name(_ id: RaftID?) -> String { id.map { "m\($0.raw)" } ?? "-" }
 
-extension RaftEntry<Note> {
+extension RaftEntry<TextPayload> {
   init(_ index: UInt64, _ term: UInt64, _ text: String = "") {
     let kind: RaftEntryKind = text.isEmpty ? .empty : .normal
     self.init(
-      term: term, index: index, kind: kind, size: text.utf8.count, payload: text.isEmpty ? nil : Shared(Note(text)))
+      term: term, index: index, kind: kind, size: text.utf8.count, payload: text.isEmpty ? nil : Shared(TextPayload(text)))
   }
 
   /// Index, term and content: `5/2 "x"`.
@@ -44,7 +44,7 @@ extension RaftEntry<Note> {
   }
 }
 
-extension RaftMessage<Note> {
+extension RaftMessage<TextPayload> {
   /// The message as one line.
   var text: String { "\(name(from)) -> \(name(to)) \(content) term=\(term)" }
 
@@ -67,7 +67,7 @@ extension RaftMessage<Note> {
   }
 }
 
-extension RaftSnapshot<Note> {
+extension RaftSnapshot<TextPayload> {
   /// Index, term and voters.
   var text: String { "\(index)/\(term) voters=\(voters.map { name($0) }.joined(separator: ","))" }
 }

@@ -20,7 +20,7 @@ struct Storm {
   }
 
   /// One machine: what it runs and what its disk holds.
-  struct Seat {
+  struct MemberHost {
     let id: RaftID
     var node: RaftNode<Op>?
     /// The bytes that have been synced to disk.
@@ -48,14 +48,14 @@ struct Storm {
 
   let seed: UInt64
   var config = RaftConfig()
-  var seats: [Seat] = []
+  var seats: [MemberHost] = []
   /// One random number generator for each machine.
   var dices: [Dice] = []
   var now = Instant.zero
   var queue = StormQueue<Event>()
-  var laws = StormLaws()
+  var laws = RaftSafetyChecker()
   var trace = TraceHasher()
-  var weather: Weather
+  var weather: LinkConditions
   var dice: Dice
   var mail: [RaftMessage<Op>?] = []
   var freeMail: [Int] = []
@@ -96,7 +96,7 @@ struct Storm {
   init(seed: UInt64, plantedBug: RaftPlantedBug? = nil) {
     self.seed = seed
     dice = Dice(seed: seed, label: "storm")
-    weather = Weather(seed: seed)
+    weather = LinkConditions(seed: seed)
     config.plantedBug = plantedBug
     config.electionTicks = dice.pick([3, 4, 10]) ?? 10
     config.maxInflightMessages = dice.pick([1, 2, 8, 256]) ?? 256
@@ -134,7 +134,7 @@ struct Storm {
 
   private mutating func addSeat() {
     let id = RaftID(UInt64(seats.count) + 1)
-    seats.append(Seat(id: id, file: []))
+    seats.append(MemberHost(id: id, file: []))
     dices.append(dice.forked("seat \(id)"))
   }
 
@@ -220,7 +220,7 @@ struct Storm {
     case .bounce(let slot): if let message = takeMail(slot) { report(message, succeeded: false) }
     case .restart(let place): start(place)
     case .propose: propose()
-    case .chaos: makeTrouble()
+    case .chaos: injectRandomFault()
     case .calm(let number): weather.end(number)
     }
   }
@@ -498,7 +498,7 @@ struct Storm {
     guard var durable = try? RaftWAL.read(seats[best].file, of: Op.self).durable else { return }
     let records = durable.forceNewCluster(payload: Shared(Op(seats[best].id.raw)), size: 10)
     RaftWAL.append(records, to: &seats[best].file)
-    laws = StormLaws()
+    laws = RaftSafetyChecker()
     laws.isSuspended = true
     start(best)
     run(until: now + .seconds(Int64(2 * config.electionTicks + 2)))

@@ -14,8 +14,8 @@ struct Op: Archivable, Hashable {
 /// Checks Raft's safety invariants across all members, from a global view that no member has.
 ///
 /// Source: Raft Figure 3 (the five properties), §5.2, §5.4.
-struct StormLaws {
-  private struct Place: Hashable {
+struct RaftSafetyChecker {
+  private struct EntryPosition: Hashable {
     var index: UInt64
     var term: UInt64
   }
@@ -37,7 +37,7 @@ struct StormLaws {
   private var leaders: [UInt64: RaftID] = [:]
   private var votes: [Ballot: RaftID] = [:]
   /// What every entry is, and the term of the one before it. If these are unique, then logs match by induction.
-  private var entries: [Place: UInt64] = [:]
+  private var entries: [EntryPosition: UInt64] = [:]
   /// The committed entries, in order from index 1.
   private var committed: [Committed] = []
   /// The first violation found.
@@ -91,7 +91,7 @@ struct StormLaws {
     case .empty: hasher.mix(2)
     case .change(let change): hasher.mix(change.member.raw << 2 | UInt64(change.action.rawValue))
     }
-    let place = Place(index: entry.index, term: entry.term)
+    let place = EntryPosition(index: entry.index, term: entry.term)
     let known = entries[place, default: hasher.digest]
     require(
       known == hasher.digest, "\(id) has another entry at \(entry.index)/\(entry.term) than somebody else")

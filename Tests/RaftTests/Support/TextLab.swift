@@ -6,7 +6,7 @@ import SimBase
 ///
 /// A transcript's commands are its methods; `run(_:)` lists them. Disks are instant, so that a crash loses nothing but
 /// what was taken with `take` and not finished.
-struct TextLab {
+struct ScriptedRaftCluster {
   private struct Member {
     var node: Node?
     var file: [UInt8]
@@ -50,21 +50,21 @@ struct TextLab {
     case "cluster": makeCluster(Int(words[1]) ?? 0)
     case "logs": rewriteLog(ids[0], words[2...].compactMap { UInt64($0) })
     case "found":
-      let node = Node.bootstrap(ids[0], payload: Shared(Note(words[1])), config: config, at: .zero, dice: &dice)
-      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<Note>.owner(ids[0])]))
+      let node = Node.bootstrap(ids[0], payload: Shared(TextPayload(words[1])), config: config, at: .zero, dice: &dice)
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "join":
       let list = members[existing: ids[1]].node?.members.members ?? []
       let node = Node.joining(ids[0], members: list, config: config, at: .zero, dice: &dice)
-      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<Note>.owner(ids[0])]))
+      members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "tick": for _ in 0..<(Int(words.count > 2 ? words[2] : "1") ?? 1) { tick(ids[0]) }
     case "timeout": change(ids[0]) { node, _ in node.electionTimeoutTicks = Int(words[2]) ?? 0 }
     case "campaign": step(ids[0], .campaign)
     case "propose":
-      let note = Note(words[2])
+      let note = TextPayload(words[2])
       step(ids[0], .propose(Shared(note), size: option("size") ?? note.text.utf8.count))
     case "add", "remove", "update":
       let action: RaftMembershipChange.Action = words[0] == "add" ? .add : words[0] == "remove" ? .remove : .update
-      step(ids[0], .proposeChange(RaftMembershipChange(action, ids[1]), Shared(Note(name(ids[1]))), size: 10))
+      step(ids[0], .proposeChange(RaftMembershipChange(action, ids[1]), Shared(TextPayload(name(ids[1]))), size: 10))
     case "transfer": step(ids[0], .transferLeadership(to: ids[1]))
     case "unreachable": step(ids[0], .unreachable(ids[1]))
     case "snapshot-sent": step(ids[0], .snapshotSent(to: ids[1], succeeded: words[3] == "ok"))
@@ -120,9 +120,9 @@ struct TextLab {
   /// Creates members that share an initial snapshot, so that a transcript can begin without an election.
   private mutating func makeCluster(_ count: Int) {
     let ids = (1...UInt64(count)).map { RaftID($0) }
-    let list = RaftMembership(members: ids.map { RaftMember(id: $0, payload: Shared(Note(name($0)))) })
+    let list = RaftMembership(members: ids.map { RaftMember(id: $0, payload: Shared(TextPayload(name($0)))) })
     for id in ids {
-      let snapshot = Snapshot(index: 1, term: 1, voters: ids, membership: list, payload: Shared(Note("start")))
+      let snapshot = Snapshot(index: 1, term: 1, voters: ids, membership: list, payload: Shared(TextPayload("start")))
       let hard = RaftHardState(term: 1, vote: nil, commit: 1)
       members[id] = Member(node: nil, file: RaftWAL.encodeFile([.owner(id), .snapshot(snapshot), .hardState(hard)]))
       restart(id)
@@ -132,8 +132,8 @@ struct TextLab {
 
   /// Gives the member a log after the first snapshot whose entries have these terms, and restarts it in the last one.
   private mutating func rewriteLog(_ id: RaftID, _ terms: [UInt64]) {
-    guard let durable = try? RaftWAL.read(members[existing: id].file, of: Note.self).durable else { return }
-    var records: [RaftRecord<Note>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
+    guard let durable = try? RaftWAL.read(members[existing: id].file, of: TextPayload.self).durable else { return }
+    var records: [RaftRecord<TextPayload>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
     records.append(.hardState(RaftHardState(term: terms.last ?? 1, vote: nil, commit: 1)))
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 2, term))) }
     members.update(id) { $0.file = RaftWAL.encodeFile(records) }
@@ -142,7 +142,7 @@ struct TextLab {
 
   private mutating func restart(_ id: RaftID) {
     do {
-      let (durable, whole) = try RaftWAL.read(members[existing: id].file, of: Note.self)
+      let (durable, whole) = try RaftWAL.read(members[existing: id].file, of: TextPayload.self)
       members.update(id) {
         $0.file.removeSubrange(whole...)
         $0.node = Node(restarting: durable, config: config, at: .zero, dice: &dice)
@@ -152,8 +152,8 @@ struct TextLab {
   }
 
   private mutating func forceNewCluster(_ id: RaftID) {
-    guard var durable = try? RaftWAL.read(members[existing: id].file, of: Note.self).durable else { return }
-    let records = durable.forceNewCluster(payload: Shared(Note(name(id))), size: 10)
+    guard var durable = try? RaftWAL.read(members[existing: id].file, of: TextPayload.self).durable else { return }
+    let records = durable.forceNewCluster(payload: Shared(TextPayload(name(id))), size: 10)
     for record in records {
       switch record {
       case .truncation(let index): lines.append("forget what follows \(index)")
@@ -180,7 +180,7 @@ struct TextLab {
     members.update(id) { _ = $0.node?.step(.wake, at: deadline, dice: &dice) }
   }
 
-  private mutating func step(_ id: RaftID, _ input: RaftInput<Note>) {
+  private mutating func step(_ id: RaftID, _ input: RaftInput<TextPayload>) {
     switch members.update(id, { $0.node?.step(input, at: .zero, dice: &dice) }) ?? nil {
     case .appended(let index, let term)?: lines.append("\(name(id)) appended \(index)/\(term)")
     case .replaced(let index, let term)?: lines.append("\(name(id)) put an empty entry at \(index)/\(term)")
@@ -259,7 +259,7 @@ struct TextLab {
   }
 
   private mutating func compact(_ id: RaftID) {
-    let state = Note(members[existing: id].applied.joined(separator: " "))
+    let state = TextPayload(members[existing: id].applied.joined(separator: " "))
     guard let snapshot = members[existing: id].node?.makeSnapshot(Shared(state), size: state.text.utf8.count) else {
       return
     }

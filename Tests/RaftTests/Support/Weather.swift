@@ -2,7 +2,7 @@ import Raft
 import SimBase
 
 /// The network conditions of a storm: which links are cut, and how unreliable the others are.
-struct Weather {
+struct LinkConditions {
   private struct Cut {
     var number: Int
     var from: UInt64
@@ -61,7 +61,7 @@ struct Weather {
 
 extension Storm {
   /// Injects one fault, and schedules the next.
-  mutating func makeTrouble() {
+  mutating func injectRandomFault() {
     if weather.isOver { return }
     queue.plan(.chaos, at: now + dice.duration(in: .milliseconds(100)..<weather.pause))
     let place = dice.int(in: 0..<seats.count)
