@@ -116,9 +116,9 @@ final class BuildKitFixture: BuildEngine {
 
   var date: Timestamp { Epoch.fixed.date(lab.now) }
 
-  func after(_ span: Duration, _ body: @escaping () -> Void) { timers.append(body) }
+  func schedule(_ span: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
-  func ask(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> () -> Void
+  func sendRequest(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> () -> Void
   {
     requests.append(request)
     let (id, limit) = (lab.open(request, at: HostID(0)), lab.now + .seconds(60))

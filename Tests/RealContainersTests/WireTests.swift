@@ -9,9 +9,9 @@ import Workloads
 @testable import RealContainers
 
 @Suite struct WireTests {
-  private func opened(window: UInt16) -> TCPEnd {
-    var end = TCPEnd(.own(1), calledBy: Segment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
-    end.hear(.connected(.own(1)))
+  private func opened(window: UInt16) -> TCPEndpoint {
+    var end = TCPEndpoint(.own(1), calledBy: Segment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
+    end.handle(.connected(.own(1)))
     end.segments = []
     return end
   }
@@ -19,14 +19,14 @@ import Workloads
   @Test("data sent to a container respects its TCP window, and is retransmitted if unacknowledged")
   func window() {
     var end = opened(window: 2)
-    end.hear(.received(.own(1), [1, 2, 3]))
-    end.hear(.finished(.own(1)))
+    end.handle(.received(.own(1), [1, 2, 3]))
+    end.handle(.finished(.own(1)))
     end.tick()
     end.tick()
-    end.take(Segment(flags: .ack, number: .max, acknowledged: 3))
+    end.receive(Segment(flags: .ack, number: .max, acknowledged: 3))
     #expect(end.segments.map(\.data) == [[1, 2], [1, 2], [3], []])
     #expect(end.segments.map(\.number) == [1, 1, 3, 4])
-    end.take(Segment(flags: [.ack, .fin], number: .max, acknowledged: 5))
+    end.receive(Segment(flags: [.ack, .fin], number: .max, acknowledged: 5))
     #expect(end.orders == [.finish(.own(1)), .close(.own(1))])
   }
 
@@ -34,7 +34,7 @@ import Workloads
   func order() {
     var end = opened(window: 9)
     let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
-    for (number, data) in pieces { end.take(Segment(flags: .ack, number: number, acknowledged: 1, data: data)) }
+    for (number, data) in pieces { end.receive(Segment(flags: .ack, number: number, acknowledged: 1, data: data)) }
     #expect(end.orders == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
   }
 
@@ -45,8 +45,8 @@ import Workloads
     let body: [UInt8] = [0, 9, 0, 80] + Segment(flags: .syn, number: 0, acknowledged: 0).bytes
     let packet = Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
-    for count in 0...packet.count { board.take(packet: Array(packet[..<count])) }
-    for count in 0...question.count { board.take(question: Array(question[..<count])) }
+    for count in 0...packet.count { board.receive(packet: Array(packet[..<count])) }
+    for count in 0...question.count { board.receive(question: Array(question[..<count])) }
     #expect(orders == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameLookup("db", .a))])
   }
 

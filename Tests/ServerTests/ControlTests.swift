@@ -60,7 +60,7 @@ import Testing
     let lab = try TestLab()
     #expect(try lab.control("GET", "/status").document["bugs"].array?.isEmpty == true)
     let log = Log()
-    try lab.onLoop { $0.tellBug = { log.lines.append($0) } }
+    try lab.onLoop { $0.logBug = { log.lines.append($0) } }
     #expect(try lab.control("POST", "/chaos", ["words": ["misdo", "node1"]]).status == 200)
     for _ in 0..<2 {
       let bugs = try lab.control("GET", "/status").document["bugs"].array?.compactMap(\.string)

@@ -36,7 +36,7 @@ import Testing
   @Test("the cipher of locked keys gives the example of FIPS 197, C.3")
   func cipher() {
     let block = (0..<16).map { UInt8($0 * 0x11) }
-    let sealed = AES256(key: Array(0..<32)).chained(block, after: Array(repeating: 0, count: 16))
+    let sealed = AES256(key: Array(0..<32)).encryptCBC(block, after: Array(repeating: 0, count: 16))
     #expect(hexText(sealed.prefix(16)) == "8ea2b7ca516745bfeafc49904b496089")
   }
 }

@@ -62,7 +62,7 @@ import Testing
     let world = ServedEchoWorld()
     let outcome = try Replay(world: world, build: "older", report: { _ in }).run(
       past.records, to: .zero, parting: .accepted)
-    #expect(outcome.partedAt == 1 && outcome.lastRequest == 3)
+    #expect(outcome.divergedAt == 1 && outcome.lastRequest == 3)
     #expect(try lab.replayedHash() == world.traceHash())
   }
 
@@ -73,7 +73,7 @@ import Testing
     let record = JournalRecord(
       instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
     let outcome = try Replay(world: world, build: "b", report: { _ in }).run([record], to: .zero + .seconds(9))
-    #expect(outcome == Replay.Outcome(lastRequest: 5, open: [RequestID(5)], partedAt: nil))
+    #expect(outcome == Replay.Outcome(lastRequest: 5, open: [RequestID(5)], divergedAt: nil))
     #expect(world.now() == .zero + .seconds(9))
   }
 }

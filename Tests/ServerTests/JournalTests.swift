@@ -9,7 +9,7 @@ import Testing
 @Suite final class JournalTests {
   let folder = "/tmp/slj\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/journal" }
-  var bodies: Bodies { Bodies(folder + "/bodies") }
+  var bodies: BlobStore { BlobStore(folder + "/bodies") }
 
   init() throws { try Files.makeFolder(folder) }
   deinit { try? Files.remove(folder) }

@@ -24,12 +24,12 @@ import Testing
   func holding() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    #expect(folder.holder == nil && folder.standing == .stopped)
-    var hold = try folder.take(under: folder.folders.lock())
-    #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, standing: .starting))
+    #expect(folder.holder == nil && folder.status == .stopped)
+    var hold = try folder.acquireLock(under: folder.folders.lock())
+    #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, status: .starting))
     #expect(folder.isHeld(by: CurrentProcess.pid) && !folder.isHeld(by: 1))
-    #expect(try folder.take(under: folder.folders.lock()) == nil)
-    hold?.note(.running)
+    #expect(try folder.acquireLock(under: folder.folders.lock()) == nil)
+    hold?.writeStatus(.running)
     #expect(folder.isRunning)
     // Scripts read the number.
     #expect(String(decoding: try Files.read(folder.pidPath), as: UTF8.self) == "\(CurrentProcess.pid)\n")
@@ -43,7 +43,7 @@ import Testing
     let folder = try lab()
     let lock = try FileLock(waitingFor: folder.pidPath)
     #expect(lock.replaceContents("4711"))
-    #expect(folder.holder == LabLockOwner(pid: 4_711, standing: .running))
+    #expect(folder.holder == LabLockOwner(pid: 4_711, status: .running))
     #expect(!folder.isHeld(by: 4_711))
     withExtendedLifetime(lock) {}
   }
@@ -76,7 +76,7 @@ import Testing
 
   /// Takes the folder of the lab's sockets and leaves sockets there, as a killed server does.
   func die(_ folder: LabFolder) throws -> LabSockets {
-    let (sockets, _) = try folder.settleSockets(folder.plan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(folder.plan()) { _ in }
     for path in [sockets.control, sockets.node("n0"), sockets.node("n1")] { _ = try TestSocket(listeningAt: path) }
     return sockets
   }
@@ -87,7 +87,7 @@ import Testing
     let folder = try lab()
     let sockets = try die(folder)
     let copy = try lab("copy")
-    try Files.write(Files.read(folder.socketsNotePath), to: copy.socketsNotePath)
+    try Files.write(Files.read(folder.socketsPointerPath), to: copy.socketsPointerPath)
     #expect(try copy.sockets.clear(for: copy) == nil)
     #expect(Files.exists(sockets.control))
     let renamed = folder.folders.lab("renamed")
@@ -113,12 +113,12 @@ import Testing
   func served() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let (first, listener) = try folder.settleSockets(folder.plan()) { sockets throws(LabError) in
+    let (first, listener) = try folder.createSocketFolder(folder.plan()) { sockets throws(LabError) in
       try TestSocket(listeningAt: sockets.control)
     }
     defer { withExtendedLifetime(listener) {} }
     let twin = try lab(home: "s2")
-    let (second, _) = try twin.settleSockets(twin.plan()) { _ in }
+    let (second, _) = try twin.createSocketFolder(twin.plan()) { _ in }
     #expect(first.folder == root + "/r/lab" && second.folder == root + "/r/lab-2")
     #expect(Files.exists(first.control))
   }
@@ -129,10 +129,10 @@ import Testing
     let folder = try lab()
     let sockets = try die(folder)
     let twin = try lab(home: "s2")
-    #expect(try twin.settleSockets(twin.plan()) { _ in }.0.folder == root + "/r/lab-2")
+    #expect(try twin.createSocketFolder(twin.plan()) { _ in }.0.folder == root + "/r/lab-2")
     #expect(Files.exists(sockets.control))
     try Files.remove(folder.path)
-    #expect(try twin.settleSockets(twin.plan()) { _ in }.0.folder == sockets.folder)
+    #expect(try twin.createSocketFolder(twin.plan()) { _ in }.0.folder == sockets.folder)
     #expect(!Files.exists(sockets.control) && !Files.exists(root + "/r/lab-2"))
   }
 
@@ -142,7 +142,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(root + "/r/lab")
     try Files.write([1], to: root + "/r/lab/n0.sock")
-    let (sockets, _) = try folder.settleSockets(folder.plan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(folder.plan()) { _ in }
     #expect(sockets.folder == root + "/r/lab-2")
     #expect(try Files.read(root + "/r/lab/n0.sock") == [1])
   }

@@ -12,7 +12,7 @@ import Testing
 @Suite final class LedgerTests {
   let folder = "/tmp/sll\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
   var path: String { folder + "/disks" }
-  var blobs: Bodies { Bodies(folder + "/blobs", comeAgain: true) }
+  var blobs: BlobStore { BlobStore(folder + "/blobs", comeAgain: true) }
 
   init() throws { try Files.makeFolder(folder) }
   deinit { try? Files.remove(folder) }
@@ -27,7 +27,7 @@ import Testing
   func roundTrip() throws {
     let large = [UInt8](repeating: 7, count: 9_000)
     let state = StateFile(path, bodies: blobs)
-    try state.begin(ServerState(), [[1, 2], large])
+    try state.writeWhole(ServerState(), [[1, 2], large])
     try state.add(serverState, [[3]])
     try state.sync()
     let content = try StateFile.read(path, bodies: blobs)
@@ -42,8 +42,8 @@ import Testing
   func pieces() throws {
     let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
     let state = StateFile(path, bodies: blobs)
-    try state.begin(serverState, pieces)
-    try state.begin(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
+    try state.writeWhole(serverState, pieces)
+    try state.writeWhole(serverState, [pieces[2]], keeping: [SHA256.digest(pieces[0])])
     let left = Files.names(in: folder + "/blobs")
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
@@ -51,7 +51,7 @@ import Testing
   @Test("what a crash tore off is as if it had not been written; damage before the end is named with its place")
   func damage() throws {
     let state = StateFile(path, bodies: blobs)
-    try state.begin(serverState, [[UInt8](repeating: 1, count: 600)])
+    try state.writeWhole(serverState, [[UInt8](repeating: 1, count: 600)])
     for number in 0..<20 { try state.add(serverState, [[UInt8(number)]]) }
     var bytes = try Files.read(path)
     try Files.write(Array(bytes.dropLast(3)), to: path)

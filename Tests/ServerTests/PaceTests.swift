@@ -30,11 +30,11 @@ import Testing
   func slip() {
     var pace = Pace(speed: 1, at: .zero, clock.wall)
     clock.pass(.milliseconds(200))
-    pace.reached(.zero, clock.wall)
+    pace.recordProgress(.zero, clock.wall)
     #expect(pace.slipped == 0)
     #expect(pace.due(clock.wall) == .zero + .milliseconds(200))
     clock.pass(.milliseconds(800))
-    pace.reached(.zero, clock.wall)
+    pace.recordProgress(.zero, clock.wall)
     #expect(pace.slipped == 1_000_000_000)
     #expect(pace.due(clock.wall) == .zero)
   }

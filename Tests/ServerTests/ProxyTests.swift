@@ -25,7 +25,7 @@ import Testing
     let request = try #require(try ProxyTests.read(text))
     #expect(request.host == "node1" && request.port == 8_080 && !request.isConnect)
     let onward = "GET /a?b HTTP/1.1\r\nHost: Node1:8080\r\nConnection: close\r\n\r\n"
-    #expect(String(decoding: request.onward, as: UTF8.self) == onward)
+    #expect(String(decoding: request.forwardedHead, as: UTF8.self) == onward)
   }
 
   @Test(
@@ -38,13 +38,13 @@ import Testing
   func forms(line: String, host: String, port: UInt16, start: String) throws {
     let request = try #require(try ProxyTests.read(line + "\r\n\r\n"))
     #expect(request.host == host && request.port == port)
-    #expect(String(decoding: request.onward, as: UTF8.self).hasPrefix(start))
+    #expect(String(decoding: request.forwardedHead, as: UTF8.self).hasPrefix(start))
   }
 
   @Test("a connection that changes its protocol stays open")
   func upgrade() throws {
     let text = "GET http://a/ HTTP/1.1\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
-    let onward = String(decoding: try #require(try ProxyTests.read(text)).onward, as: UTF8.self)
+    let onward = String(decoding: try #require(try ProxyTests.read(text)).forwardedHead, as: UTF8.self)
     #expect(onward.includes("Connection: Upgrade") && !onward.includes("close"))
   }
 

@@ -81,13 +81,13 @@ import Testing
     let client = try lab.published()
     try lab.ask("/cut?1")
     try client.write([UInt8](repeating: 7, count: 300_000))
-    try eventually("the client is held up") { try lab.onLoop { !$0.heldUp.isEmpty } }
+    try eventually("the client is held up") { try lab.onLoop { !$0.pausedClients.isEmpty } }
     #expect(try lab.client().send(EngineRequest("GET", "/_ping")).status == 200)
     try client.write([UInt8](repeating: 7, count: 10_000))
     try lab.ask("/cut?0")
     client.closeWriting()
     #expect(client.readAll().count == 310_000)
-    #expect(try lab.onLoop { $0.heldUp.count } == 0)
+    #expect(try lab.onLoop { $0.pausedClients.count } == 0)
   }
 
   @Test("clients who come and go as they like leave nothing behind, and others are served")

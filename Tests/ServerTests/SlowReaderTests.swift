@@ -72,7 +72,7 @@ import Testing
     while let more = stream.read() { count += more.count }
     #expect(count < 200 * 65_536)
     #expect(try #require(other.read()).starts(with: "tick".utf8))
-    #expect(try lab.onLoop { $0.isHeldUp } == false)
+    #expect(try lab.onLoop { $0.hasSlowReaders } == false)
     other.close()
   }
 

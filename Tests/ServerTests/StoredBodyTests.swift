@@ -13,7 +13,7 @@ import Testing
 @testable import OSSupport
 
 @Suite(.serialized) struct StoredBodyTests {
-  private let body = (0..<2 * StoredBody.leastSize).map { UInt8(truncatingIfNeeded: $0 &* 31) }
+  private let body = (0..<2 * StoredBody.minimumSize).map { UInt8(truncatingIfNeeded: $0 &* 31) }
   private var request: [UInt8] {
     Array("POST /echo HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: \(body.count)\r\n\r\n".utf8) + body
   }
@@ -46,7 +46,7 @@ import Testing
   func changes() throws {
     let lab = try TestLab()
     let connections = try (0..<2).map { _ in try lab.connect() }
-    let size = 2 * StoredBody.leastSize
+    let size = 2 * StoredBody.minimumSize
     try whileNoneIsStored {
       for connection in connections {
         try connection.write(Array("POST /keep?\(size) HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8))
@@ -57,7 +57,7 @@ import Testing
     }
     for connection in connections { #expect(connection.readAllText().hasSuffix("kept")) }
     #expect(Files.names(in: lab.folder.blobsPath).count == 2)
-    let state = try StateFile.read(lab.folder.disksPath, bodies: Bodies(lab.folder.blobsPath))
+    let state = try StateFile.read(lab.folder.disksPath, bodies: BlobStore(lab.folder.blobsPath))
     #expect(state.damage == nil && state.changes.joined().contains { $0.count >= size })
   }
 

@@ -50,12 +50,12 @@ final class TestLab {
     let (plan, folder) = (plan, folder)
     server = try loop.submit {
       let journal = try Journal(
-        creating: folder.journalPath, bodies: Bodies(folder.bodiesPath), JournalHeader(build: "test", seed: 7))
+        creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath), JournalHeader(build: "test", seed: 7))
       let world = isReal ? ServedWorld(plan) : ServedEchoWorld()
       var endpoint = ServerState()
       endpoint.speed = plan.speed
       let store = LabStore(
-        world: world, journal: journal, state: StateFile(folder.disksPath, bodies: Bodies(folder.blobsPath)),
+        world: world, journal: journal, state: StateFile(folder.disksPath, bodies: BlobStore(folder.blobsPath)),
         serverState: endpoint
       )
       let server = LabServer(plan: plan, world: world, loop: loop, clock: wall, store: journaled ? store : nil)
@@ -67,7 +67,7 @@ final class TestLab {
       $0.endpoints = NodeListeners(bound, listeners)
       $0.ports = PublishedPorts($0, beside: bound.endpoints.map(\.tcp), folder: folder.path)
       $0.ports?.openProxy()
-      try $0.form(plan)
+      try $0.formSwarm(plan)
       $0.begin()
     }
   }
@@ -127,7 +127,7 @@ final class TestLab {
   }
 
   /// What the journal holds.
-  func past() throws -> Journal.Past { try Journal.read(folder.journalPath, bodies: Bodies(folder.bodiesPath)) }
+  func past() throws -> Journal.Contents { try Journal.read(folder.journalPath, bodies: BlobStore(folder.bodiesPath)) }
 
   /// Runs the journal again in a new world, and gives its hash.
   func replayedHash() throws -> UInt64 {

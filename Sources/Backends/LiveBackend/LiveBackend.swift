@@ -56,7 +56,7 @@ package final class LiveBackend: ClusterBackend {
       throw EngineUnreachableError(reason: lack)
     }
     let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
-    return try open(request.fromPrompt(), socket: folder.sockets.node(name))
+    return try open(request.markedAsFromPrompt(), socket: folder.sockets.node(name))
   }
 
   private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineExchange {

@@ -20,12 +20,12 @@ extension LabOption {
   /// Returns the folder of a running lab. Creates an empty lab if none has this name.
   func runningOrNew() throws -> LabFolder {
     let folder = try folder()
-    if !folder.isThere {
+    if !folder.exists {
       try Up.parse(["--name", name, "--empty"]).start { _, _, _ in
         Terminal.complain("Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
       }
     }
-    try folder.checkRuns()
+    try folder.checkRunning()
     return folder
   }
 

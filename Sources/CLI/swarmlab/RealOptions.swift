@@ -57,13 +57,13 @@ struct RealOptions: ParsableArguments {
     guard areWanted else { return nil }
     let kept = (try? folder.plan())?.real
     let host = try host(engine ?? kept?.host ?? defaultEngine)
-    if folder.folders.isOfLab(host) {
+    if folder.folders.isLabHost(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
     let settings = RealSettings(
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
-      owner: kept?.owner ?? RealSettings.owner(of: folder.address))
+      owner: kept?.owner ?? RealSettings.owner(of: folder.absolutePath))
     let binds = BindPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.exposesEngine(path) {
       Terminal.complain(

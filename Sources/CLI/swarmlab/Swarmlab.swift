@@ -47,7 +47,7 @@ struct Swarmlab: ParsableCommand {
       if let program = ProgramAlias(calledAs: CommandLine.arguments.first) {
         throw try program.run(words, calledAs: CommandLine.arguments[0])
       }
-      if CommandLine.arguments.first == PlugProgram.path { PlugProgram.run() }
+      if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
       if CommandLine.arguments.first == DaemonWorld.programName { try DaemonWorld.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if words.first == Dockerd._commandName { throw ExitCode(DaemonProcess.run(Array(words.dropFirst()))) }

@@ -17,10 +17,10 @@ package struct ClassFolder: Sendable {
 
   package init(name: String, among folders: LabFolders) {
     server = LabFolders(state: folders.state + "/.classes", runtime: folders.runtime).lab(name)
-    labs = LabFolders(state: server.address + "/labs", runtime: folders.runtime)
+    labs = LabFolders(state: server.absolutePath + "/labs", runtime: folders.runtime)
   }
 
-  var recordFile: MirroredFile { MirroredFile(path: server.address + "/class.json") }
+  var recordFile: MirroredFile { MirroredFile(path: server.absolutePath + "/class.json") }
   /// Whether the class exists, even if its record has been lost.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
@@ -70,9 +70,9 @@ package struct ClassFolder: Sendable {
     try server.stopIfRunning()
     for lab in labs.labs {
       lab.send(SIGKILL)
-      _ = try lab.clear()
+      _ = try lab.stopAndRemove()
     }
-    try Files.remove(server.address)
+    try Files.remove(server.absolutePath)
   }
 }
 

@@ -80,7 +80,7 @@ final class ClassListener {
     if let tls {
       try channel.pipeline.syncOperations.addHandler(TLSHandler(Result { () throws(TLSError) in try TLSSession(tls) }))
     }
-    var policy = ListenerPolicy(node: nil, pages: nil, folder: classroom.folder.server.address)
+    var policy = ListenerPolicy(node: nil, pages: nil, folder: classroom.folder.server.absolutePath)
     (policy.bodyLimit, policy.idleLimit) = (1 << 20, .seconds(60))
     try HTTPConnection.install(on: channel, endpoint: policy, service: gateway)
   }

@@ -44,12 +44,12 @@ package struct ClassProcess {
       listener.value.classroom.restoreRecord()
       return loop.offload { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
     }
-    hold.note(.running)
+    hold.writeStatus(.running)
     try ready()
 
     var received: Int32 = 0
     sigwait(&signals, &received)
-    hold.note(.stopping)
+    hold.writeStatus(.stopping)
     try loop.flatSubmit { listener.value.close() }.wait()
     try folder.stopLabs()
   }

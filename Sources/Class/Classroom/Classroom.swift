@@ -38,7 +38,7 @@ final class Classroom {
   /// Writes the record again if its files were damaged or removed while the class runs.
   func restoreRecord() {
     guard let reading = try? folder.recordFile.read(), reading.content == nil || reading.damagedPath != nil,
-      Files.isFolder(folder.server.address)
+      Files.isFolder(folder.server.absolutePath)
     else { return }
     do {
       try record.write(to: folder)

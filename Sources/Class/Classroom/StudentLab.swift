@@ -99,7 +99,7 @@ final class StudentLab {
     folder.send(SIGKILL)
     defer { isRemoved = true }
     return run { folder in
-      _ = try folder.clear()
+      _ = try folder.stopAndRemove()
       try StudentResults.remove(of: folder)
     }
   }
@@ -108,7 +108,7 @@ final class StudentLab {
   static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.send(SIGKILL) } }
 
   private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
-    Files.totalSize(of: folder.address) > StudentLimits.diskBytes
+    Files.totalSize(of: folder.absolutePath) > StudentLimits.diskBytes
   }
 
   private static let remedy: String = "Restarting the lesson gives a new one."
@@ -117,10 +117,10 @@ final class StudentLab {
 
   private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
     if isOverDiskLimit(folder) { throw diskRefusal }
-    folder.awaitEnd()
+    folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
     if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
-    guard let hold = try folder.take(under: folder.folders.lock()) else { return }
+    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else { return }
     let repair = StudentLabRepair(folder: folder, lesson: lesson)
     try repair.run()
     try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.notify)

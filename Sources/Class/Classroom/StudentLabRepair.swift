@@ -50,11 +50,11 @@ struct StudentLabRepair {
   func notify(_ sentence: String) {
     CurrentProcess.log("\(folder.name): \(sentence)")
     var text = sentence
-    if let resolved = realpath(folder.address, nil) {
+    if let resolved = realpath(folder.absolutePath, nil) {
       text = text.replacing(String(cString: resolved) + "/", with: "")
       free(resolved)
     }
-    text = text.replacing(folder.address + "/", with: "")
+    text = text.replacing(folder.absolutePath + "/", with: "")
     let notice = text.hasPrefix("the ") ? "T" + text.dropFirst() : text
     do { try StudentResults.update(of: folder) { $0.add(notice: notice) } } catch {
       CurrentProcess.log("\(folder.name): this could not be stored with the results: \(error)")

@@ -55,7 +55,7 @@ final class BuildJob {
     if outcome != nil { return }
     outcome = failure.map { .failure($0) } ?? .success(())
     stop()
-    progress.tell(.failed(SolveFault(GRPCError.canceled.message)))
+    progress.report(.failed(SolveFault(GRPCError.canceled.message)))
     progress.end()
     gateway?.call.finish(.canceled)
     answer()
@@ -79,16 +79,16 @@ final class BuildJob {
 
   private func start(_ frontend: String, _ options: [String: String]) {
     guard let control else { return }
-    do throws(GRPCError) { gather(try BuildRequest(control.request, frontend: frontend, options), all: false) } catch {
+    do throws(GRPCError) { fetchContext(try BuildRequest(control.request, frontend: frontend, options), all: false) } catch {
       conclude(.failure(error))
     }
   }
 
-  private func gather(_ wish: BuildRequest, all: Bool) {
+  private func fetchContext(_ wish: BuildRequest, all: Bool) {
     server.session(wish.session) { [self] link in
       if outcome != nil { return }
       guard let link else { return conclude(.failure(GRPCError("no active session for \(wish.session)"))) }
-      let fail = { [self] in hear(.failed($0), wish) }
+      let fail = { [self] in handle(.failed($0), wish) }
       let fetcher = ContextFetcher(
         wish, Session(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
       self.fetcher = fetcher
@@ -97,19 +97,19 @@ final class BuildJob {
   }
 
   private func send(_ order: BuildKitRequest, _ wish: BuildRequest) {
-    hangUp = server.engine.ask(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildNews.init) { hear(news, wish) }
+    hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
+      for news in JSON.parseStream(lines).compactMap(BuildNews.init) { handle(news, wish) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return hear(.failed(SolveFault(refusal ?? "the build was cut short")), wish)
+        return handle(.failed(SolveFault(refusal ?? "the build was cut short")), wish)
       }
       conclude(.success(image))
     }
   }
 
-  private func hear(_ news: BuildNews, _ wish: BuildRequest) {
-    progress.tell(news)
+  private func handle(_ news: BuildNews, _ wish: BuildRequest) {
+    progress.report(news)
     switch news {
     case .built(let id):
       image = id
@@ -120,7 +120,7 @@ final class BuildJob {
       conclude(.failure(GRPCError(failure, in: wish.filename, fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       stop()
-      gather(wish, all: true)
+      fetchContext(wish, all: true)
     case .step, .output, .progress, .done: break
     }
   }

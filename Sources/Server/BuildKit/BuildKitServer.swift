@@ -7,11 +7,11 @@ public protocol BuildEngine {
   var date: Timestamp { get }
   /// Sends a request and returns a function that cancels it. `hear` gets the chunks of a successful response, and `end`
   /// gets the error message, or nil on success.
-  func ask(
+  func sendRequest(
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void
   /// Calls `body` after a wall-clock delay.
-  func after(_ span: Duration, _ body: @escaping () -> Void)
+  func schedule(_ span: Duration, _ body: @escaping () -> Void)
 }
 
 /// An engine's BuildKit endpoint, as used by buildx and compose.
@@ -90,7 +90,7 @@ public final class BuildKitServer {
   func session(_ id: String, then goOn: @escaping (GRPCConnection?) -> Void) {
     if let link = sessions[id] { return goOn(link) }
     waiting[id, default: []].append(goOn)
-    engine.after(.seconds(30)) { [weak self] in self?.stopWaiting(for: id) }
+    engine.schedule(.seconds(30)) { [weak self] in self?.stopWaiting(for: id) }
   }
 
   private func stopWaiting(for id: String) {

@@ -17,7 +17,7 @@ final class BuildProgress {
   private let engine: any BuildEngine
   private var watcher: GRPCCall?
   /// The messages buffered until a client calls `Status`.
-  private var untold: [PBStatusResponse] = []
+  private var pendingMessages: [PBStatusResponse] = []
   private var isOver = false
   private var step: (name: String, digest: String, started: PBDate)?
   private var partsStarted: [String: PBDate] = [:]
@@ -27,8 +27,8 @@ final class BuildProgress {
 
   func watch(_ call: GRPCCall) {
     watcher = call
-    for message in untold { call.send(message) }
-    untold = []
+    for message in pendingMessages { call.send(message) }
+    pendingMessages = []
     if isOver { call.finish() }
   }
 
@@ -37,7 +37,7 @@ final class BuildProgress {
     watcher?.finish()
   }
 
-  func tell(_ news: BuildNews) {
+  func report(_ news: BuildNews) {
     // Clients order steps by timestamp, and simulated steps often take no time, so keep timestamps increasing.
     lastDate = max(engine.date, lastDate + .nanoseconds(1))
     let now = PBDate(lastDate)
@@ -45,7 +45,7 @@ final class BuildProgress {
     case .step(let name):
       step = (name, "sha256:" + SHA256.hex(build + name), now)
       partsStarted = [:]
-      tellStep()
+      sendStep()
     case .output(let text):
       send { ($0.log.vertex, $0.log.date, $0.log.stream, $0.log.data) = (step?.digest ?? "", now, 1, Data(text.utf8)) }
     case .progress(let name, let current, let total, let isDone):
@@ -56,13 +56,13 @@ final class BuildProgress {
         ($0.part.current, $0.part.total) = (Int64(current), Int64(total))
         if isDone { $0.part.completed = now }
       }
-    case .done(let isCached): tellStep(completed: now, isCached: isCached)
-    case .failed(let failure): tellStep(completed: now, error: failure.sentence)
+    case .done(let isCached): sendStep(completed: now, isCached: isCached)
+    case .failed(let failure): sendStep(completed: now, error: failure.sentence)
     case .built, .needsWholeContext: break
     }
   }
 
-  private func tellStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
+  private func sendStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
     guard let (name, digest, started) = step else { return }
     send {
       ($0.vertex.digest, $0.vertex.name, $0.vertex.started) = (digest, name, started)
@@ -74,6 +74,6 @@ final class BuildProgress {
 
   private func send(_ fill: (inout PBStatusResponse) -> Void) {
     let message = PBStatusResponse.with(fill)
-    if let watcher { watcher.send(message) } else { untold.append(message) }
+    if let watcher { watcher.send(message) } else { pendingMessages.append(message) }
   }
 }

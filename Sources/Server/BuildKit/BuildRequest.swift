@@ -24,7 +24,7 @@ struct BuildRequest {
   private(set) var upload: String?
 
   /// The options that affect the image. The others contain paths and random names, which should not be journaled.
-  private static let kinds: Set<Substring> = [
+  private static let relevantOptions: Set<Substring> = [
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
@@ -48,7 +48,7 @@ struct BuildRequest {
       upload = String(context.dropFirst(uploads.count))
     }
     var kept = Table<String, String>()
-    for (key, value) in options where key != "context" && BuildRequest.kinds.contains(key.prefix { $0 != ":" }) {
+    for (key, value) in options where key != "context" && BuildRequest.relevantOptions.contains(key.prefix { $0 != ":" }) {
       kept[key] = value
       guard key.hasPrefix("context:"), value.hasPrefix("input:"),
         let metadata = try? JSON.parse(options["input-metadata" + value.drop { $0 != ":" }] ?? ""),

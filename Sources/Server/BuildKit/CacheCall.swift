@@ -24,7 +24,7 @@ struct CacheCall {
       return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     withRecords { records in
-      ask("POST", "/build/prune?filters=" + DateRewriting.percentEncoded(JSON.object(filters).text)) { answer in
+      requestJSON("POST", "/build/prune?filters=" + DateRewriting.percentEncoded(JSON.object(filters).text)) { answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(usage(record)) }
         call.finish()
@@ -44,12 +44,12 @@ struct CacheCall {
   }
 
   private func withRecords(_ goOn: @escaping ([JSON]) -> Void) {
-    ask("GET", "/system/df?type=build-cache") { goOn($0["BuildCache"].array ?? []) }
+    requestJSON("GET", "/system/df?type=build-cache") { goOn($0["BuildCache"].array ?? []) }
   }
 
-  private func ask(_ method: String, _ target: String, then goOn: @escaping (JSON) -> Void) {
+  private func requestJSON(_ method: String, _ target: String, then goOn: @escaping (JSON) -> Void) {
     var body: [UInt8] = []
-    _ = engine.ask(EngineRequest(method, target)) {
+    _ = engine.sendRequest(EngineRequest(method, target)) {
       body += $0
     } end: { refusal in
       if let refusal { call.finish(GRPCError(refusal)) } else { goOn((try? JSON.parse(body)) ?? .null) }

@@ -21,7 +21,7 @@ public final class CallFilter {
   public init() {}
 
   /// Inspects the client's next bytes and decides whether to forward them.
-  public func take(_ bytes: [UInt8]) -> Verdict {
+  public func filter(_ bytes: [UInt8]) -> Verdict {
     names = []
     link.receive(bytes)
     return refusal.map(Verdict.refuse) ?? .pass(building: names)

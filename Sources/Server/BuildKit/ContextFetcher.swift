@@ -22,23 +22,23 @@ final class ContextFetcher {
 
   func begin(then done: @escaping (BuildKitRequest) -> Void) {
     if let path = wish.upload {
-      progress.tell(.step("[internal] load remote build context"))
-      return session.upload(path) { [self] files in
+      progress.report(.step("[internal] load remote build context"))
+      return session.fetchUpload(path) { [self] files in
         order.folders[BuildKitRequest.context] = files
         read(files.file(wish.filename), then: done)
       }
     }
-    progress.tell(.step("[internal] load build definition from \(wish.filename)"))
+    progress.report(.step("[internal] load build definition from \(wish.filename)"))
     let ignoreName = wish.filename + ".dockerignore"
-    session.folder("dockerfile", only: [wish.filename, ignoreName]) { [self] files in
+    session.fetchFolder("dockerfile", only: [wish.filename, ignoreName]) { [self] files in
       ownIgnoreFile = files.file(ignoreName)
-      progress.tell(.progress("transferring dockerfile:", current: session.receivedBytes))
+      progress.report(.progress("transferring dockerfile:", current: session.receivedBytes))
       read(files.file(wish.filename), then: done)
     }
   }
 
   private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
-    progress.tell(.done())
+    progress.report(.done())
     guard let dockerfile else {
       return session.fail(SolveFault("failed to read dockerfile: open \(wish.filename): no such file or directory"))
     }
@@ -64,22 +64,22 @@ final class ContextFetcher {
       done(order)
       return order.folders.removeAll()
     }
-    session.secret(id) { [self] secret in
+    session.fetchSecret(id) { [self] secret in
       order.secrets[id] = secret
       fetch(paths, secrets.dropFirst(), then: done)
     }
   }
 
   private func fetch(_ wanted: [String], of folder: String, then goOn: @escaping () -> Void) {
-    let paths = wanted.map(tidied)
+    let paths = wanted.map(normalised)
     // A path with variables or quotes is resolved only during the build, so it needs the whole folder.
     let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
     }
-    session.folder(folder, only: [".dockerignore"]) { [self] files in
+    session.fetchFolder(folder, only: [".dockerignore"]) { [self] files in
       let isContext = folder == BuildKitRequest.context
       let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.file(".dockerignore") ?? []
       if isContext { order.ignoreFileBytes = ignoreFile.count }
-      session.folder(folder, only: isAll ? [] : paths, without: ContextFetcher.patterns(in: ignoreFile)) {
+      session.fetchFolder(folder, only: isAll ? [] : paths, without: ContextFetcher.patterns(in: ignoreFile)) {
         [self] files in
         order.folders[folder] = files
         goOn()
@@ -91,19 +91,19 @@ final class ContextFetcher {
   private static func patterns(in file: [UInt8]) -> [String] {
     SavedText(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""
-      let pattern = tidied(line.trimmed().dropFirst(sign.count).trimmed())
+      let pattern = normalised(line.trimmed().dropFirst(sign.count).trimmed())
       return pattern.isEmpty ? nil : sign + pattern
     }
   }
 }
 
 /// Normalises a relative path by removing `.`, `..` and redundant slashes.
-private func tidied(_ path: String) -> String { String(FileTree.normalized("/" + path).dropFirst()) }
+private func normalised(_ path: String) -> String { String(FileTree.normalized("/" + path).dropFirst()) }
 
 extension TarArchive {
   /// Returns a file's content, following symbolic links.
   fileprivate func file(_ path: String, hops: Int = 8) -> [UInt8]? {
-    switch items.last(where: { tidied($0.path) == tidied(path) })?.kind {
+    switch items.last(where: { normalised($0.path) == normalised(path) })?.kind {
     case .file(let bytes): bytes
     case .link(let goal) where hops > 0: file(goal.hasPrefix("/") ? goal : path + "/../" + goal, hops: hops - 1)
     default: nil

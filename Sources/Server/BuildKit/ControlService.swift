@@ -61,7 +61,7 @@ final class ControlService {
     let link = server.openSession(
       call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) }, hangUp: { call.finish() })
     call.on(PBChunk.self) { link.receive(Array($0.data)) }
-    call.heardAll = link.close
+    call.onEndOfInput = link.close
     call.ended = { _ in link.close() }
   }
 

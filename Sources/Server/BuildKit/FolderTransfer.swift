@@ -26,7 +26,7 @@ final class FolderTransfer {
   /// The listed entries by index, with nil for special files, which are skipped.
   private var items: [TarArchive.Item?] = []
   /// The content received so far for each incomplete file, by index.
-  private var coming: [Int: [UInt8]] = [:]
+  private var incompleteFiles: [Int: [UInt8]] = [:]
   private var listedBytes = 0
   private(set) var contentBytes = 0
 
@@ -40,25 +40,25 @@ final class FolderTransfer {
   }
 
   /// Handles a packet and returns the packets to send in reply.
-  func take(_ packet: PBPacket) -> [PBPacket] {
+  func handle(_ packet: PBPacket) -> [PBPacket] {
     switch packet.kind {
     case .entry where packet.hasStat:
       list(packet.stat)
       return []
     case .entry:
-      return coming.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } } + farewell
+      return incompleteFiles.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } } + endPacketIfDone
     case .data:
       let (index, piece) = (Int(packet.id), packet.data)
       contentBytes += piece.count
-      coming[index]? += piece
-      guard piece.isEmpty, let content = coming.removeValue(forKey: index) else { return [] }
+      incompleteFiles[index]? += piece
+      guard piece.isEmpty, let content = incompleteFiles.removeValue(forKey: index) else { return [] }
       items[index]?.kind = .file(content)
-      return farewell
+      return endPacketIfDone
     case .request, .end, .UNRECOGNIZED: return []
     }
   }
 
-  private var farewell: [PBPacket] { coming.isEmpty ? [.with { $0.kind = .end }] : [] }
+  private var endPacketIfDone: [PBPacket] { incompleteFiles.isEmpty ? [.with { $0.kind = .end }] : [] }
 
   private func list(_ entry: PBPacket.Stat) {
     let (path, mode) = (String(decoding: entry.path, as: UTF8.self), Int(entry.mode))
@@ -69,7 +69,7 @@ final class FolderTransfer {
     if mode & Mode.link != 0 {
       item.kind = .link(String(decoding: entry.link, as: UTF8.self))
     } else if mode & Mode.directory == 0 {
-      coming[items.count] = []
+      incompleteFiles[items.count] = []
       listedBytes += Int(UInt32(clamping: entry.size))
     }
     items.append(item)

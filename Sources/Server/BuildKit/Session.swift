@@ -31,7 +31,7 @@ final class Session {
   }
 
   /// Fetches these paths of a folder, following symbolic links. If `paths` is empty, fetches the whole folder.
-  func folder(
+  func fetchFolder(
     _ name: String, only paths: [String], without patterns: [String] = [], then goOn: @escaping (TarArchive) -> Void
   ) {
     let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
@@ -39,21 +39,21 @@ final class Session {
       values.map { HTTPHeader(key, DateRewriting.percentEncoded($0)) } + [HTTPHeader(key + "-encoded", "1")]
     }
     if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
-      if !paths.isEmpty { return folder(name, only: [], without: patterns, then: goOn) }
+      if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: goOn) }
       return fail(SolveFault("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
     let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { goOn(transfer.archive) }
     call.on(PBPacket.self) { [self] packet in
-      for answer in transfer.take(packet) { call.send(answer) }
+      for answer in transfer.handle(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
       checkSize(before + transfer.expectedBytes)
     }
   }
 
   /// Fetches the context archive that the client reads from its stdin.
-  func upload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
+  func fetchUpload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
     let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
@@ -73,7 +73,7 @@ final class Session {
   }
 
   /// Fetches a secret; nil if the client has none of this name.
-  func secret(_ id: String, then goOn: @escaping ([UInt8]?) -> Void) {
+  func fetchSecret(_ id: String, then goOn: @escaping ([UInt8]?) -> Void) {
     var secret: [UInt8]?
     let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")
     self.call = call

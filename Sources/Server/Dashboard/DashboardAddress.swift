@@ -14,7 +14,7 @@ package struct DashboardAddress {
 
   /// Binds the lab's previous port, or a new port with a new key if that one is taken.
   init(of folder: LabFolder) throws(LabError) {
-    let kept = String(decoding: (try? Files.read(folder.pagePath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
+    let kept = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
     let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
     if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port, isUDP: false) {
       (self.socket, key) = (socket, String(kept[1]))
@@ -25,13 +25,13 @@ package struct DashboardAddress {
     }
     key = hexText((0..<12).map { _ in UInt8.random(in: 0...255) })
     // If the disk is full, the address is valid only until the lab stops.
-    try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.pagePath, synced: false)
+    try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.dashboardPath, synced: false)
   }
 
   package var url: String { "http://127.0.0.1:\(socket.number)/\(key)/" }
 
   /// Returns the part of a URL path after the key, or nil if the key is wrong.
-  func rest(of path: Substring) -> String? {
+  func pathAfterKey(of path: Substring) -> String? {
     let given = path.dropFirst().prefix { $0 != "/" }
     // Compare digests, so that the timing reveals nothing about the key.
     return SHA256.digest(given.utf8) == SHA256.digest(key.utf8) ? String(path.dropFirst(1 + given.count)) : nil

@@ -12,21 +12,21 @@ final class DashboardFeed {
   private unowned let server: any DashboardHost
   private var viewers: [HTTPConnection] = []
   private var timer: Scheduled<Void>?
-  private var toldClock = JSON.null
-  private var toldAt: NIODeadline = .now()
+  private var lastSentClock = JSON.null
+  private var lastClockSendTime: NIODeadline = .now()
 
   /// Reverse proxies close connections that are silent for a minute.
   static let keepAliveInterval: TimeAmount = .seconds(25)
-  private static let beat = TimeAmount.milliseconds(100)
+  private static let updateInterval = TimeAmount.milliseconds(100)
   /// A limit is needed because `clock advance` produces frames faster than a browser can process them.
-  private static let framesPerBeat = 100
+  private static let framesPerUpdate = 100
 
   init(_ server: any DashboardHost) { self.server = server }
 
   /// Adds a viewer, sends it the current scene, and streams changes from then on.
-  func admit(_ viewer: HTTPConnection) {
+  func addViewer(_ viewer: HTTPConnection) {
     server.pump()
-    sendNews()
+    sendUpdates()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
     viewers.append(viewer)
     var head = EngineResponse.page("text/event-stream")
@@ -36,7 +36,7 @@ final class DashboardFeed {
       Array("retry: 1000\n\n".utf8) + event("lab", lab) + event("scene", server.world.scene().json)
         + event("clock", clock)
     )
-    if timer == nil { beat() }
+    if timer == nil { sendAndReschedule() }
   }
 
   /// Sends all viewers the current scene, replacing the history that they have received.
@@ -47,28 +47,28 @@ final class DashboardFeed {
   }
 
   /// Removes a disconnected viewer.
-  func dismiss(_ viewer: HTTPConnection) {
+  func removeViewer(_ viewer: HTTPConnection) {
     viewers.removeAll { $0 === viewer }
     guard viewers.isEmpty else { return }
     timer.take()?.cancel()
     server.world.stopRecordingTimeline()
   }
 
-  private func beat() {
+  private func sendAndReschedule() {
     let began = NIODeadline.now()
-    sendNews()
+    sendUpdates()
     if viewers.isEmpty { return }
     // The feed uses at most a tenth of the server's time, so a large lab sends fewer frames.
-    let pause = max(DashboardFeed.beat, (NIODeadline.now() - began) * 9)
-    timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in beat() }
+    let pause = max(DashboardFeed.updateInterval, (NIODeadline.now() - began) * 9)
+    timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in sendAndReschedule() }
   }
 
-  private func sendNews() {
-    let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerBeat)
+  private func sendUpdates() {
+    let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerUpdate)
     var news = frames.flatMap { event("frame", $0.json) }
-    if clock != toldClock || .now() - toldAt > Self.keepAliveInterval {
-      (toldClock, toldAt) = (clock, .now())
-      news += event("clock", toldClock)
+    if clock != lastSentClock || .now() - lastClockSendTime > Self.keepAliveInterval {
+      (lastSentClock, lastClockSendTime) = (clock, .now())
+      news += event("clock", lastSentClock)
     }
     for viewer in viewers { viewer.send(news) }
   }

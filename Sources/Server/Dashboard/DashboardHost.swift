@@ -16,5 +16,5 @@ package protocol DashboardHost: HTTPService {
   /// Runs the world up to the current time.
   func pump()
   /// Answers a request of the control API.
-  func control(_ request: EngineRequest, _ connection: HTTPConnection)
+  func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection)
 }

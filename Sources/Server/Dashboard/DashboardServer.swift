@@ -64,7 +64,7 @@ package final class DashboardServer: HTTPService {
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
       return connection.answer(html: DashboardPage.dashboard)
     }
-    guard let path = address.rest(of: target) else {
+    guard let path = address.pathAfterKey(of: target) else {
       return connection.refuse(403, "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }
     if !request.isFromOwnPage {
@@ -88,8 +88,8 @@ package final class DashboardServer: HTTPService {
   private func serve(_ request: EngineRequest, _ path: String, _ connection: HTTPConnection) {
     switch (request.method, path) {
     case ("GET", "/"), ("HEAD", "/"): connection.answer(html: DashboardPage.dashboard)
-    case ("GET", "/events"): feed.admit(connection)
-    case ("GET", "/history"): past.tell(connection, until: server.world.now())
+    case ("GET", "/events"): feed.addViewer(connection)
+    case ("GET", "/history"): past.sendHistory(connection, until: server.world.now())
     case ("GET", "/desk"):
       relays.removeAll(where: \.isClosed)
       let relay = TerminalRelay(lessonPath: lessonPath, loop: server.loop)
@@ -97,9 +97,9 @@ package final class DashboardServer: HTTPService {
       connection.upgrade(toWebSocket: relay, orRefuse: "the desk is a web socket, for the dashboard's terminals")
     case ("GET", "/next"):
       connection.answer(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
-    case ("GET", "/unmodelled"), ("GET", "/links"): server.control(EngineRequest("GET", path), connection)
+    case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
-      server.control(EngineRequest("POST", path, body: request.body), connection)
+      server.handleControlRequest(EngineRequest("POST", path, body: request.body), connection)
     default: connection.refuse(404, "page not found")
     }
   }
@@ -115,8 +115,8 @@ package final class DashboardServer: HTTPService {
   }
 
   package func clientDisconnected(_ connection: HTTPConnection) {
-    feed.dismiss(connection)
-    past.forget(connection)
+    feed.removeViewer(connection)
+    past.cancel(connection)
     server.clientDisconnected(connection)
   }
 

@@ -18,32 +18,32 @@ import SimBase
 final class HistoryEndpoint {
   private let folder: String
   private let loop: any EventLoop
-  private var line: [(asker: HTTPConnection, until: Instant)] = []
+  private var queue: [(asker: HTTPConnection, until: Instant)] = []
   private var running: (asker: HTTPConnection, child: pid_t)?
 
   init(folder: String, loop: any EventLoop) { (self.folder, self.loop) = (folder, loop) }
 
   /// Queues a request for the history up to an instant.
-  func tell(_ asker: HTTPConnection, until: Instant) {
-    line.append((asker, until))
+  func sendHistory(_ asker: HTTPConnection, until: Instant) {
+    queue.append((asker, until))
     startNext()
   }
 
   /// Cancels a client's queued or running request.
-  func forget(_ asker: HTTPConnection) {
-    line.removeAll { $0.asker === asker }
+  func cancel(_ asker: HTTPConnection) {
+    queue.removeAll { $0.asker === asker }
     if let running, running.asker === asker { kill(running.child, SIGKILL) }
   }
 
   /// Cancels all requests. Call it when the lab stops.
   func stop() {
-    line = []
-    if let running { forget(running.asker) }
+    queue = []
+    if let running { cancel(running.asker) }
   }
 
   private func startNext() {
-    while running == nil, !line.isEmpty {
-      let (asker, until) = line.removeFirst()
+    while running == nil, !queue.isEmpty {
+      let (asker, until) = queue.removeFirst()
       do throws(LabError) { try start(for: asker, until: until) } catch { asker.refuse(500, error.description) }
     }
   }

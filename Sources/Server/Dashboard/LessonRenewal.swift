@@ -26,7 +26,7 @@ final class LessonRenewal {
     if asker != nil { return connection.refuse(409, "the lab is being made anew already") }
     asker = connection
     let words = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
-    loop.offload { try Self.errors(of: words) }.assumeIsolated().whenComplete { [self] result in
+    loop.offload { try Self.runAndCaptureStderr(of: words) }.assumeIsolated().whenComplete { [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
       case .success(let text): asker.take()?.refuse(409, text)
@@ -38,7 +38,7 @@ final class LessonRenewal {
   /// Answers the pending request with success. Call it when the server stops at the child's request.
   func confirm() { asker.take()?.answer(json: [:]) }
 
-  private static func errors(of words: [String]) throws -> String {
+  private static func runAndCaptureStderr(of words: [String]) throws -> String {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
     let child: pid_t

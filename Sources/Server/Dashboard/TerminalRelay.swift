@@ -27,7 +27,7 @@ final class TerminalRelay: ChannelInboundHandler {
 
   func handlerAdded(context: ChannelHandlerContext) {
     page = context.channel
-    awaitBook(at: lessonPath)
+    startWhenLessonExists(at: lessonPath)
     keepAlive()
   }
 
@@ -71,9 +71,9 @@ final class TerminalRelay: ChannelInboundHandler {
     page?.writeAndFlush(WebSocketFrame(fin: true, opcode: opcode, data: data), promise: nil)
   }
 
-  private func awaitBook(at path: String) {
+  private func startWhenLessonExists(at path: String) {
     if Files.exists(path) { start() }
-    if child == nil, !isClosed { loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.awaitBook(at: path) } }
+    if child == nil, !isClosed { loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.startWhenLessonExists(at: path) } }
   }
 
   private func start() {

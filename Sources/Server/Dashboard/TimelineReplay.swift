@@ -32,8 +32,8 @@ public struct TimelineReplay {
       (past.number > 0, "The history begins with the lab's last start."),
       (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
       (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
-      (past.journal.isFull, PastEpoch.fullRemark),
-      (outcome.partedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
+      (past.journal.isFull, PastEpoch.journalFullNotice),
+      (outcome.divergedAt != nil, "The journal does not replay to the byte, so details may have been otherwise."),
     ]
     let remarks = shortfalls.filter(\.holds).map(\.words)
     var writer = JSONWriter(escapingHTML: true)
@@ -50,6 +50,6 @@ public struct TimelineReplay {
   /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
   private static func reached(in folder: String, _ plan: LabPlan) -> Instant {
     let path = folder + "/disks"
-    return (try? StateFile.read(path, bodies: Bodies(folder + "/blobs")).world(plan, path).now) ?? .zero
+    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).world(plan, path).now) ?? .zero
   }
 }

@@ -91,10 +91,10 @@ final class DaemonListeners: ChannelInboundHandler {
       binding = (secure?.bootstrap(plain, endpoint: endpoint, service: listeners.server) ?? plain).bind(
         host: ip, port: port)
     }
-    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(Listeners.words($0))") }
+    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(Listeners.errorMessage($0))") }
       .assumeIsolated().flatMapThrowing { [self] channel in
         try channel.pipeline.syncOperations.addHandler(self, position: .first)
-        hold(channel)
+        track(channel)
         switch address {
         case .unix(let path):
           chmod(path, 0o660)
@@ -105,11 +105,11 @@ final class DaemonListeners: ChannelInboundHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    hold(unwrapInboundIn(data))
+    track(unwrapInboundIn(data))
     context.fireChannelRead(data)
   }
 
-  private func hold(_ channel: any Channel) {
+  private func track(_ channel: any Channel) {
     if isClosed { return channel.close(promise: nil) }
     let key = ObjectIdentifier(channel)
     channels[key] = channel

@@ -22,9 +22,9 @@ public enum DaemonProcess {
     do throws(LabError) {
       let given = try DaemonSettings(commandLine: words)
       if given.has("help") {
-        say(DaemonOption.usage, to: 1)
+        printLine(DaemonOption.usage, to: 1)
       } else if given.has("version") {
-        say("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
+        printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
         let folder = Files.absolute(".")
         try serve { () throws(LabError) in
@@ -33,19 +33,19 @@ public enum DaemonProcess {
       }
       return 0
     } catch {
-      say(error.description)
-      if case .malformed = error { say("See 'dockerd --help'.") }
+      printLine(error.description)
+      if case .malformed = error { printLine("See 'dockerd --help'.") }
       return 1
     }
   }
 
   private static func serve(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
     let settings = try readSettings()
-    if settings.has("validate") { return say("configuration OK") }
+    if settings.has("validate") { return printLine("configuration OK") }
     watchSignals()
-    say(DaemonLog.info.line("Starting up"))
+    printLine(DaemonLog.info.line("Starting up"))
     if !settings.ignoredOptions.isEmpty {
-      say(
+      printLine(
         DaemonLog.warning.line(
           "without effect in a simulated engine: --" + settings.ignoredOptions.joined(separator: ", --")))
     }
@@ -58,18 +58,18 @@ public enum DaemonProcess {
       if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(2, bytes) }
       if !isStopping && wantsStop.load(ordering: .relaxed) {
         isStopping = true
-        world.ask("/stop", settings)
+        world.post("/stop", settings)
       }
       if wantsReload.exchange(false, ordering: .relaxed) {
         do {
           var fresh = settings
           fresh.reload(from: try readSettings())
-          world.ask("/reload", fresh)
-        } catch { say(DaemonLog.error.line("Error reloading configuration: \(error)")) }
+          world.post("/reload", fresh)
+        } catch { printLine(DaemonLog.error.line("Error reloading configuration: \(error)")) }
       }
     }
-    if !isStopping { throw world.loss }
-    say(DaemonLog.info.line("Daemon shutdown complete"))
+    if !isStopping { throw world.worldExitedError }
+    printLine(DaemonLog.info.line("Daemon shutdown complete"))
   }
 
   private static func watchSignals() {
@@ -99,7 +99,7 @@ public enum DaemonProcess {
     chmod(path, 0o644)
   }
 
-  private static func say(_ line: String, to file: Int32 = 2) { _ = Files.writeAll(file, Array((line + "\n").utf8)) }
+  private static func printLine(_ line: String, to file: Int32 = 2) { _ = Files.writeAll(file, Array((line + "\n").utf8)) }
 }
 
 /// The levels of a daemon's log.

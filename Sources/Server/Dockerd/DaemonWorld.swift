@@ -38,17 +38,17 @@ public final class DaemonWorld {
   static let socket = "world.sock"
 
   /// The interval for checking signals and persisting changes that no client waits for.
-  private static let pause = TimeAmount.milliseconds(50)
+  private static let pollInterval = TimeAmount.milliseconds(50)
   /// How long the process waits for the first daemon to connect.
   private static let patience = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
   private let served: ServedWorld
-  private let standIns: StandIns
+  private let standIns: StandInProcesses
   private lazy var server = makeServer()
   private var nodes: [HostID: HostedNode] = [:]
   /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
-  private var places: [String: HostID] = [:]
+  private var hostsByDataRoot: [String: HostID] = [:]
   /// The deadline until which the process keeps running without any node.
   private var staysUntil = NIODeadline.now() + DaemonWorld.patience
 
@@ -60,7 +60,7 @@ public final class DaemonWorld {
     CurrentProcess.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let world = try loop.submit { NIOLoopBound(try DaemonWorld(on: loop), eventLoop: loop) }.wait()
-    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pause) { _ in world.value.lookAround() }
+    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pollInterval) { _ in world.value.poll() }
     try ServerBootstrap(group: loop)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -80,7 +80,7 @@ public final class DaemonWorld {
     let world = World(forDaemonsLike: engine, seed: .random(in: 0 ... .max), at: now)
     self.loop = loop
     served = ServedWorld(Simulation(world, checker: nil))
-    standIns = try StandIns()
+    standIns = try StandInProcesses()
     served.delegate = self
     server.ports = PublishedPorts(server, beside: [""], folder: ".")
     server.log = { [unowned self] line in for node in nodes.values { node.log(.warning, line) } }
@@ -92,11 +92,11 @@ public final class DaemonWorld {
     return LabServer(plan: plan, world: served, loop: loop)
   }
 
-  private func lookAround() {
+  private func poll() {
     server.pump()
     for (pid, signal) in standIns.takeSignals() { for node in nodes.values { node.signal(signal, process: pid) } }
     for node in nodes.values {
-      if node.isOver { end(node) } else { node.tidy() }
+      if node.isOver { end(node) } else { node.syncWithHost() }
     }
     server.pump()
     if nodes.isEmpty && staysUntil < .now() {
@@ -107,10 +107,10 @@ public final class DaemonWorld {
 
   // MARK: Starting and stopping nodes
 
-  private func node(of settings: DaemonSettings) -> HostedNode? { places[settings.dataRoot].flatMap { nodes[$0] } }
+  private func node(of settings: DaemonSettings) -> HostedNode? { hostsByDataRoot[settings.dataRoot].flatMap { nodes[$0] } }
 
   private func start(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
-    staysUntil = .now() + DaemonWorld.pause
+    staysUntil = .now() + DaemonWorld.pollInterval
     if let left = node(of: settings), left.daemon == nil {
       if settings.has("live-restore") && !left.isOver {
         try left.reload(settings)
@@ -119,9 +119,9 @@ public final class DaemonWorld {
       end(left)
     }
     if node(of: settings) != nil { throw DataRoot.inUse(settings.dataRoot) }
-    let host = places[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
+    let host = hostsByDataRoot[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
     let node = try HostedNode(settings, as: host, in: served, standIns: standIns, on: loop)
-    (nodes[host], places[settings.dataRoot]) = (node, host)
+    (nodes[host], hostsByDataRoot[settings.dataRoot]) = (node, host)
     try node.open(for: daemon, on: server)
   }
 
@@ -129,7 +129,7 @@ public final class DaemonWorld {
     nodes[node.host] = nil
     node.end()
     server.pump()
-    server.ports?.look()
+    server.ports?.refresh()
     node.releaseDaemon()
   }
 }
@@ -178,16 +178,16 @@ extension DaemonWorld: ServedWorldDelegate {
     node.plugins.consult(before: request) { [self] refusal in
       if let refusal { return server.refuse(id, 500, refusal) }
       accept()
-      nodes[node.host]?.provide()
+      nodes[node.host]?.acquireResources()
       server.pump()
     }
   }
 
   package func didHandleEvent() {
-    if let host = served.world.touchedHost { nodes[host]?.provide() }
+    if let host = served.world.touchedHost { nodes[host]?.acquireResources() }
   }
 
   package func willDeliver(_ outputs: [EngineOutput]) {
-    if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.keep() } }
+    if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.persist() } }
   }
 }

@@ -32,7 +32,7 @@ struct DaemonWorldLink {
   }
 
   /// The error for a world process that has exited unexpectedly.
-  var loss: LabError {
+  var worldExitedError: LabError {
     .refused("the process that simulates this daemon has ended; \(folder)/log may say why. Start the daemon again.")
   }
 
@@ -49,11 +49,11 @@ struct DaemonWorldLink {
       while let more = log.read() { body += more }
       throw .refused((try? JSON.parse(body))?["message"].string ?? "failed to start daemon")
     }
-    throw loss
+    throw worldExitedError
   }
 
   /// Sends a request for the node with these settings. The result appears in the node's log.
-  func ask(_ path: String, _ settings: DaemonSettings) {
+  func post(_ path: String, _ settings: DaemonSettings) {
     _ = try? client.send(EngineRequest("POST", path, body: settings.json))
   }
 
@@ -63,7 +63,7 @@ struct DaemonWorldLink {
     defer { close(log) }
     let world = try ChildProcess.start(CurrentProcess.executable, [DaemonWorld.programName], files: [nil, log, log])
     while !SocketProbe.isListening(DaemonWorld.socket) {
-      if waitpid(world, nil, WNOHANG) != 0 { throw loss }
+      if waitpid(world, nil, WNOHANG) != 0 { throw worldExitedError }
       usleep(2_000)
     }
   }

@@ -47,7 +47,7 @@ final class DataRoot {
   var isRemoved: Bool { lock?.isRemoved ?? true }
 
   /// Writes a node's changes to disk. A deleted data root is not recreated.
-  func keep(_ node: SwarmNode, in world: World) throws(LabError) {
+  func persist(_ node: SwarmNode, in world: World) throws(LabError) {
     if isRemoved { return }
     let fresh = node.kept
     do {
@@ -86,7 +86,7 @@ final class DataRoot {
   private func folder(of half: KeptNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
 
   private func read(_ half: KeptNode.Part) throws(LabError) {
-    let (file, bodies) = (folder(of: half) + "/disk", Bodies(folder(of: half) + "/blobs"))
+    let (file, bodies) = (folder(of: half) + "/disk", BlobStore(folder(of: half) + "/blobs"))
     if !Files.exists(file) { return }
     let content: StateFile.Content?
     do { content = try StateFile.read(file, bodies: bodies) } catch {
@@ -102,13 +102,13 @@ final class DataRoot {
   }
 
   private func write(_ half: KeptNode.Part, of fresh: KeptNode) throws(LabError) {
-    if let file = files[half], !file.wantsWhole {
+    if let file = files[half], !file.needsCompaction {
       return try file.add(ServerState(), fresh.changes(in: half, since: disk))
     }
     let folder = folder(of: half)
     try Files.makeFolder(folder)
-    let file = files[half] ?? StateFile(folder + "/disk", bodies: Bodies(folder + "/blobs", comeAgain: true))
-    try file.begin(ServerState(), fresh.changes(in: half, since: KeptNode()))
+    let file = files[half] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", comeAgain: true))
+    try file.writeWhole(ServerState(), fresh.changes(in: half, since: KeptNode()))
     files[half] = file
   }
 }

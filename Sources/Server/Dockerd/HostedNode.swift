@@ -28,7 +28,7 @@ final class HostedNode {
 
   private let served: ServedWorld
   private let root: DataRoot
-  private let standIns: StandIns
+  private let standIns: StandInProcesses
   private var settings: DaemonSettings
   private var endpoints: DaemonListeners?
   private var managerPort: ListeningSocket?
@@ -37,7 +37,7 @@ final class HostedNode {
   /// The instant at which a stopping node gives up waiting for its containers.
   private var stopDeadline: Instant?
   /// The engine's event count at the last `syncWithHost`.
-  private var tidiedAt = 0
+  private var syncedEventCount = 0
   /// The write error that was last logged, or nil if the data root is up to date.
   private var trouble: LabError?
 
@@ -45,7 +45,7 @@ final class HostedNode {
 
   /// Starts the node that the data root holds, or a new one.
   init(
-    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandIns, on loop: any EventLoop
+    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandInProcesses, on loop: any EventLoop
   ) throws(LabError) {
     (self.settings, self.host, self.served, self.standIns) = (settings, host, served, standIns)
     root = try DataRoot(settings.dataRoot)
@@ -58,7 +58,7 @@ final class HostedNode {
     plugins.found = { [weak self] in self?.apply(.told(.found($0))) }
     plugins.complain = { [weak self] in self?.log(.error, $0) }
     plugins.resume(node.engine.volumes)
-    provide()
+    acquireResources()
   }
 
   private func apply(_ event: DaemonEvent) { served.simulation.accept(.daemon(host, event)) }
@@ -120,9 +120,9 @@ final class HostedNode {
 
   /// Removes the node from the world and releases its real resources.
   func end() {
-    keep()
+    persist()
     root.close { log(.error, "the data root is not up to date: \($0)") }
-    plugins.follow(node.engine)
+    plugins.syncVolumes(node.engine)
     apply(.ended)
     holdManagerPort()
     for pid in processes { standIns.end(pid) }
@@ -131,7 +131,7 @@ final class HostedNode {
   // MARK: Real resources
 
   /// Acquires the manager port and the spare process that the node may need for its next event.
-  func provide() {
+  func acquireResources() {
     holdManagerPort()
     if node.engine.sparePID == nil { addSpareProcess() }
   }
@@ -164,9 +164,9 @@ final class HostedNode {
   }
 
   /// Brings the data root up to date.
-  func keep() {
+  func persist() {
     do throws(LabError) {
-      try root.keep(node, in: served.world)
+      try root.persist(node, in: served.world)
       trouble = nil
     } catch {
       if error != trouble { log(.error, "the data root is not up to date: \(error)") }
@@ -175,14 +175,14 @@ final class HostedNode {
   }
 
   /// Persists the node, kills the stand-in processes that are no longer needed, and notifies plugins of changes.
-  func tidy() {
-    keep()
+  func syncWithHost() {
+    persist()
     let engine = node.engine
-    if engine.eventEnd == tidiedAt { return }
-    tidiedAt = engine.eventEnd
+    if engine.eventEnd == syncedEventCount { return }
+    syncedEventCount = engine.eventEnd
     let needless = processes.subtracting(engine.containers.map(\.state.pid) + [engine.sparePID ?? 0])
     for pid in needless { standIns.end(pid) }
     processes.subtract(needless)
-    plugins.follow(engine)
+    plugins.syncVolumes(engine)
   }
 }

@@ -66,7 +66,7 @@ final class LegacyPlugins {
   }
 
   /// Notifies plugins of the volumes that were created, mounted, unmounted or removed since the last call.
-  func follow(_ engine: Engine) {
+  func syncVolumes(_ engine: Engine) {
     var fresh: Set<Claim> = []
     for volume in engine.volumes where volume.driver != "local" {
       let users = engine.users(ofVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
@@ -75,16 +75,16 @@ final class LegacyPlugins {
         fresh.insert(claim)
         if claims.contains(claim) { continue }
         let options = JSON.object((volume.options ?? [:]).map { JSON.Field($0.key, .string($0.value)) })
-        tell(user == nil ? "Create" : "Mount", claim, options: options)
+        notifyPlugin(user == nil ? "Create" : "Mount", claim, options: options)
       }
     }
     let ended = claims.subtracting(fresh)
-    for claim in ended where claim.container != nil { tell("Unmount", claim) }
-    for claim in ended where claim.container == nil { tell("Remove", claim) }
+    for claim in ended where claim.container != nil { notifyPlugin("Unmount", claim) }
+    for claim in ended where claim.container == nil { notifyPlugin("Remove", claim) }
     claims = fresh
   }
 
-  private func tell(_ verb: String, _ claim: Claim, options: JSON = .null) {
+  private func notifyPlugin(_ verb: String, _ claim: Claim, options: JSON = .null) {
     let name = JSON.string(claim.volume)
     let body: JSON = claim.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
     call(claim.driver, "VolumeDriver." + verb, body) { [self] _, refusal in

@@ -21,7 +21,7 @@ enum LockedKey {
     let method = DER.sequence(
       DER.sequence(pbkdf2, DER.sequence(DER.octets(salt), DER.integer([1]))),
       DER.sequence(aes256CBC, DER.octets(vector)))
-    let sealed = AES256(key: Array(key.prefix(32))).chained(plain, after: vector)
+    let sealed = AES256(key: Array(key.prefix(32))).encryptCBC(plain, after: vector)
     return PEM.text("ENCRYPTED PRIVATE KEY", DER.sequence(DER.sequence(pbes2, method), DER.octets(sealed)))
   }
 
@@ -58,7 +58,7 @@ struct AES256 {
   }
 
   /// Encrypts bytes in CBC mode with PKCS#7 padding. `vector` is the initialisation vector.
-  func chained(_ bytes: [UInt8], after vector: [UInt8]) -> [UInt8] {
+  func encryptCBC(_ bytes: [UInt8], after vector: [UInt8]) -> [UInt8] {
     let missing = 16 - bytes.count % 16
     let padded = bytes + [UInt8](repeating: UInt8(missing), count: missing)
     var chain = vector

@@ -11,7 +11,7 @@ import OSSupport
 ///
 /// Each is a shell that reports the signals that it receives. It exits when a pipe from this process closes, so it
 /// never outlives this process.
-final class StandIns {
+final class StandInProcesses {
   /// The maximum number of stand-ins. Further containers get process IDs that no real process has.
   private static let limit = 500
   private static let script = """
@@ -19,21 +19,21 @@ final class StandIns {
     again=1; while [ "$again" ]; do again=; read -r _; done
     """
 
-  private let leash: (reading: Int32, writing: Int32)
+  private let lifetimePipe: (reading: Int32, writing: Int32)
   private let reports: (reading: Int32, writing: Int32)
   /// The stand-ins that have not been reaped, whose process IDs therefore cannot have been reused.
   private var children: Set<pid_t> = []
 
   init() throws(LabError) {
-    (leash, reports) = (try ChildProcess.makePipe(), try ChildProcess.makePipe())
+    (lifetimePipe, reports) = (try ChildProcess.makePipe(), try ChildProcess.makePipe())
     _ = fcntl(reports.reading, F_SETFL, O_NONBLOCK)
   }
 
   /// Starts a stand-in and returns its process ID, or nil if the limit is reached or spawning fails.
   func start() -> Int? {
-    let words = ["swarmlab-container", "-c", StandIns.script]
-    guard children.count < StandIns.limit,
-      let pid = try? ChildProcess.start("/bin/sh", words, files: [leash.reading, reports.writing, reports.writing])
+    let words = ["swarmlab-container", "-c", StandInProcesses.script]
+    guard children.count < StandInProcesses.limit,
+      let pid = try? ChildProcess.start("/bin/sh", words, files: [lifetimePipe.reading, reports.writing, reports.writing])
     else { return nil }
     children.insert(pid)
     return Int(pid)

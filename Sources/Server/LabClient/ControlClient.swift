@@ -16,7 +16,7 @@ public struct ControlClient {
   /// Creates a client for this lab. Throws if the lab is not running.
   package init(_ folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
     self.folder = folder
-    try folder.checkRuns()
+    try folder.checkRunning()
     do {
       client = try BlockingClient(host: "unix://" + folder.sockets.control, observer: observer)
     } catch {
@@ -40,7 +40,7 @@ public struct ControlClient {
   /// Sends a POST request and calls `each` for every line of the streamed JSON response.
   package func follow(_ path: String, _ body: JSON, each: (JSON) -> Void) throws(LabError) {
     let request = Self.request("POST", path, body)
-    let stream = try answering { () throws(EngineUnreachableError) in try client.open(request) }
+    let stream = try mappingUnreachable { () throws(EngineUnreachableError) in try client.open(request) }
     var rest: [UInt8] = []
     while let more = stream.read() {
       rest += more
@@ -52,7 +52,7 @@ public struct ControlClient {
   }
 
   package func send(_ request: EngineRequest) throws(LabError) -> EngineResponse {
-    let answer = try answering { () throws(EngineUnreachableError) in try client.send(request) }
+    let answer = try mappingUnreachable { () throws(EngineUnreachableError) in try client.send(request) }
     try Self.check(answer)
     return answer
   }
@@ -66,7 +66,7 @@ public struct ControlClient {
     EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
   }
 
-  private func answering<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError) -> Result {
+  private func mappingUnreachable<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError) -> Result {
     do { return try call() } catch {
       // The server may have exited since the check that it is running.
       throw folder.isRunning
@@ -83,7 +83,7 @@ public struct ControlClient {
 
 extension LabFolders {
   /// Returns whether a `DOCKER_HOST` value points to a node of one of these labs.
-  public func isOfLab(_ host: String) -> Bool {
+  public func isLabHost(_ host: String) -> Bool {
     host.hasPrefix("unix://" + runtime + "/") || lab(serving: host) != nil
   }
 

@@ -10,42 +10,42 @@ import SimBase
 
 extension LabFolder {
   /// How long a server may take to persist the lab before it is killed. A kill loses nothing, but slows the next start.
-  private static let patienceToStop = Duration.seconds(30)
+  private static let stopTimeout = Duration.seconds(30)
   /// The timeout is shorter for a lab that is being removed, since nothing needs to be persisted.
-  private static let patienceToClear = Duration.seconds(5)
+  private static let removeTimeout = Duration.seconds(5)
 
   /// Stops the lab's process, whatever its status, and keeps the lab's files.
   public func stop() throws(LabError) {
     if holder == nil { throw .notRunning(name) }
-    try end(patience: LabFolder.patienceToStop)
+    try terminateHolder(patience: LabFolder.stopTimeout)
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
-  public func clear() throws(LabError) -> [LeftoverFolder] {
+  public func stopAndRemove() throws(LabError) -> [LeftoverFolder] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
-      try end(patience: LabFolder.patienceToClear)
+      try terminateHolder(patience: LabFolder.removeTimeout)
       let lock = try folders.lock()
       defer { withExtendedLifetime(lock) {} }
-      if !isThere { return [] }  // Another `down` was quicker.
+      if !exists { return [] }  // Another `down` was quicker.
       if holder == nil { return try remove(under: lock) }
     }
     throw .refused("lab \(name) is started again and again by somebody else.")
   }
 
   /// Waits up to 30 s for a stopping lab to exit.
-  public func awaitEnd() {
-    for _ in 0..<3_000 where standing == .stopping && !Interrupt.isRaised { usleep(10_000) }
+  public func waitUntilStopped() {
+    for _ in 0..<3_000 where status == .stopping && !Interrupt.isRaised { usleep(10_000) }
   }
 
   /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.
-  private func end(patience: Duration) throws(LabError) {
+  private func terminateHolder(patience: Duration) throws(LabError) {
     let pollLimit = Int(patience.milliseconds / 10)
     var signalled: Int32?
     var polls = 0
     while let holder {
       // `up` briefly holds a starting lab's lock before the server does, and the server is the process to signal.
-      let isSettled = holder.standing != .starting || polls >= 30
+      let isSettled = holder.status != .starting || polls >= 30
       if let pid = holder.pid, pid != signalled, isSettled, isHeld(by: pid) {
         kill(pid, SIGTERM)
         (signalled, polls) = (pid, 0)

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// The data that `diff` compares: a lab's objects by name, each with a few summary fields and its full spec.
-package struct LabFacts {
+package struct LabInventory {
   package struct Difference {
     package let kind: String
     package let name: String
@@ -27,7 +27,7 @@ package struct LabFacts {
     "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
   ]
-  private var things: [String: [String: Fields]] = [:]
+  private var summaries: [String: [String: Fields]] = [:]
   private var specs: [String: [String: Spec]] = [:]
 
   /// Builds the inventory from a scene's rows (docs/FEED.md) and the objects of `StoreSpecs`.
@@ -42,7 +42,7 @@ package struct LabFacts {
       let member = members[name] ?? .null
       let runningState = row["frozen"].bool == true ? "frozen" : "up"
       let power = row["up"].bool == true ? runningState : "down"
-      things["node", default: [:]][name] =
+      summaries["node", default: [:]][name] =
         [("machine", power), ("raft", row["raft"]["role"].string)] + Self.fields(["address"], of: row)
         + [("swarm", power == "down" ? nil : row["swarm"].string)]
         + Self.fields(["role", "status", "availability", "labels"], of: member)
@@ -53,17 +53,17 @@ package struct LabFacts {
     }
     for (id, row) in rows("services") {
       let ports = (row["ports"].array ?? []).map { "\($0["published"].text):\($0["target"].text)" }
-      things["service", default: [:]][row["name"].string ?? id] =
+      summaries["service", default: [:]][row["name"].string ?? id] =
         Self.fields(["image", "mode", "replicas", "template", "labels"], of: row) + [
           ("running", String(running[id]?.count ?? 0)), ("update", row["update"]["state"].string),
           ("ports", ports.isEmpty ? nil : ports.joined(separator: ", ")), ("id", String(id.prefix(12))),
         ]
     }
     for (id, row) in tasks.filter({ !Self.isWanted($0.row) }) + tasks.filter({ Self.isWanted($0.row) }) {
-      things["task", default: [:]][row["name"].string ?? id] =
+      summaries["task", default: [:]][row["name"].string ?? id] =
         Self.fields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
-    for (_, row) in rows("faults") { things["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")] }
+    for (_, row) in rows("faults") { summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")] }
     let newestMembers = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
     add(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }
@@ -83,7 +83,7 @@ package struct LabFacts {
       }
       let fields = Self.replacingIDs(in: object["fields"], by: names)
       specs[kind, default: [:]][name] = Spec(fields: fields, digest: object["digest"].string)
-      if things[kind]?[name] == nil { things[kind, default: [:]][name] = [("state", "exists")] }
+      if summaries[kind]?[name] == nil { summaries[kind, default: [:]][name] = [("state", "exists")] }
     }
   }
 
@@ -108,10 +108,10 @@ package struct LabFacts {
   }
 
   /// Returns a row for each field that differs. An object that exists in only one lab gets a row for its first field.
-  package func differences(from other: LabFacts) -> [Difference] {
+  package func differences(from other: LabInventory) -> [Difference] {
     var found: [Difference] = []
     for kind in Self.kinds {
-      let sides = [things[kind] ?? [:], other.things[kind] ?? [:]]
+      let sides = [summaries[kind] ?? [:], other.summaries[kind] ?? [:]]
       for name in Set(sides.flatMap(\.keys)).sorted() {
         let present = sides.compactMap { $0[name] }
         var rows: [Difference] = []

@@ -37,7 +37,7 @@ public struct ServerLauncher {
       _ = try ControlClient(folder).get("/clock")
     }
     // Each crash makes the next start roll back further (`LabOpener.recoverFromCrashes`).
-    for _ in 0...LabOpening.rollbackSteps.count {
+    for _ in 0...LabOpener.rollbackSteps.count {
       let crashesBefore = folder.crashes
       do { return try start() } catch {
         if folder.crashes == crashesBefore || !Files.exists(folder.formedPath) { throw error }
@@ -63,14 +63,14 @@ public struct ServerLauncher {
         if line.hasPrefix("failed ") { throw .serverEnded(lab: folder.name, words: String(line.dropFirst(7))) }
       }
     }
-    if wasTold(child) { throw .endedWhileStarting(folder.name) }
-    throw .serverEnded(lab: folder.name, words: lastWords())
+    if wasTerminatedBySignal(child) { throw .endedWhileStarting(folder.name) }
+    throw .serverEnded(lab: folder.name, words: logTail())
   }
 
   /// Reads the next bytes from the server's report pipe. Returns nil at end of file.
   private func readMore(_ file: Int32) throws(LabError) -> [UInt8]? {
     while true {
-      if Interrupt.isRaised { throw .interrupted(goingOn) }
+      if Interrupt.isRaised { throw .interrupted(stillStartingMessage) }
       // Poll with a short timeout: a ^C between the check above and this call would not interrupt it.
       var wanted = pollfd(fd: file, events: Int16(POLLIN), revents: 0)
       if poll(&wanted, 1, 200) <= 0 { continue }
@@ -78,14 +78,14 @@ public struct ServerLauncher {
     }
   }
 
-  private var goingOn: String {
+  private var stillStartingMessage: String {
     let name = folder.name == LabName.standard ? "" : " --name \(folder.name)"
     return "lab \(folder.name) goes on starting in the background. `swarmlab status\(name)` shows it, "
       + "`swarmlab down\(name)` ends it."
   }
 
   /// Reaps the exited server and returns whether a signal ended it, from `down`, `stop` or the user.
-  private func wasTold(_ child: pid_t) -> Bool {
+  private func wasTerminatedBySignal(_ child: pid_t) -> Bool {
     var status: Int32 = 0
     while waitpid(child, &status, 0) < 0 && errno == EINTR {}
     return [SIGTERM, SIGKILL, SIGINT].contains(status & 0x7F)
@@ -117,7 +117,7 @@ public struct ServerLauncher {
   }
 
   /// Returns the end of the log, for a server that exited without reporting an error over the pipe.
-  private func lastWords() -> String {
+  private func logTail() -> String {
     guard let log = try? Files.read(folder.logPath) else { return "" }
     let lines = String(decoding: log.suffix(2_000), as: UTF8.self).split(separator: "\n")
     if lines.isEmpty { return "" }

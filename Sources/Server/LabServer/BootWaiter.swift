@@ -16,16 +16,16 @@ struct BootWaiter {
 
   /// The timeout for nodes, and then for tasks. Engines themselves wait up to 20 s for their swarm.
   private static let patience = Duration.seconds(30)
-  private static let pause = Duration.milliseconds(250)
+  private static let pollInterval = Duration.milliseconds(250)
 
   /// Advances virtual time until the swarm has recovered or a timeout expires.
   func run() {
     // Added machines are containers on the laptop's Docker, and need time to start.
     if server.world.machines().count > plan.nodes.count {
-      pass(BootWaiter.pause)
+      advance(BootWaiter.pollInterval)
     }
     let up = plan.nodes.indices.filter(server.world.isUp)
-    let answers = server.askAll(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, patience: BootWaiter.patience)
+    let answers = server.sendRequests(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, patience: BootWaiter.patience)
     var active: [Int] = []
     var manager: Int?
     for (node, answer) in zip(up, answers) {
@@ -40,7 +40,7 @@ struct BootWaiter {
       return names.isSubset(of: ready.compactMap { $0["Description"]["Hostname"].string })
     }
     // Until the agents report their tasks' status, the managers still consider the tasks running.
-    pass(.seconds(1))
+    advance(.seconds(1))
     // Real containers start in real time, after the lab has opened.
     if plan.real != nil { return }
     var oversized: [String] = []
@@ -59,7 +59,7 @@ struct BootWaiter {
 
   private var isLate: Bool { WallClock.system.monotonic() > wallLimit }
 
-  private func pass(_ duration: Duration) {
+  private func advance(_ duration: Duration) {
     server.runUnpaced(to: server.world.now() + duration) { isLate }
   }
 
@@ -67,9 +67,9 @@ struct BootWaiter {
   private func wait(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + BootWaiter.patience
     while server.world.now() < limit, !isLate {
-      guard let answer = server.ask(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
+      guard let answer = server.sendRequest(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }
-      pass(BootWaiter.pause)
+      advance(BootWaiter.pollInterval)
     }
   }
 }

@@ -69,7 +69,7 @@ extension LabServer {
           })
       }
     }
-    let id = number(.command(run))
+    let id = registerRequest(.command(run))
     connection.request = id
     submit(.run(id, node: node, words))
   }

@@ -9,12 +9,12 @@ extension LabServer {
   /// Upgrades a connection to the node's BuildKit, or rejects a build request that would hang.
   ///
   /// Returns false if the request is not for BuildKit.
-  func takeForBuildKit(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
+  func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
     switch BuildKitServer.verdict(on: request) {
     case nil: return false
     case .refuse(let sentence): connection.refuse(501, sentence)
     case .upgrade:
-      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuilds(server: self, node: node))
+      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.open(
@@ -27,23 +27,23 @@ extension LabServer {
 }
 
 /// Connects BuildKit to a node's engine. Its requests are journaled like any others.
-private struct NodeBuilds: BuildEngine {
+private struct NodeBuildEngine: BuildEngine {
   unowned let server: LabServer
   let node: Int
 
   var date: Timestamp { server.date }
 
-  func after(_ span: Duration, _ body: @escaping () -> Void) {
+  func schedule(_ span: Duration, _ body: @escaping () -> Void) {
     server.loop.assumeIsolated().scheduleTask(in: .nanoseconds(span.nanoseconds), body)
   }
 
-  func ask(
+  func sendRequest(
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void
   ) -> () -> Void {
-    let answer = LocalAnswer()
+    let answer = LocalResponse()
     var id: RequestID?
     var isOver = false
-    func passOn(_ answer: LocalAnswer) {
+    func forward(_ answer: LocalResponse) {
       let (isGood, body) = (answer.response.status < 400, answer.response.body)
       if isGood, !isOver, !body.isEmpty {
         answer.response.body = []
@@ -55,13 +55,13 @@ private struct NodeBuilds: BuildEngine {
         isGood ? nil : (try? JSON.parse(body))?["message"].string ?? "the engine has gone down: start it and try again")
     }
     // Defer until the current turn has ended, because the callback may submit new inputs.
-    answer.changed = { answer in server.loop.assumeIsolated().execute { passOn(answer) } }
-    server.storing(request.body) { trouble in
+    answer.changed = { answer in server.loop.assumeIsolated().execute { forward(answer) } }
+    server.storeBody(request.body) { trouble in
       if isOver { return }
-      if let trouble { return LabServer.Reply.local(answer).refuse(500, "the build could not be kept: \(trouble)") }
-      let number = server.number(.local(answer), request)
+      if let trouble { return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(trouble)") }
+      let number = server.registerRequest(.local(answer), request)
       id = number
-      server.pendingChanges[number] = server.rewinder?.note(request, isFromBuildKit: true)
+      server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)
       server.submit(.request(number, node: node, request))
     }
     return {

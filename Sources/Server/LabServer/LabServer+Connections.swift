@@ -12,24 +12,24 @@ extension LabServer: HTTPService {
 
   package func received(_ request: EngineRequest, from connection: HTTPConnection) {
     guard let node = connection.endpoint.node else {
-      control(request, connection)
+      handleControlRequest(request, connection)
       return
     }
-    askReal(about: request, from: connection, on: node) { [self] in hand(request, from: connection, to: node) }
+    consultRealEngine(about: request, from: connection, on: node) { [self] in dispatch(request, from: connection, to: node) }
   }
 
-  private func hand(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
-    if takeForBuildKit(request, from: connection, on: node) { return }
-    storing(request.body) { [self] trouble in
+  private func dispatch(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
+    if handleBuildKitRequest(request, from: connection, on: node) { return }
+    storeBody(request.body) { [self] trouble in
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.drop() }
       if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
-      let change = rewinder?.note(request)
-      if connection.endpoint.pages == nil, !plan.isConfined { showFiles(before: request, on: node) }
+      let change = rewinder?.record(request)
+      if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }
       var request = DateRewriting.rewrite(request, with: epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
-      let id = number(.connection(connection), request)
+      let id = registerRequest(.connection(connection), request)
       connection.request = id
       pendingChanges[id] = change
       submit(.request(id, node: node, request))
@@ -38,21 +38,21 @@ extension LabServer: HTTPService {
 
   /// Copies changed laptop files into the bind mounts of containers on the laptop's Docker. Only requests on the
   /// owner-only socket may trigger this.
-  private func showFiles(before request: EngineRequest, on node: Int) {
+  private func syncLaptopFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
     for showing in laptopFiles.requests(before: looking, binds: world.mountedPaths) {
-      submit(.request(number(.local(LocalAnswer()), showing), node: laptop, showing))
+      submit(.request(registerRequest(.local(LocalResponse()), showing), node: laptop, showing))
     }
   }
 
   /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,
   /// and may overtake this one.
-  func storing(_ body: [UInt8], then goOn: @escaping (LabError?) -> Void) {
-    guard let store, body.count >= StoredBody.leastSize, store.hasRoom(for: body.count) else { return goOn(nil) }
+  func storeBody(_ body: [UInt8], then goOn: @escaping (LabError?) -> Void) {
+    guard let store, body.count >= StoredBody.minimumSize, store.hasRoom(for: body.count) else { return goOn(nil) }
     StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
       case .success(let stored):
@@ -83,7 +83,7 @@ extension LabServer: HTTPService {
     submit(.hangUp(id))
   }
 
-  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { behindCount += isBehind ? 1 : -1 }
+  package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }
 }
 
 extension EngineOutput {

@@ -31,9 +31,9 @@ extension LabServer: DashboardHost {
   package var speed: Double { pace.speed }
   package var isPaused: Bool { pace.isPaused }
 
-  package func control(_ request: EngineRequest, _ connection: HTTPConnection) {
+  package func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
     pump()  // Catch up, so that the response is current.
-    rewinder?.followProgress()
+    rewinder?.recordProgressFile()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
@@ -57,8 +57,8 @@ extension LabServer: DashboardHost {
     case ("GET", "/chaos"): answer(connection, faultsJSON)
     case ("POST", "/chaos"): chaos(body["words"].array?.compactMap(\.string) ?? [], connection)
     case ("POST", "/run"): run(body, connection)
-    case ("GET", "/files"), ("POST", "/files"): files(request, connection)
-    case ("POST", "/tls"): openSecurely(body["node"].string ?? "", connection)
+    case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, connection)
+    case ("POST", "/tls"): openTLSPort(body["node"].string ?? "", connection)
     case ("POST", "/stop"):
       answer(connection, [0x7B, 0x7D, 0x0A])
       end()
@@ -89,7 +89,7 @@ extension LabServer: DashboardHost {
   }
 
   private var statusJSON: [UInt8] {
-    noteBugs()
+    logInvariantViolations()
     return json {
       $0.field("name", plan.name)
       $0.field("pid", Int(CurrentProcess.pid))
@@ -97,8 +97,8 @@ extension LabServer: DashboardHost {
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
       clockFields(&$0)
-      if let address = page?.address { $0.field("dashboard", address.url) }
-      $0.field("heldUp", isHeldUp)
+      if let address = dashboard?.address { $0.field("dashboard", address.url) }
+      $0.field("heldUp", hasSlowReaders)
       $0.field("bugs") { $0.array(bugs) { $0.string($1) } }
       $0.field("trace", TraceText.hex(world.traceHash()))
       nodeFields(&$0)
@@ -106,7 +106,7 @@ extension LabServer: DashboardHost {
   }
 
   private var portsJSON: [UInt8] {
-    ports?.look()
+    ports?.refresh()
     return json {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
       nodeFields(&$0, withPorts: true)
@@ -157,11 +157,11 @@ extension LabServer: DashboardHost {
 
   private func nodeFields(_ writer: inout JSONWriter, withPorts: Bool = false) {
     writer.field("nodes") {
-      $0.array(machines.indices.filter { machines[$0].isThere && !machines[$0].isLaptop }) { writer, index in
+      $0.array(machines.indices.filter { machines[$0].exists && !machines[$0].isLaptop }) { writer, index in
         writer.object {
           $0.field("name", machines[index].name)
           $0.field("address", machines[index].address)
-          if let endpoint = endpoints?.places[index] {
+          if let endpoint = endpoints?.nodeEndpoints[index] {
             $0.field("socket", endpoint.socket)
             $0.field("tcp", endpoint.tcp)
             if !endpoint.tls.isEmpty { $0.field("tls", endpoint.tls) }
@@ -176,7 +176,7 @@ extension LabServer: DashboardHost {
 
   private func portFields(of node: Int, _ writer: inout JSONWriter) {
     writer.field("ports") {
-      $0.array(ports?.answers(of: node) ?? []) { writer, entry in
+      $0.array(ports?.listeningAddresses(of: node) ?? []) { writer, entry in
         writer.object {
           $0.field("port", Int(entry.port.number))
           $0.field("protocol", entry.port.isUDP ? "udp" : "tcp")
@@ -194,45 +194,45 @@ extension LabServer: DashboardHost {
   }
 
   /// Opens a node's TLS port and responds with its address.
-  private func openSecurely(_ name: String, _ connection: HTTPConnection) {
+  private func openTLSPort(_ name: String, _ connection: HTTPConnection) {
     guard let node = machine(named: name), let endpoints, !machines[node].isLaptop else {
       return refuse(connection, 404, "the lab has no node \(name)")
     }
-    let answer = { [self] in self.answer(connection, json { $0.field("tls", endpoints.places[node].tls) }) }
-    guard let binding = endpoints.openSecurely(node, machines[node], plan) else { return onceListening(answer) }
+    let answer = { [self] in self.answer(connection, json { $0.field("tls", endpoints.nodeEndpoints[node].tls) }) }
+    guard let binding = endpoints.openTLSPort(node, machines[node], plan) else { return onceListening(answer) }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
 
   // MARK: Time
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
-  func answerKept(_ connection: HTTPConnection) {
-    if let trouble = keep(synced: true) { return refuse(connection, 500, "the clock is set, but \(trouble)") }
-    ports?.look()
+  func persistAndAnswer(_ connection: HTTPConnection) {
+    if let trouble = persist(synced: true) { return refuse(connection, 500, "the clock is set, but \(trouble)") }
+    ports?.refresh()
     answer(connection, clockJSON)
   }
 
   private func pause(_ connection: HTTPConnection) {
     endJump()
     pace.pause(at: world.now(), clock)
-    passRealOrders()
-    answerKept(connection)
+    forwardRealActions()
+    persistAndAnswer(connection)
   }
 
   private func resume(_ connection: HTTPConnection) {
     pace.resume(at: world.now(), clock)
     pump()
-    answerKept(connection)
+    persistAndAnswer(connection)
   }
 
   private func setSpeed(_ speed: Double?, _ connection: HTTPConnection) {
     guard let speed, ClockLimits.speeds.contains(speed) else {
       return refuse(connection, 400, "a speed is a number from 0.001 to 1000000")
     }
-    if speed != 1, refuseForRealTime("run at another speed", connection) { return }
+    if speed != 1, refuseIfContainersAreReal("run at another speed", connection) { return }
     pace.setSpeed(speed, at: world.now(), clock)
     pump()
-    answerKept(connection)
+    persistAndAnswer(connection)
   }
 
   private func advance(_ span: String?, _ connection: HTTPConnection) {
@@ -242,15 +242,15 @@ extension LabServer: DashboardHost {
     if world.now() + span > .zero + InputLimits.virtualTime {
       return refuse(connection, 400, ClockLimits.tooFar)
     }
-    if refuseForRealTime("jump ahead", connection) { return }
+    if refuseIfContainersAreReal("jump ahead", connection) { return }
     if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
-    jump = Jump(from: world.now(), target: world.now() + span, connection: connection)
+    jump = ClockAdvance(from: world.now(), target: world.now() + span, connection: connection)
     pump()
   }
 
   private func step(_ events: Int64, _ connection: HTTPConnection) {
     guard ClockLimits.steps.contains(events) else { return refuse(connection, 400, "a step takes 1 to 1000000 events") }
-    if refuseForRealTime("go event by event", connection) { return }
+    if refuseIfContainersAreReal("go event by event", connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock) }
     for _ in 0..<events {
       guard let next = world.nextEventAt(), next - .zero < InputLimits.virtualTime,
@@ -261,7 +261,7 @@ extension LabServer: DashboardHost {
     }
     pace.pause(at: world.now(), clock)
     pump()
-    answerKept(connection)
+    persistAndAnswer(connection)
   }
 
   private func wait(_ span: String?, _ connection: HTTPConnection) {
@@ -284,8 +284,8 @@ extension LabServer: DashboardHost {
     case .impossible(let reason): return refuse(connection, 409, reason)
     case .possible(let judged): outcome = judged
     }
-    if let trouble = keep(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(trouble)") }
-    ports?.look()
+    if let trouble = persist(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(trouble)") }
+    ports?.refresh()
     onceListening { [self] in
       answer(
         connection,

@@ -8,12 +8,12 @@ import SimBase
 /// The nodes' files, for the prompts of a lab file and of the page. Only swarmlab's own processes read these bodies.
 extension LabServer {
   /// GET returns a node's files, or 304 if the client's copy is current. POST changes them.
-  func files(_ request: EngineRequest, _ connection: HTTPConnection) {
+  func handleFilesRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
     let name = request.header("Swarmlab-Node") ?? ""
     guard let node = machine(named: name), !machines[node].isLaptop else {
       return refuse(connection, 404, "the lab has no node \(name)")
     }
-    if request.method == "POST" { return change(node, by: request.body, connection) }
+    if request.method == "POST" { return applyFileChanges(node, by: request.body, connection) }
     let shown = world.files(node)
     let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
@@ -24,13 +24,13 @@ extension LabServer {
     connection.answer(EngineResponse(status: 200, headers: [HTTPHeader("ETag", mark)]), shown.archived())
   }
 
-  private func change(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {
+  private func applyFileChanges(_ node: Int, by body: [UInt8], _ connection: HTTPConnection) {
     guard let changes = FileChanges(archived: body) else {
       return refuse(connection, 400, "these are no changes of files")
     }
-    rewinder?.note(change: "a change of files on \(machines[node].name)")
+    rewinder?.record(change: "a change of files on \(machines[node].name)")
     acceptNow(.files(node: node, changes))
-    if let error = keep(synced: true) { return refuse(connection, 500, "the files are changed, but \(error)") }
+    if let error = persist(synced: true) { return refuse(connection, 500, "the files are changed, but \(error)") }
     answer(connection, json { _ in })
   }
 }

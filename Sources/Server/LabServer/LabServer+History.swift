@@ -14,7 +14,7 @@ import World
 /// The routes of the control API that work on copies of the world: rewind, save, scene, specs and explain.
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
-  func keepHistory(in folder: LabFolder) {
+  func enableRewind(in folder: LabFolder) {
     guard real == nil, let store else { return }
     acceptAll()
     rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
@@ -36,14 +36,14 @@ extension LabServer {
       outcome = try rewinder.rewind(to: target)
     } catch { return refuse(connection, error) }
     pace.anchor(at: world.now(), clock)
-    laptopFiles.forgetShown()
+    laptopFiles.forgetUploads()
     buildKits = [:]
-    followReplacedMachines()
-    ports?.lookAnew()
-    endClients()
+    syncMachinesAfterRewind()
+    ports?.refreshAll()
+    abortOpenRequests()
     // The clients that were connected at that instant no longer exist.
     for id in outcome.reached.openRequests { acceptNow(.hangUp(id)) }
-    page?.restartFeed()
+    dashboard?.restartFeed()
     let warning = outcome.historyError.map(Self.historyWarning)
     if let warning { log(warning) }
     let fields = json {
@@ -60,7 +60,7 @@ extension LabServer {
     guard let rewinder = idleRewinder("be copied", connection) else { return }
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
-      keep(synced: false)
+      persist(synced: false)
       let saved = try SavedLab.pack(rewinder, at: Self.span(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
       connection.answer(EngineResponse(status: 200, headers: headers), saved.file)
@@ -86,7 +86,7 @@ extension LabServer {
   /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
   /// clock is advancing.
   private func idleRewinder(_ wish: String, _ connection: HTTPConnection) -> Rewinder? {
-    if refuseForRealTime(wish, connection) { return nil }
+    if refuseIfContainersAreReal(wish, connection) { return nil }
     guard let rewinder else {
       refuse(connection, 409, "this lab keeps no history, so it cannot \(wish)")
       return nil
@@ -122,9 +122,9 @@ extension LabServer {
   }
 
   /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
-  private func endClients() {
+  private func abortOpenRequests() {
     let (open, sleepers, reason) = (replies, waiting, "the lab was rewound")
-    (waiting, heldUp) = ([], [:])
+    (waiting, pausedClients) = ([], [:])
     for id in open.keys { forget(id) }
     for sleeper in sleepers { refuse(sleeper.connection, 409, reason) }
     for reply in open.values { reply.abort(reason) }

@@ -4,12 +4,12 @@ import PortProxy
 extension LabServer {
   /// Returns the index of the machine with this name, or nil if there is none.
   func machine(named name: String) -> Int? {
-    machines.firstIndex { $0.isThere && !$0.isLaptop && $0.name == name }
+    machines.firstIndex { $0.exists && !$0.isLaptop && $0.name == name }
       ?? machines.firstIndex { $0.isLaptop && $0.name == name }
   }
 
   /// Opens listeners for added machines and closes those of removed machines.
-  func followMachines() {
+  func syncMachines() {
     let mark = world.machinesMark()
     if mark == machinesMark { return }
     machinesMark = mark
@@ -18,18 +18,18 @@ extension LabServer {
       // Removed machines get an entry too, so that array indices stay equal to node indices.
       endpoints?.add(machine.name, number: number, plan)
       ports?.add(plan.loopback(of: number), number: number)
-      if machine.isThere { _ = endpoints?.openSecurely(number, machine, plan) }
+      if machine.exists { _ = endpoints?.openTLSPort(number, machine, plan) }
     }
     if known.count > plan.nodes.count { machines = known }
-    followNodes()
+    syncListeners()
   }
 
   /// Updates the listeners after a rewind, when the world may have fewer machines or others at the same indices.
-  func followReplacedMachines() {
+  func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
     for number in machines.indices.dropFirst(same) { _ = endpoints?.set(number, isOpen: false) }
     machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
     machinesMark = -1
-    followMachines()
+    syncMachines()
   }
 }

@@ -4,27 +4,27 @@ import PortProxy
 
 extension LabServer: PortHost {
   package func connect(_ caller: any PortClient, to port: LabPort) -> RequestID {
-    let id = number(.caller(caller))
-    gather(.connect(id, port))
+    let id = registerRequest(.caller(caller))
+    enqueue(.connect(id, port))
     return id
   }
 
-  package func say(_ bytes: [UInt8], for id: RequestID) { gather(.bytes(id, bytes)) }
+  package func sendBytes(_ bytes: [UInt8], for id: RequestID) { enqueue(.bytes(id, bytes)) }
 
-  package func finish(_ id: RequestID) { gather(.closeWriting(id)) }
+  package func closeWriting(_ id: RequestID) { enqueue(.closeWriting(id)) }
 
   package func hangUp(_ id: RequestID) {
     forget(id)
-    heldUp[id] = nil
-    gather(.hangUp(id))
+    pausedClients[id] = nil
+    enqueue(.hangUp(id))
   }
 
-  package func holdUp(_ caller: any PortClient, _ id: RequestID) { heldUp[id] = caller }
+  package func waitForDelivery(_ caller: any PortClient, _ id: RequestID) { pausedClients[id] = caller }
 
   /// Resumes reading from the paused clients whose data has crossed the simulated network.
-  func letCallersGoOn() {
-    for (id, caller) in heldUp where !world.hasDataInFlight(from: id) {
-      heldUp[id] = nil
+  func resumePausedClients() {
+    for (id, caller) in pausedClients where !world.hasDataInFlight(from: id) {
+      pausedClients[id] = nil
       caller.goOn()
     }
   }

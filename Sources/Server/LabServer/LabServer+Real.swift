@@ -14,37 +14,37 @@ extension LabServer {
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
     real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }) {
       [loop] node, report in
-      loop.execute { server.value.gather(.real(node: node, report)) }
+      loop.execute { server.value.enqueue(.real(node: node, report)) }
     }
-    real?.showImages(dated: epoch) {}
+    real?.syncImages(dated: epoch) {}
   }
 
   /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
-  func passRealOrders() {
+  func forwardRealActions() {
     guard let real else { return }
     let orders = world.drainRealOrders()
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || orders.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
-      real.see(world.realNodes(isPaused: pace.isPaused))
+      real.updateNodes(world.realNodes(isPaused: pace.isPaused))
     }
-    for (node, order) in orders { real.take(order, of: node) }
+    for (node, order) in orders { real.submit(order, of: node) }
   }
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
-  func askReal(
+  func consultRealEngine(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int, or goOn: @escaping () -> Void
   ) {
     guard let real, world.realVerdict(on: request, to: node) != nil else { return goOn() }
     let decide = NIOLoopBound(
       { [self] in
         pump()  // Accepts the images that were just reported.
-        follow(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
+        applyVerdict(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
       }, eventLoop: loop)
-    real.showImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
+    real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
-  private func follow(
+  private func applyVerdict(
     _ verdict: RealRequest.Verdict, by real: RealRuntime, for connection: HTTPConnection, on node: Int,
     or goOn: @escaping () -> Void
   ) {
@@ -59,12 +59,12 @@ extension LabServer {
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
       let connection = NIOLoopBound(connection, eventLoop: loop)
-      real.pass(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.say(piece) } }
+      real.forward(passed, of: node, input: input) { [loop] piece in loop.submit { connection.value.relay(piece) } }
     }
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
-  func refuseForRealTime(_ wish: String, _ connection: HTTPConnection) -> Bool {
+  func refuseIfContainersAreReal(_ wish: String, _ connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     refuse(
       connection, 409,
@@ -76,7 +76,7 @@ extension LabServer {
 
 extension HTTPConnection {
   /// Writes part of the real engine's response. Returns false if the client has disconnected.
-  fileprivate func say(_ piece: RealRequest.Piece) -> Bool {
+  fileprivate func relay(_ piece: RealRequest.ResponsePart) -> Bool {
     if receiver == nil { return false }
     switch piece {
     case .head(let head): beginStreaming(head)

@@ -4,9 +4,9 @@ import PortProxy
 
 extension LabServer {
   /// The destination of a request's outputs: a client's connection or a receiver in this process.
-  enum Reply {
+  enum ReplyTarget {
     case connection(HTTPConnection)
-    case local(LocalAnswer)
+    case local(LocalResponse)
     case caller(any PortClient)
     case command(CommandRun)
 
@@ -44,7 +44,7 @@ extension LabServer {
       switch self {
       case .connection(let connection): connection.send(bytes)
       case .local(let answer): answer.response.body += bytes
-      case .caller(let caller): caller.hear(bytes)
+      case .caller(let caller): caller.deliver(bytes)
       case .command: break
       }
     }
@@ -53,7 +53,7 @@ extension LabServer {
       switch self {
       case .connection(let connection): connection.end()
       case .local(let answer): answer.isWhole = true
-      case .caller(let caller): caller.hearEnd()
+      case .caller(let caller): caller.deliverEnd()
       case .command: break
       }
     }
@@ -84,7 +84,7 @@ extension LabServer {
       switch self {
       case .connection(let connection): connection.drop()
       case .local(let answer): (answer.response, answer.isWhole) = (EngineResponse(status: 503), true)
-      case .caller(let caller): caller.hearReset()
+      case .caller(let caller): caller.deliverReset()
       case .command: break
       }
     }
@@ -107,9 +107,9 @@ extension LabServer {
 }
 
 /// Collects the response to a request that the server itself made.
-final class LocalAnswer {
+final class LocalResponse {
   var response = EngineResponse(status: 0) { didSet { changed(self) } }
   var isWhole = false { didSet { changed(self) } }
   /// Called whenever more of the response arrives.
-  var changed: (LocalAnswer) -> Void = { _ in }
+  var changed: (LocalResponse) -> Void = { _ in }
 }

@@ -42,13 +42,13 @@ package final class LabServer {
   /// The published ports on the laptop; set with the listeners.
   package var ports: PublishedPorts?
   /// The dashboard; set with the listeners.
-  var page: DashboardServer?
+  var dashboard: DashboardServer?
   /// Restores earlier states. It is nil if the lab cannot be rewound.
   var rewinder: Rewinder?
   /// The open requests that the rewinder has recorded as changes.
   var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
   /// Logs a bug in swarmlab itself.
-  var tellBug: (String) -> Void = { CurrentProcess.log($0) }
+  var logBug: (String) -> Void = { CurrentProcess.log($0) }
   /// Writes a line into the server's log.
   package var log: (String) -> Void = { CurrentProcess.log($0) }
   /// Counts and limits client connections.
@@ -62,7 +62,7 @@ package final class LabServer {
   let clock: WallClock
   var pace: Pace
   /// The `clock advance` that is in progress.
-  var jump: Jump?
+  var jump: ClockAdvance?
   /// The `wait` requests and their target instants, in order of arrival.
   var waiting: [(until: Instant, connection: HTTPConnection)] = []
   /// When the server began, by the monotonic clock.
@@ -75,17 +75,17 @@ package final class LabServer {
   package let store: LabStore?
   private var inbox: [JournalInput] = []
   private var lastRequest: UInt64
-  private(set) var replies: [RequestID: Reply] = [:]
+  private(set) var replies: [RequestID: ReplyTarget] = [:]
   /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
   /// For each such request, the number of outputs that are held back until the state is persisted.
-  private var unsaid: [RequestID: Int] = [:]
+  private var heldOutputCounts: [RequestID: Int] = [:]
   /// The pending binds of listeners for nodes that have restarted.
   private var opening: [EventLoopFuture<any Channel>] = []
   /// The number of clients whose output is queued because they read too slowly.
-  package var behindCount = 0
+  package var slowReaderCount = 0
   /// Port clients that are paused until their data has crossed the simulated network.
-  var heldUp: [RequestID: any PortClient] = [:]
+  var pausedClients: [RequestID: any PortClient] = [:]
   /// Whether a turn is already scheduled for enqueued inputs.
   private var isTurnDue = false
   private var isPumping = false
@@ -93,7 +93,7 @@ package final class LabServer {
   private var hasBegun = false
   var isForming: Bool = false
   private var wake: Scheduled<Void>?
-  private var keptAt: Int64 = 0
+  private var lastPersistTime: Int64 = 0
   /// The storage error that was last logged, or nil if storage works.
   private var storeError: LabError?
 
@@ -101,7 +101,7 @@ package final class LabServer {
   private static let batch = 64
 
   /// A `clock advance` request, which runs the world at full speed up to `target`.
-  struct Jump {
+  struct ClockAdvance {
     let from: Instant
     let target: Instant
     let connection: HTTPConnection
@@ -128,16 +128,16 @@ package final class LabServer {
     pace.anchor(at: world.now(), clock)
     if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock) }
     hasBegun = true
-    keep(synced: true)
-    followMachines()
-    ports?.look()
+    persist(synced: true)
+    syncMachines()
+    ports?.refresh()
     pump()
   }
 
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
-  func followNodes() {
+  func syncListeners() {
     for (node, machine) in machines.enumerated() {
-      opening += endpoints?.set(node, isOpen: machine.isThere && world.isUp(node)) ?? []
+      opening += endpoints?.set(node, isOpen: machine.exists && world.isUp(node)) ?? []
     }
   }
 
@@ -149,14 +149,14 @@ package final class LabServer {
   }
 
   /// Whether any client's output is queued because the client is not reading. Virtual time continues regardless.
-  var isHeldUp: Bool { behindCount > 0 }
+  var hasSlowReaders: Bool { slowReaderCount > 0 }
 
   /// How many clients' requests wait for virtual time to pass. Those that wait for the disk do not count.
   var waitingRequestCount: Int {
     waiting.count
       + replies.count { id, reply in
         switch reply {
-        case .connection, .command: unsaid[id] == nil
+        case .connection, .command: heldOutputCounts[id] == nil
         case .local, .caller: false
         }
       }
@@ -174,7 +174,7 @@ package final class LabServer {
   }
 
   /// Queues an input for the next turn, so that inputs from many clients share one turn and one journal write.
-  func gather(_ input: JournalInput) {
+  func enqueue(_ input: JournalInput) {
     inbox.append(input)
     if isTurnDue { return }
     isTurnDue = true
@@ -185,7 +185,7 @@ package final class LabServer {
   }
 
   /// Allocates a request ID and records where its outputs go.
-  func number(_ reply: Reply) -> RequestID {
+  func registerRequest(_ reply: ReplyTarget) -> RequestID {
     lastRequest += 1
     let id = RequestID(lastRequest)
     replies[id] = reply
@@ -193,8 +193,8 @@ package final class LabServer {
   }
 
   /// Allocates an ID for an engine request, and records whether the request may change the lab.
-  func number(_ reply: Reply, _ request: EngineRequest) -> RequestID {
-    let id = number(reply)
+  func registerRequest(_ reply: ReplyTarget, _ request: EngineRequest) -> RequestID {
+    let id = registerRequest(reply)
     if request.method != "GET" && request.method != "HEAD" { changes.insert(id) }
     return id
   }
@@ -205,7 +205,7 @@ package final class LabServer {
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
     let verdict = world.check(fault: fault)
     if case .possible(let outcome) = verdict {
-      if outcome == .effective { rewinder?.note(fault: fault) }
+      if outcome == .effective { rewinder?.record(fault: fault) }
       acceptNow(.fault(fault))
     }
     pump()
@@ -225,21 +225,21 @@ package final class LabServer {
       // Remaining events of this instant run before the input, as they do in a replay.
       while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
       do throws(LabError) {
-        try store?.note(input)
+        try store?.record(input)
       } catch {
-        noteTrouble(error)
+        logStoreError(error)
         if refuse(input, because: error) { continue }
-        store?.noteGap()
+        store?.markJournalGap()
       }
       world.accept(input)
-      if case .fault = input { followNodes() }
+      if case .fault = input { syncListeners() }
     }
     // Flush the journal before any result of these inputs is sent.
     do throws(LabError) {
-      try store?.noteGathered()
+      try store?.flushJournal()
     } catch {
-      noteTrouble(error)
-      store?.noteGap()
+      logStoreError(error)
+      store?.markJournalGap()
     }
   }
 
@@ -258,9 +258,9 @@ package final class LabServer {
       isCaughtUp = runDue(until: end)
       if NIODeadline.now() >= end { break }
     }
-    settle()
+    finishTurn()
     isPumping = false
-    armWake(isCaughtUp: isCaughtUp && inbox.isEmpty)
+    scheduleNextTurn(isCaughtUp: isCaughtUp && inbox.isEmpty)
   }
 
   private var horizon: Instant {
@@ -279,44 +279,44 @@ package final class LabServer {
 
   func deliver() {
     let outputs = world.drainOutputs()
-    followMachines()
-    passRealOrders()
+    syncMachines()
+    forwardRealActions()
     if outputs.isEmpty { return }
     let epoch = epoch
     var kept: [EngineOutput] = []
     for output in outputs {
       let id = output.request
-      if changes.contains(id) && (output.acknowledges || unsaid[id] != nil) {
-        unsaid[id, default: 0] += 1
+      if changes.contains(id) && (output.acknowledges || heldOutputCounts[id] != nil) {
+        heldOutputCounts[id, default: 0] += 1
         kept.append(output)
       } else {
-        say(output, epoch)
+        sendOutput(output, epoch)
       }
     }
     if kept.isEmpty { return }
-    lookAtPorts(of: kept)
-    onceKept { [self] trouble in
+    refreshPorts(of: kept)
+    persistInBackground { [self] trouble in
       let epoch = self.epoch
       for output in kept {
-        let left = (unsaid[output.request] ?? 1) - 1
-        unsaid[output.request] = left == 0 ? nil : left
-        say(output, epoch, trouble)
+        let left = (heldOutputCounts[output.request] ?? 1) - 1
+        heldOutputCounts[output.request] = left == 0 ? nil : left
+        sendOutput(output, epoch, trouble)
       }
     }
   }
 
   /// Opens newly published ports first, because a client may connect as soon as it learns that a container started.
-  private func lookAtPorts(of outputs: [EngineOutput]) {
+  private func refreshPorts(of outputs: [EngineOutput]) {
     guard let ports else { return }
     for output in outputs {
       if case .connection(let connection)? = replies[output.request], let node = connection.endpoint.node {
-        ports.look(at: node)
+        ports.refresh(at: node)
       }
     }
   }
 
   /// Sends an output to its client, if still connected. An error means that the change could not be persisted.
-  private func say(_ output: EngineOutput, _ epoch: Epoch, _ trouble: LabError? = nil) {
+  private func sendOutput(_ output: EngineOutput, _ epoch: Epoch, _ trouble: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):
@@ -361,32 +361,32 @@ package final class LabServer {
   }
 
   /// Finishes a turn: completes advances and waits that are due, refreshes ports, and persists once a second.
-  private func settle() {
+  private func finishTurn() {
     let now = world.now()
     if let jump {
       if now >= jump.target { endJump() }
     } else {
-      pace.reached(now, clock)
+      pace.recordProgress(now, clock)
     }
     let done = waiting.filter { $0.until <= now }
     waiting.removeAll { $0.until <= now }
-    if !done.isEmpty { ports?.look() }
+    if !done.isEmpty { ports?.refresh() }
     for wait in done { answer(wait.connection, clockJSON) }
-    if !heldUp.isEmpty { letCallersGoOn() }
-    ports?.lookAgain()
-    if inbox.isEmpty { rewinder?.follow() }
+    if !pausedClients.isEmpty { resumePausedClients() }
+    ports?.refreshIfDue()
+    if inbox.isEmpty { rewinder?.snapshotIfDue() }
     let wall = clock.monotonic()
-    if wall - keptAt >= 1_000_000_000 {
-      onceKept(synced: false) { _ in }
-      noteBugs()
+    if wall - lastPersistTime >= 1_000_000_000 {
+      persistInBackground(synced: false) { _ in }
+      logInvariantViolations()
     }
   }
 
   /// Logs each new invariant violation once. A simulator that silently breaks its own rules would mislead its user.
-  func noteBugs() {
+  func logInvariantViolations() {
     for text in world.violations() where !bugs.contains(text) {
       bugs.append(text)
-      tellBug(
+      logBug(
         "a bug of swarmlab's: an invariant does not hold: \(text). Please report "
           + "it with the lab's folder; what the lab does from here on may not be what Docker does.")
     }
@@ -397,10 +397,10 @@ package final class LabServer {
     guard let jump else { return }
     self.jump = nil
     pace.anchor(at: world.now(), clock)
-    answerKept(jump.connection)
+    persistAndAnswer(jump.connection)
   }
 
-  private func armWake(isCaughtUp: Bool) {
+  private func scheduleNextTurn(isCaughtUp: Bool) {
     wake?.cancel()
     wake = nil
     // The loop polls its sockets only when no task is immediately due, so always wait a little.
@@ -411,7 +411,7 @@ package final class LabServer {
       let next = earliest(world.nextEventAt(), waiting.map(\.until).min())
       if let due = next.flatMap(pace.wallTime) { delay = min(delay, max(50_000, due - clock.monotonic())) }
       if pace.isPaused { return }
-      if ports?.isLate ?? false { delay = min(delay, PublishedPorts.pause.nanoseconds) }
+      if ports?.isScanPending ?? false { delay = min(delay, PublishedPorts.scanInterval.nanoseconds) }
     }
     wake = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay)) { [unowned self] in pump() }
   }
@@ -420,13 +420,13 @@ package final class LabServer {
   package func close() throws(LabError) {
     wake?.cancel()
     isPumping = true
-    page?.stop()
+    dashboard?.stop()
     world.shutDown()
     store?.serverState.isStopped = true
     defer {
       do { try real?.close() } catch { log("real containers could not be stopped: \(error)") }
     }
-    if let trouble = keep(synced: true) { throw trouble }
+    if let trouble = persist(synced: true) { throw trouble }
   }
 }
 
@@ -435,34 +435,34 @@ package final class LabServer {
 extension LabServer {
   /// Writes the lab's state to disk. Returns the error if that fails.
   @discardableResult
-  package func keep(synced: Bool) -> LabError? {
+  package func persist(synced: Bool) -> LabError? {
     guard let store else { return nil }
-    notePace()
+    storeClockSettings()
     do throws(LabError) {
-      try store.keep(synced: synced)
+      try store.persist(synced: synced)
       storeError = nil
       return nil
     } catch {
-      noteTrouble(error)
+      logStoreError(error)
       return error
     }
   }
 
   /// Persists the lab without blocking the event loop on large blobs, then calls the completion handler.
-  private func onceKept(synced: Bool = true, _ goOn: @escaping (LabError?) -> Void) {
+  private func persistInBackground(synced: Bool = true, _ goOn: @escaping (LabError?) -> Void) {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
     if isForming { return goOn(nil) }
-    guard let store, hasBegun else { return goOn(keep(synced: synced)) }
-    notePace()
-    store.keep(synced: synced, on: loop) { [self] trouble in
-      if let trouble { noteTrouble(trouble) } else { storeError = nil }
+    guard let store, hasBegun else { return goOn(persist(synced: synced)) }
+    storeClockSettings()
+    store.persist(synced: synced, on: loop) { [self] trouble in
+      if let trouble { logStoreError(trouble) } else { storeError = nil }
       goOn(trouble)
       loop.assumeIsolated().execute { store.releaseMemory() }
     }
   }
 
-  private func notePace() {
-    keptAt = clock.monotonic()
+  private func storeClockSettings() {
+    lastPersistTime = clock.monotonic()
     store?.serverState.speed = pace.speed
     // Before `begin`, the pace does not yet reflect a pause that was persisted earlier.
     if hasBegun { store?.serverState.isPaused = pace.isPaused }
@@ -477,7 +477,7 @@ extension LabServer {
     return true
   }
 
-  private func noteTrouble(_ trouble: LabError) {
+  private func logStoreError(_ trouble: LabError) {
     if trouble == storeError { return }
     storeError = trouble
     log("the lab cannot be written down: \(trouble) Changes are refused until it can.")
@@ -488,15 +488,15 @@ extension LabServer {
 
 extension LabServer {
   /// Sends a request and runs the world at full speed until the response arrives. Returns nil after a virtual timeout.
-  package func ask(_ node: Int, _ request: EngineRequest, patience: Duration = .seconds(60)) -> EngineResponse? {
-    askAll([(node, request)], patience: patience).first ?? nil
+  package func sendRequest(_ node: Int, _ request: EngineRequest, patience: Duration = .seconds(60)) -> EngineResponse? {
+    sendRequests([(node, request)], patience: patience).first ?? nil
   }
 
   /// Sends all requests at once and runs the world at full speed until the last response arrives.
-  func askAll(_ requests: [(node: Int, request: EngineRequest)], patience: Duration) -> [EngineResponse?] {
+  func sendRequests(_ requests: [(node: Int, request: EngineRequest)], patience: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
-      let answer = LocalAnswer()
-      inbox.append(.request(number(.local(answer), request), node: node, request))
+      let answer = LocalResponse()
+      inbox.append(.request(registerRequest(.local(answer), request), node: node, request))
       return answer
     }
     acceptAll()
@@ -512,7 +512,7 @@ extension LabServer {
       deliver()
       if world.now() - reported < .milliseconds(1) { continue }
       reported = world.now()
-      CrashReporter.noteProgress()
+      CrashReporter.resetWatchdog()
     }
   }
 }

@@ -18,11 +18,11 @@ import SimBase
 /// written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
 final class LaptopFiles {
   /// For each mount source, the digest of its file metadata at the last upload.
-  private var shown: [String: [UInt8]] = [:]
+  private var uploadedDigests: [String: [UInt8]] = [:]
   private let log: (String) -> Void
   private var folder: LabFolder?
   /// The mount sources that have already been logged as too large.
-  private var told: Set<String> = []
+  private var loggedAsTooLarge: Set<String> = []
 
   /// The mount sources that the user's own requests have named.
   private lazy var named = Set(
@@ -39,26 +39,26 @@ final class LaptopFiles {
 
   /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
   func requests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
-    guard LaptopFiles.mayLook(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
+    guard LaptopFiles.mayReadFiles(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
-    let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUsers)
-    name(sources)
-    return sources.sorted().compactMap(update)
+    let sources = Set(old + LaptopFiles.sources(in: request)).filter(LaptopFiles.isUserPath)
+    rememberSources(sources)
+    return sources.sorted().compactMap(uploadRequest)
   }
 
   /// Attaches to a lab's folder. If no prompt has used the lab yet, all existing mounts are trusted as the user's own.
   func open(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
-    if !hasPrompts { name(Set(binds.filter(LaptopFiles.isUsers))) }
+    if !hasPrompts { rememberSources(Set(binds.filter(LaptopFiles.isUserPath))) }
   }
 
   /// Forgets what was uploaded. Call it after a rewind, since the restored world may have other files.
-  func forgetShown() { shown = [:] }
+  func forgetUploads() { uploadedDigests = [:] }
 
   /// Whether a prompt has used the lab, in which case an untrusted lab file may have created containers.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
-  private func name(_ sources: Set<String>) {
+  private func rememberSources(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }
     named.formUnion(sources)
     do {
@@ -67,7 +67,7 @@ final class LaptopFiles {
   }
 
   /// Returns whether a request may cause a container's files to be read.
-  private static func mayLook(_ request: EngineRequest) -> Bool {
+  private static func mayReadFiles(_ request: EngineRequest) -> Bool {
     let path = request.target.prefix { $0 != "?" }
     if request.method == "GET" { return path.hasSuffix("/archive") }
     if request.method != "POST" { return false }
@@ -83,24 +83,24 @@ final class LaptopFiles {
     return binds + mounts
   }
 
-  private static func isUsers(_ path: String) -> Bool {
+  private static func isUserPath(_ path: String) -> Bool {
     path.hasPrefix("/") && path.contains { $0 != "/" && $0 != "." }
       && !systems.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 
   /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
-  private func update(_ source: String) -> EngineRequest? {
+  private func uploadRequest(_ source: String) -> EngineRequest? {
     var reader = FolderReader(mostBytes: LaptopFiles.mostBytes, mostFiles: LaptopFiles.mostFiles)
-    guard reader.look(at: source) else {
-      if reader.isFull, told.insert(source).inserted {
+    guard reader.scan(at: source) else {
+      if reader.isFull, loggedAsTooLarge.insert(source).inserted {
         log(
           "\(source) is not shown to containers: it holds more than \(LaptopFiles.mostFiles) files or "
             + "\(LaptopFiles.mostBytes >> 20) MiB. Mount a smaller folder.")
       }
       return nil
     }
-    if shown[source] == reader.mark { return nil }
-    shown[source] = reader.mark
+    if uploadedDigests[source] == reader.metadataDigest { return nil }
+    uploadedDigests[source] = reader.metadataDigest
     let path = DateRewriting.percentEncoded(source)
     return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.archive().bytes)
   }
@@ -121,24 +121,24 @@ private struct FolderReader {
   /// Whether the byte or file limit was exceeded.
   private(set) var isFull = false
   /// A digest of the files' metadata, used to detect changes.
-  private(set) var mark: [UInt8] = []
+  private(set) var metadataDigest: [UInt8] = []
 
   init(mostBytes: Int, mostFiles: Int) { (self.mostBytes, self.mostFiles) = (mostBytes, mostFiles) }
 
   /// Scans the path. Returns false if it is missing or exceeds the limits.
-  mutating func look(at path: String) -> Bool {
-    look(path, as: "")
+  mutating func scan(at path: String) -> Bool {
+    scan(path, as: "")
     if isFull || found.isEmpty { return false }
     var text = ""
     for one in found {
       let time = one.facts.modified
       text += "\(one.name)\u{0}\(one.facts.st_mode) \(one.facts.st_size) \(one.facts.st_ino) \(time)\n"
     }
-    mark = SHA256.digest(text.utf8)
+    metadataDigest = SHA256.digest(text.utf8)
     return true
   }
 
-  private mutating func look(_ path: String, as name: String) {
+  private mutating func scan(_ path: String, as name: String) {
     var facts = stat()
     guard !isFull, lstat(path, &facts) == 0 else { return }
     let kind = facts.st_mode & S_IFMT
@@ -148,7 +148,7 @@ private struct FolderReader {
     found.append(Found(path: path, name: name, facts: facts))
     if bytes > mostBytes || found.count > mostFiles { return isFull = true }
     if kind != S_IFDIR { return }
-    for child in Files.allNames(in: path).sorted() { look(path + "/" + child, as: name + "/" + child) }
+    for child in Files.allNames(in: path).sorted() { scan(path + "/" + child, as: name + "/" + child) }
   }
 
   func archive() -> TarArchive {

@@ -51,7 +51,7 @@ package struct Listeners: Sendable {
   func bindAll(_ folder: LabFolder, _ plan: LabPlan) throws(LabError) -> Bound {
     let policies = ListenerPolicies(
       pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
-    let (sockets, control) = try folder.settleSockets(plan) { sockets throws(LabError) in
+    let (sockets, control) = try folder.createSocketFolder(plan) { sockets throws(LabError) in
       try bind(unix: sockets.control, policies.control)
     }
     var bound = Bound(policies: policies, folder: folder, sockets: sockets)
@@ -78,7 +78,7 @@ package struct Listeners: Sendable {
     do {
       return try bootstrap(endpoint).bind(unixDomainSocketPath: path).wait()
     } catch {
-      throw .cannotListen(path, reason: Listeners.words(error))
+      throw .cannotListen(path, reason: Listeners.errorMessage(error))
     }
   }
 
@@ -90,7 +90,7 @@ package struct Listeners: Sendable {
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
     } catch {
       if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
-      throw .cannotListen("\(host):\(port)", reason: Listeners.words(error))
+      throw .cannotListen("\(host):\(port)", reason: Listeners.errorMessage(error))
     }
   }
 
@@ -117,7 +117,7 @@ package struct Listeners: Sendable {
       }
   }
 
-  package static func words(_ error: any Error) -> String {
+  package static func errorMessage(_ error: any Error) -> String {
     if let error = error as? IOError { return systemText(error.errnoCode) }
     return "\(error)"
   }
@@ -128,7 +128,7 @@ package struct Listeners: Sendable {
 /// A node that is down does not listen, so clients get "Cannot connect to the Docker daemon", as with a real node.
 package final class NodeListeners {
   /// Where each node listens, or would if it were alive.
-  private(set) var places: [NodeEndpoints]
+  private(set) var nodeEndpoints: [NodeEndpoints]
   private let listeners: Listeners
   private let policies: ListenerPolicies
   private let folder: LabFolder
@@ -137,12 +137,12 @@ package final class NodeListeners {
   private var channels: [[any Channel]]
   private var isOpen: [Bool]
   /// The TLS listener of each node that has one.
-  private var secure: [Int: TLSListener] = [:]
+  private var tlsListeners: [Int: TLSListener] = [:]
   /// Whether the keys follow from the printed seed, so that a certificate alone proves nothing.
   private var hasGuessableKeys: Bool = false
 
   init(_ bound: Listeners.Bound, _ listeners: Listeners) {
-    places = bound.endpoints
+    nodeEndpoints = bound.endpoints
     (policies, folder, sockets) = (bound.policies, bound.folder, bound.sockets)
     channels = bound.channels
     isOpen = bound.channels.map { _ in true }
@@ -154,33 +154,33 @@ package final class NodeListeners {
     try? sockets.add(name, for: folder)
     let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
     let place = NodeEndpoints(socket: sockets.node(name), tcp: tcp)
-    secure[number] = nil
+    tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
-    if number < places.count { return places[number] = place }
-    places.append(place)
+    if number < nodeEndpoints.count { return nodeEndpoints[number] = place }
+    nodeEndpoints.append(place)
     channels.append([])
     isOpen.append(false)
   }
 
   /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
-  func openSecurely(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
+  func openTLSPort(_ node: Int, _ machine: LabMachine, _ plan: LabPlan) -> EventLoopFuture<any Channel>? {
     let loopback = plan.loopback(of: node)
-    if secure[node] != nil || machine.isLaptop || plan.isConfined { return nil }
+    if tlsListeners[node] != nil || machine.isLaptop || plan.isConfined { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
     let source = plan.authority
     hasGuessableKeys = plan.tlsSecret == nil
-    secure[node] = TLSListener(on: listeners.loop) {
+    tlsListeners[node] = TLSListener(on: listeners.loop) {
       DockerAuthority(source).server(names: [machine.name], addresses: addresses)
     }
-    places[node].tls = "\(loopback):\(Loopback.port(2_376))"
-    return isOpen[node] ? bindSecurely(node) : nil
+    nodeEndpoints[node].tls = "\(loopback):\(Loopback.port(2_376))"
+    return isOpen[node] ? bindTLS(node) : nil
   }
 
-  private func bindSecurely(_ node: Int) -> EventLoopFuture<any Channel>? {
+  private func bindTLS(_ node: Int) -> EventLoopFuture<any Channel>? {
     // No origin check is needed: clients must present a certificate, which a web page cannot do.
     var endpoint = policies.socket(of: node)
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
-    return secure[node].map {
+    return tlsListeners[node].map {
       bind(
         $0.bootstrap(listeners.bootstrap(endpoint), endpoint: endpoint, service: listeners.server), at: \.tls, of: node)
     }
@@ -190,15 +190,15 @@ package final class NodeListeners {
   private func bind(
     _ bootstrap: ServerBootstrap, at field: WritableKeyPath<NodeEndpoints, String>, of node: Int
   ) -> EventLoopFuture<any Channel> {
-    let parts = places[node][keyPath: field].split(separator: ":")
+    let parts = nodeEndpoints[node][keyPath: field].split(separator: ":")
     let host = String(parts[0])
     let binding = bootstrap.bind(host: host, port: Int(parts[1]) ?? 0).assumeIsolated()
       .flatMapError { _ in bootstrap.bind(host: host, port: 0) }
-    binding.whenSuccess { [self] in places[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
-    return keep(binding.nonisolated(), of: node)
+    binding.whenSuccess { [self] in nodeEndpoints[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
+    return trackChannel(binding.nonisolated(), of: node)
   }
 
-  private func keep(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
+  private func trackChannel(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
     binding.assumeIsolated().whenSuccess { [self] channel in
       // The node may have gone down again meanwhile.
       if isOpen[node] { channels[node].append(channel) } else { channel.close(promise: nil) }
@@ -214,8 +214,8 @@ package final class NodeListeners {
     channels[node] = []
     if !wanted { return [] }
     let socket = listeners.bootstrap(policies.socket(of: node))
-      .bind(unixDomainSocketPath: places[node].socket, cleanupExistingSocketFile: true)
-    let port = places[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
-    return [keep(socket, of: node), port, bindSecurely(node)].compactMap { $0 }
+      .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
+    let port = nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
+    return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
   }
 }

@@ -59,7 +59,7 @@ struct Pace: Sendable {
   }
 
   /// Records the instant that the world has reached, and slips if it lags too far behind.
-  mutating func reached(_ now: Instant, _ clock: WallClock) {
+  mutating func recordProgress(_ now: Instant, _ clock: WallClock) {
     if isPaused { return }
     let lag = Double((due(clock) - now).nanoseconds) / speed
     if lag > Double(Pace.lagLimit) {

@@ -8,10 +8,10 @@ import Simulation
 struct ServerFormingClient: SwarmSetupClient {
   let server: LabServer
 
-  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.ask(node, request) }
+  func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.sendRequest(node, request) }
 
   func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    server.askAll(requests, patience: .seconds(120))
+    server.sendRequests(requests, patience: .seconds(120))
   }
 
   func pause() { server.runUnpaced(to: server.world.now() + .milliseconds(100)) }
@@ -19,7 +19,7 @@ struct ServerFormingClient: SwarmSetupClient {
 
 extension LabServer {
   /// Forms the swarm described by the plan, unless the plan has no managers.
-  func form(_ plan: LabPlan) throws(LabError) {
+  func formSwarm(_ plan: LabPlan) throws(LabError) {
     if plan.isBare { return }
     isForming = true
     defer { isForming = false }

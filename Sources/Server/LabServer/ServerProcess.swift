@@ -33,7 +33,7 @@ public struct ServerProcess: Sendable {
   /// Serves the locked lab until SIGTERM, SIGINT or `stop`. `ready` is called once clients can connect.
   /// Blocks the calling thread, which must be the process's first and only one so far.
   public func run(_ hold: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
-    hold.note(.starting)
+    hold.writeStatus(.starting)
     let plan = try folder.plan()
     StudentLimits.limitProcess(for: plan, isServer: true)
     CurrentProcess.raiseDescriptorLimit()
@@ -50,8 +50,8 @@ public struct ServerProcess: Sendable {
     let loop = group.next()
     let (server, isWaking, orphans) = try loop.submit {
       CrashReporter.install(for: folder)
-      let lab = try LabOpening(folder, plan, progress: report, remark: remark).open()
-      return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isWaking, lab.orphans)
+      let lab = try LabOpener(folder, plan, progress: report, remark: remark).open()
+      return (NIOLoopBound(makeServer(of: lab, plan, loop), eventLoop: loop), lab.isBooting, lab.orphans)
     }.wait()
     let listeners = Listeners(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)
     let bound = try bind(listeners, plan)
@@ -59,14 +59,14 @@ public struct ServerProcess: Sendable {
       // Close the requests that were open when the previous server died.
       for id in orphans { server.value.acceptNow(.hangUp(id)) }
       try start(server.value, plan, NodeListeners(bound, listeners), isWaking: isWaking)
-      server.value.page?.canRenew = !isForeground
+      server.value.dashboard?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
     CurrentProcess.returnFreeMemory()
     try Files.remove(folder.beforeStartPath)
     for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)
-    hold.note(.running)
+    hold.writeStatus(.running)
     ready()
 
     // No command can find a lab whose folder was deleted manually, so its server must notice that and exit.
@@ -76,7 +76,7 @@ public struct ServerProcess: Sendable {
     var signal: Int32 = 0
     sigwait(&signals, &signal)
     if !hold.isAbandoned {
-      hold.note(.stopping)
+      hold.writeStatus(.stopping)
       try loop.submit { try server.value.close() }.wait()
     }
     try bound.sockets.close(plan)
@@ -101,7 +101,7 @@ public struct ServerProcess: Sendable {
   }
 
   /// Makes the server with its world.
-  private func makeServer(of lab: LabOpening.Opened, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
+  private func makeServer(of lab: LabOpener.Opened, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
     server.laptopFiles.open(folder, binds: lab.world.mountedPaths())
@@ -113,18 +113,18 @@ public struct ServerProcess: Sendable {
   private func start(_ server: LabServer, _ plan: LabPlan, _ endpoints: NodeListeners, isWaking: Bool) throws {
     server.plan.block = try folder.plan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
-    server.ports = PublishedPorts(server, beside: endpoints.places.map(\.tcp), folder: folder.path)
+    server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)
     if plan.isConfined { server.ports?.openProxy(at: folder.sockets.proxy) } else { server.ports?.openProxy() }
     if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
-      try server.form(plan)
-      if let trouble = server.keep(synced: true) { throw trouble }
+      try server.formSwarm(plan)
+      if let trouble = server.persist(synced: true) { throw trouble }
       try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }
     if let engine = plan.realEngine { server.open(engine) }
-    server.page = try DashboardServer(server, folder)
-    server.keepHistory(in: folder)
+    server.dashboard = try DashboardServer(server, folder)
+    server.enableRewind(in: folder)
     server.begin()
     // The state file now exists, so upgrade `lab.json` to this build's format.
     if Files.exists(folder.disksPath) { try folder.save(folder.plan()) }

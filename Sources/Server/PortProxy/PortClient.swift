@@ -6,11 +6,11 @@ import NIOCore
 /// A program on the laptop that is connected to a container's port. The lab's server delivers data to it.
 package protocol PortClient: AnyObject {
   /// Delivers bytes from the container to the client.
-  func hear(_ bytes: [UInt8])
+  func deliver(_ bytes: [UInt8])
   /// Tells the client that the container has finished sending.
-  func hearEnd()
+  func deliverEnd()
   /// Tells the client that the connection was refused or reset.
-  func hearReset()
+  func deliverReset()
   /// Tells the client that its data has reached the container, so that it may send more.
   func goOn()
 }
@@ -27,16 +27,16 @@ package protocol PortHost: AnyObject {
   /// The maximum number of bytes buffered for one client.
   var unreadLimit: Int { get }
   /// The number of clients whose output is queued because they read too slowly.
-  var behindCount: Int { get set }
+  var slowReaderCount: Int { get set }
 
   /// Connects a client to a port in the lab, and returns the connection's ID.
   func connect(_ caller: any PortClient, to port: LabPort) -> RequestID
-  func say(_ bytes: [UInt8], for id: RequestID)
+  func sendBytes(_ bytes: [UInt8], for id: RequestID)
   /// Reports that the client has closed its side for writing.
-  func finish(_ id: RequestID)
+  func closeWriting(_ id: RequestID)
   func hangUp(_ id: RequestID)
   /// Calls the client's `resume` once all its data has arrived, which a paused clock or a partition delays.
-  func holdUp(_ caller: any PortClient, _ id: RequestID)
+  func waitForDelivery(_ caller: any PortClient, _ id: RequestID)
 }
 
 /// The maximum number of bytes that a client may have in flight.

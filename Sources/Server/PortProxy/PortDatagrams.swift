@@ -12,21 +12,21 @@ final class PortDatagrams: ChannelInboundHandler {
     let client: SocketAddress
     let channel: any Channel
     var connectionID: RequestID?
-    var lastHeard = NIODeadline.now()
-    var unheard = 0
+    var lastActivity = NIODeadline.now()
+    var bytesInFlight = 0
 
     init(_ client: SocketAddress, _ channel: any Channel) { (self.client, self.channel) = (client, channel) }
 
-    func hear(_ bytes: [UInt8]) {
-      lastHeard = .now()
+    func deliver(_ bytes: [UInt8]) {
+      lastActivity = .now()
       // Drop the datagram if the send buffer is full, as a real network would.
       if !channel.isWritable { return }
       let data = channel.allocator.buffer(bytes: bytes)
       channel.writeAndFlush(AddressedEnvelope(remoteAddress: client, data: data), promise: nil)
     }
-    func hearEnd() { connectionID = nil }
-    func hearReset() { connectionID = nil }
-    func goOn() { unheard = 0 }
+    func deliverEnd() { connectionID = nil }
+    func deliverReset() { connectionID = nil }
+    func goOn() { bytesInFlight = 0 }
   }
 
   private let lab: any PortHost
@@ -35,7 +35,7 @@ final class PortDatagrams: ChannelInboundHandler {
   private var sweep: Scheduled<Void>?
 
   private static let patience = TimeAmount.seconds(60)
-  private static let mostFlows = 1_000
+  private static let maximumFlows = 1_000
 
   init(_ lab: any PortHost, to destination: @escaping () -> LabPort?) {
     (self.lab, self.destination) = (lab, destination)
@@ -44,18 +44,18 @@ final class PortDatagrams: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
     guard let flow = flow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else { return }
-    flow.lastHeard = .now()
-    if flow.unheard >= sendWindow { return lab.holdUp(flow, connectionID) }
+    flow.lastActivity = .now()
+    if flow.bytesInFlight >= sendWindow { return lab.waitForDelivery(flow, connectionID) }
     let bytes = Array(envelope.data.readableBytesView)
-    flow.unheard += bytes.count
-    lab.say(bytes, for: connectionID)
+    flow.bytesInFlight += bytes.count
+    lab.sendBytes(bytes, for: connectionID)
   }
 
   /// Returns a client's flow, creating a new one if there is none or the lab has closed it.
   private func flow(of client: SocketAddress, _ context: ChannelHandlerContext) -> Flow? {
     if let flow = flows[client], flow.connectionID != nil { return flow }
-    if flows.count >= PortDatagrams.mostFlows { forgetSilent() }
-    guard flows.count < PortDatagrams.mostFlows, let port = destination() else { return nil }
+    if flows.count >= PortDatagrams.maximumFlows { removeIdleFlows() }
+    guard flows.count < PortDatagrams.maximumFlows, let port = destination() else { return nil }
     let flow = Flow(client, context.channel)
     flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
@@ -66,15 +66,15 @@ final class PortDatagrams: ChannelInboundHandler {
   private func sweepLater(_ loop: any EventLoop) {
     sweep = loop.assumeIsolated().scheduleTask(in: PortDatagrams.patience) { [weak self] in
       guard let self else { return }
-      forgetSilent()
+      removeIdleFlows()
       sweep = nil
       if !flows.isEmpty { sweepLater(loop) }
     }
   }
 
-  private func forgetSilent() {
+  private func removeIdleFlows() {
     let limit = NIODeadline.now() - PortDatagrams.patience
-    for (client, flow) in flows where flow.lastHeard <= limit || flow.connectionID == nil {
+    for (client, flow) in flows where flow.lastActivity <= limit || flow.connectionID == nil {
       flows[client] = nil
       if let connectionID = flow.connectionID { lab.hangUp(connectionID) }
     }

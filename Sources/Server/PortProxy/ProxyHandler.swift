@@ -27,7 +27,7 @@ final class ProxyHandler: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard case .head(let head) = unwrapInboundIn(data) else { return }
     gate.bypass = { [self] in self.context?.fireChannelRead(wrapInboundOut($0)) }
-    do { try forward(ProxyRequest(head), context) } catch { connection.answer(ProxyHandler.answer(error)) }
+    do { try forward(ProxyRequest(head), context) } catch { connection.answer(ProxyHandler.errorResponse(error)) }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -38,44 +38,44 @@ final class ProxyHandler: ChannelInboundHandler {
     let (status, words) =
       error == .headerOverflow
       ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and that was no request of HTTP/1")
-    connection.answer(ProxyHandler.answer(ProxyRequest.Refusal(status: status, words: words)))
+    connection.answer(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
   }
 
-  private func forward(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.Refusal) {
+  private func forward(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest.RefusalError) {
     guard let node = node(at: request.host) else {
-      throw ProxyRequest.Refusal(
+      throw ProxyRequest.RefusalError(
         status: 403,
         words:
           "\(request.host) is none of the lab's nodes, and this proxy leads to them alone. `swarmlab ports` lists them; "
           + "programs that are to reach others must not use it (no_proxy)")
     }
     let port = LabPort(node: node, number: request.port)
-    let refusal = ProxyRequest.Refusal(
+    let refusal = ProxyRequest.RefusalError(
       status: 502, words: "nobody answers on port \(request.port) of \(lab.machines[node].name)")
     if request.isConnect {
       // The lab does not report established connections, so refuse ports known to be closed and assume the rest work.
       if !(lab.ports?.isOpen(port) ?? true) { throw refusal }
       connection.connect(to: port)
-      connection.hear(Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8))
+      connection.deliver(Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8))
     } else {
-      connection.connect(to: port, refusalResponse: ProxyHandler.answer(refusal))
+      connection.connect(to: port, refusalResponse: ProxyHandler.errorResponse(refusal))
     }
-    if !request.onward.isEmpty {
-      context.fireChannelRead(wrapInboundOut(context.channel.allocator.buffer(bytes: request.onward)))
+    if !request.forwardedHead.isEmpty {
+      context.fireChannelRead(wrapInboundOut(context.channel.allocator.buffer(bytes: request.forwardedHead)))
     }
   }
 
   /// Returns the index of the node with this name, simulated address or loopback address.
   private func node(at host: String) -> Int? {
     let known = lab.machines.firstIndex { machine in
-      machine.isThere && (machine.address == host || machine.name.lowercased() == host)
+      machine.exists && (machine.address == host || machine.name.lowercased() == host)
     }
     if let known { return known }
     let addresses = (lab.ports?.addresses ?? []).prefix(lab.machines.count)
     return host == "127.0.0.1" ? nil : addresses.firstIndex(of: host)
   }
 
-  private static func answer(_ refusal: ProxyRequest.Refusal) -> [UInt8] {
+  private static func errorResponse(_ refusal: ProxyRequest.RefusalError) -> [UInt8] {
     let body = "swarmlab: \(refusal.words).\n"
     let phrase = HTTPResponseStatus(statusCode: refusal.status).reasonPhrase
     return Array(

@@ -10,25 +10,25 @@ struct ProxyRequest: Equatable {
   /// Whether this is a CONNECT request, which asks for a raw tunnel.
   var isConnect: Bool
   /// The request head to send to the target, rewritten in origin form.
-  var onward: [UInt8] = []
+  var forwardedHead: [UInt8] = []
 
   /// The HTTP status and message with which the proxy rejects a request.
-  struct Refusal: Error, Equatable {
+  struct RefusalError: Error, Equatable {
     var status: Int
     var words: String
   }
 
-  init(_ head: HTTPRequestHead) throws(Refusal) {
+  init(_ head: HTTPRequestHead) throws(RefusalError) {
     isConnect = head.method == .CONNECT
     guard isConnect || head.uri.lowercased().hasPrefix("http://") else {
-      throw Refusal(
+      throw RefusalError(
         status: 400,
         words:
           "this is the lab's proxy: give its address to a program as http_proxy, as `swarmlab env NODE --proxy` does")
     }
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
     let authority = target.prefix { $0 != "/" && $0 != "?" }
-    guard let place = Self.place(authority, usual: isConnect ? 443 : 80) else { throw Self.unclear(authority) }
+    guard let place = Self.parseAuthority(authority, usual: isConnect ? 443 : 80) else { throw Self.invalidAuthority(authority) }
     (host, port) = place
     if isConnect { return }
     // Strip the proxy headers and close the connection after one response, since the client's next request may be for
@@ -41,14 +41,14 @@ struct ProxyRequest: Equatable {
     if !isUpgrade { headers.replaceOrAdd(name: "Connection", value: "close") }
     let path = target.dropFirst(authority.count)
     let start = "\(head.method.rawValue) \(path.hasPrefix("/") ? "" : "/")\(path) \(head.version)"
-    onward = Array(([start] + headers.map { "\($0.name): \($0.value)" } + ["", ""]).joined(separator: "\r\n").utf8)
+    forwardedHead = Array(([start] + headers.map { "\($0.name): \($0.value)" } + ["", ""]).joined(separator: "\r\n").utf8)
   }
 
-  private static func unclear(_ text: Substring) -> Refusal {
-    Refusal(status: 400, words: "'\(text)' names no host and port")
+  private static func invalidAuthority(_ text: Substring) -> RefusalError {
+    RefusalError(status: 400, words: "'\(text)' names no host and port")
   }
 
-  private static func place(_ authority: Substring, usual: UInt16) -> (host: String, port: UInt16)? {
+  private static func parseAuthority(_ authority: Substring, usual: UInt16) -> (host: String, port: UInt16)? {
     let authority = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? authority
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
     guard let host = parts.first, !host.isEmpty, parts.count <= 2 else { return nil }

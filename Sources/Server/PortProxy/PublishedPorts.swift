@@ -19,7 +19,7 @@ import OSSupport
 /// on the laptop, another is used, and this is logged once.
 package final class PublishedPorts {
   /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
-  private struct Spot: Hashable {
+  private struct ListenerKey: Hashable {
     var node: Int?
     var number: UInt16
     var isUDP: Bool
@@ -45,23 +45,23 @@ package final class PublishedPorts {
   /// The ports of each node at the last scan.
   private var ports: [[LabPort]]
   /// The entries of `ports`, indexed by listener key.
-  private var portsBySpot: [Spot: LabPort] = [:]
-  private var listeners: [Spot: Listener] = [:]
+  private var portsByKey: [ListenerKey: LabPort] = [:]
+  private var listeners: [ListenerKey: Listener] = [:]
   /// For each shared port, the number of nodes on which it is open.
-  private var holders: [Spot: Int] = [:]
+  private var holders: [ListenerKey: Int] = [:]
   /// The ports that have already been logged as moved or unavailable.
-  private var told: Set<Spot> = []
+  private var loggedPorts: Set<ListenerKey> = []
 
   private var mark: UInt64?
   private var survey: (Int) -> [LabPort] = { _ in [] }
   private var nextNode = 0
   private var nodesLeft = 0
-  private var lookedAt = NIODeadline.uptimeNanoseconds(0)
+  private var lastScanTime = NIODeadline.uptimeNanoseconds(0)
   /// Whether a scan is still pending, because it was rate-limited or ran out of time.
-  package private(set) var isLate = false
+  package private(set) var isScanPending = false
 
   /// The minimum interval between scans, and the maximum duration of one.
-  package static let pause = TimeAmount.milliseconds(20)
+  package static let scanInterval = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
 
   /// Creates the port table for nodes whose Engine API listens on these TCP addresses. No port is opened yet.
@@ -82,28 +82,28 @@ package final class PublishedPorts {
   // MARK: Scanning
 
   /// Scans for port changes for one time slice, unless the last scan was too recent.
-  package func lookAgain() {
+  package func refreshIfDue() {
     let now = NIODeadline.now()
-    isLate = now - lookedAt < PublishedPorts.pause
-    if isLate { return }
-    look(until: now + PublishedPorts.slice)
-    lookedAt = .now()
-    isLate = nodesLeft > 0
+    isScanPending = now - lastScanTime < PublishedPorts.scanInterval
+    if isScanPending { return }
+    refresh(until: now + PublishedPorts.slice)
+    lastScanTime = .now()
+    isScanPending = nodesLeft > 0
   }
 
   /// Scans all nodes whose ports may have changed.
-  package func look() { look(until: .distantFuture) }
+  package func refresh() { refresh(until: .distantFuture) }
 
   /// Scans all nodes unconditionally, as is needed after a rewind.
-  package func lookAnew() {
+  package func refreshAll() {
     mark = nil
-    look()
+    refresh()
   }
 
   /// Scans one node's ports.
-  package func look(at node: Int) { set(node, lab.world.surveyPorts()(node)) }
+  package func refresh(at node: Int) { set(node, lab.world.surveyPorts()(node)) }
 
-  private func look(until end: NIODeadline) {
+  private func refresh(until end: NIODeadline) {
     let mark = lab.world.portsMark()
     if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.surveyPorts(), ports.count) }
     while nodesLeft > 0 {
@@ -118,60 +118,60 @@ package final class PublishedPorts {
     let old = ports[node]
     if new == old { return }
     ports[node] = new
-    for port in old { portsBySpot[Spot(node: node, number: port.number, isUDP: port.isUDP)] = nil }
-    for port in new.reversed() { portsBySpot[Spot(node: node, number: port.number, isUDP: port.isUDP)] = port }
+    for port in old { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = nil }
+    for port in new.reversed() { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port }
     let (before, after) = (Set(old), Set(new))
     for port in old where !after.contains(port) {
-      close(Spot(node: node, number: port.number, isUDP: port.isUDP))
-      let shared = Spot(number: port.number, isUDP: port.isUDP)
+      close(ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
+      let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 1] -= 1
       if holders[shared] == 0 { close(shared) }
     }
     for port in new where !before.contains(port) {
-      let shared = Spot(number: port.number, isUDP: port.isUDP)
+      let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       holders[shared, default: 0] += 1
       open(shared, on: Loopback.localhost)
       // A port bound to the node's own loopback is exposed only on the laptop's 127.0.0.1.
-      if !port.isWithin && node != lab.plan.nodes.count {
-        open(Spot(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
+      if !port.isLoopbackOnly && node != lab.plan.nodes.count {
+        open(ListenerKey(node: node, number: port.number, isUDP: port.isUDP), on: addresses[node])
       }
     }
   }
 
   /// Returns the lab port to which a listener forwards, or nil if that port has just closed.
-  private func destination(of spot: Spot) -> LabPort? {
+  private func destination(of spot: ListenerKey) -> LabPort? {
     // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
     for node in spot.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
     {
-      if let port = portsBySpot[Spot(node: node, number: spot.number, isUDP: spot.isUDP)] { return port }
+      if let port = portsByKey[ListenerKey(node: node, number: spot.number, isUDP: spot.isUDP)] { return port }
     }
     return nil
   }
 
   // MARK: Listening
 
-  private func open(_ spot: Spot, on address: String) {
+  private func open(_ spot: ListenerKey, on address: String) {
     if listeners[spot] != nil || lab.plan.isConfined { return }
     // Leave half of the file descriptors for client connections.
     if listeners.count >= lab.limiter.fileLimit / 2 {
-      return tell(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
+      return logOnce(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
       let (socket, trouble) = try bind(spot, on: address)
       let listener = Listener("\(address):\(socket.number)")
       listeners[spot] = listener
       if let trouble {
-        tell(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(trouble))")
+        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(trouble))")
       }
       serve(socket, spot, listener)
     } catch {
-      tell(spot, "is not open on \(address): \(systemText(error.errnoCode))")
+      logOnce(spot, "is not open on \(address): \(systemText(error.errnoCode))")
     }
   }
 
   /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
-  private func bind(_ spot: Spot, on address: String) throws(IOError) -> (ListeningSocket, trouble: String?) {
+  private func bind(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, trouble: String?) {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
     // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.
@@ -188,7 +188,7 @@ package final class PublishedPorts {
     throw trouble ?? IOError(errnoCode: EADDRINUSE, reason: "bind")
   }
 
-  private func serve(_ socket: ListeningSocket, _ spot: Spot, _ listener: Listener) {
+  private func serve(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {
     let (loop, folder) = (lab.loop, folder)
     let bound = NIOLoopBound((ports: self, lab: lab), eventLoop: loop)
     let serving: EventLoopFuture<any Channel>
@@ -230,15 +230,15 @@ package final class PublishedPorts {
       .childChannelInitializer { channel in channel.eventLoop.makeCompletedFuture { try install(channel) } }
   }
 
-  private func close(_ spot: Spot) {
+  private func close(_ spot: ListenerKey) {
     guard let listener = listeners.removeValue(forKey: spot) else { return }
     listener.isWanted = false
     listener.channel?.close(promise: nil)
   }
 
   /// Logs a notice about a port once, rather than once per node.
-  private func tell(_ spot: Spot, _ words: String) {
-    if !told.insert(Spot(number: spot.number, isUDP: spot.isUDP)).inserted { return }
+  private func logOnce(_ spot: ListenerKey, _ words: String) {
+    if !loggedPorts.insert(ListenerKey(number: spot.number, isUDP: spot.isUDP)).inserted { return }
     lab.log("port \(spot.number)/\(spot.isUDP ? "udp" : "tcp") of the lab \(words). `swarmlab ports` shows all.")
   }
 
@@ -275,15 +275,15 @@ package final class PublishedPorts {
 
   /// Returns whether a port can be reached from outside its node.
   func isOpen(_ port: LabPort) -> Bool {
-    look(at: port.node)
+    refresh(at: port.node)
     return ports[port.node].contains(port)
   }
 
   /// Returns a node's ports with their laptop addresses: the node's own, then 127.0.0.1 if that forwards to this node.
-  package func answers(of node: Int) -> [(port: LabPort, places: [String])] {
+  package func listeningAddresses(of node: Int) -> [(port: LabPort, places: [String])] {
     ports[node].map { port in
-      let own = Spot(node: node, number: port.number, isUDP: port.isUDP)
-      let shared = Spot(number: port.number, isUDP: port.isUDP)
+      let own = ListenerKey(node: node, number: port.number, isUDP: port.isUDP)
+      let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       let isFirst = destination(of: shared)?.node == node
       return (port, [listeners[own]?.place, isFirst ? listeners[shared]?.place : nil].compactMap { $0 })
     }

@@ -67,7 +67,7 @@ public struct BindPolicy: Sendable {
       if protected.contains(where: { $0.isWithin(spelling) || spelling.isWithin($0) }) { return true }
     }
     // A bind mount shows the same folder under another name, and a container's bind includes the mounts below it.
-    let identities = protectedPaths.flatMap(\.resolvingLinks.lineage).compactMap(FileIdentity.init(at:))
+    let identities = protectedPaths.flatMap(\.resolvingLinks.ancestorsAndSelf).compactMap(FileIdentity.init(at:))
     let shown = [target] + Self.mountPoints.filter { $0.isWithin(target) }
     if shown.compactMap(FileIdentity.init(at:)).contains(where: identities.contains) { return true }
     let linked = protectedPaths.filter(Self.isHardLinkedSocket).compactMap(FileIdentity.init(at:))
@@ -111,11 +111,11 @@ extension String {
   fileprivate func isWithin(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
 
   /// The path's ancestors from the root down, followed by the path itself.
-  fileprivate var lineage: [String] { (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") } }
+  fileprivate var ancestorsAndSelf: [String] { (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") } }
 
   /// The path with symbolic links resolved in the part that exists.
   fileprivate var resolvingLinks: String {
-    for (count, start) in lineage.enumerated().reversed() {
+    for (count, start) in ancestorsAndSelf.enumerated().reversed() {
       guard let found = realpath(start, nil) else { continue }
       defer { free(found) }
       return "/" + (String(cString: found).segments + segments.dropFirst(count)).joined(separator: "/")

@@ -8,11 +8,11 @@ import SimBase
 @RealActor final class RealContainer {
   let id: ContainerID
   /// Serialises the engine requests for this container.
-  let line = WorkLine()
+  let line = SerialWorkQueue()
   unowned let runtime: RealRuntime
   private let nodeNumber: Int
   private(set) var plan: RealPlan
-  private(set) var plug: Plug?
+  private(set) var plug: NetworkSidecar?
   /// The real engine's IDs.
   private(set) var realID: String?
   private var plugID: String?
@@ -33,9 +33,9 @@ import SimBase
   // MARK: Desired state
 
   /// Applies a new plan: networks, pause state and resource limits.
-  func follow(_ plan: RealPlan) {
+  func update(_ plan: RealPlan) {
     self.plan = plan
-    plug?.follow(plan)
+    plug?.update(plan)
     if plan.run != nil { line.add { await self.adjust() } }
   }
 
@@ -43,12 +43,12 @@ import SimBase
     guard isRunning, let realID else { return }
     do {
       if isPaused != (node.isHalted || plan.container.state.status == .paused) {
-        try await engine.ask("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
+        try await engine.call("POST", "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
         isPaused.toggle()
       }
       if limits != plan.limits {
         limits = plan.limits
-        try await engine.ask("POST", "/containers/\(realID)/update", plan.limits)
+        try await engine.call("POST", "/containers/\(realID)/update", plan.limits)
       }
     } catch {
       runtime.log("the real container \(name) is not as \(plan.container.name) is to be: \(error)")
@@ -59,19 +59,19 @@ import SimBase
 
   /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.
   func start(as run: RealProcessID) async throws -> DuplexStream {
-    let realID = try await made()
+    let realID = try await createIfNeeded()
     if let plugID {
-      let plug = Plug(try await attachAndStart(plugID), of: self, run: run)
+      let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: run)
       self.plug = plug
       try await plug.setUp(plan)
     }
     if !plan.files.isEmpty {
-      try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.handedFiles))
+      try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.secretsAndConfigs))
     }
     let connection = try await attachAndStart(realID)
     isRunning = true
     report(.started(run))
-    plug?.carry()
+    plug?.startForwarding()
     await adjust()
     return connection
   }
@@ -79,7 +79,7 @@ import SimBase
   private func attachAndStart(_ id: String) async throws -> DuplexStream {
     let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
     let connection = try await engine.upgrade(attach, on: runtime.loop)
-    do { try await engine.ask("POST", "/containers/\(id)/start") } catch {
+    do { try await engine.call("POST", "/containers/\(id)/start") } catch {
       connection.close()
       throw error
     }
@@ -97,7 +97,7 @@ import SimBase
   func killUnlessWanted(_ id: String) { line.add { if !self.isRunning { await self.kill(id) } } }
 
   private func kill(_ id: String) async {
-    do { try await engine.ask("POST", "/containers/\(id)/kill") } catch {
+    do { try await engine.call("POST", "/containers/\(id)/kill") } catch {
       // An error response means that it had already exited. Without a response, sweep again later.
       if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
     }
@@ -106,17 +106,17 @@ import SimBase
   // MARK: Creation
 
   /// Returns the container's ID on the real engine, creating the container if needed.
-  func made() async throws -> String {
+  func createIfNeeded() async throws -> String {
     if let realID { return realID }
-    if let objection = plan.objection(runtime.binds, on: node) { throw RealEngineError(objection) }
+    if let objection = plan.refusalReason(runtime.binds, on: node) { throw RealEngineError(objection) }
     if plan.namespace == id {
-      plugID = try await findOrMake(name + "-plug") { plan.plugRequest(image: try await runtime.plugImage.id()) }
+      plugID = try await findOrCreate(name + "-plug") { plan.plugRequest(image: try await runtime.plugImage.id()) }
     }
     guard let network = runtime.containers[plan.namespace]?.plugID else {
       throw RealEngineError(
         "a real container can share the network of a real one only: put both on one network instead")
     }
-    let made = try await findOrMake(name) {
+    let made = try await findOrCreate(name) {
       if plan.image.hasPrefix("sha256:") {
         try await runtime.images.hold(plan.image)
       } else {
@@ -129,9 +129,9 @@ import SimBase
     return made
   }
 
-  private func findOrMake(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
+  private func findOrCreate(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
     // If another owner's container has this name, the engine rejects the create request below.
-    if let found = try await engine.askIfThere("GET", "/containers/\(name)/json"), let id = found["Id"].string,
+    if let found = try await engine.callIgnoringNotFound("GET", "/containers/\(name)/json"), let id = found["Id"].string,
       found["Config"]["Labels"][RealEngine.ownerLabel].string == engine.owner
     {
       if found["State"]["Running"] == true { await kill(id) }
@@ -141,7 +141,7 @@ import SimBase
       RealEngine.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
-    let made = try await engine.ask("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
+    let made = try await engine.call("POST", "/containers/create?name=" + name, request().adding(["Labels": labels]))
     return made["Id"].string ?? name
   }
 }

@@ -10,10 +10,10 @@ import Workloads
   private let engine: RealEngine
   private var known: [String: Image] = [:]
   /// For each node, the image ID last reported for each name. An untagged image is keyed by its ID.
-  private var told: [Int: [String: String]] = [:]
+  private var reportedIDs: [Int: [String: String]] = [:]
   private var held: Set<String> = []
   private var aliasUsers: Int = 0
-  private lazy var aliasLine: WorkLine = WorkLine()
+  private lazy var aliasLine: SerialWorkQueue = SerialWorkQueue()
   /// The mapping between the lab's virtual instants and calendar dates.
   var epoch = Epoch.fixed
 
@@ -37,7 +37,7 @@ import Workloads
   /// Makes the next report include these newly built or loaded names, even if the node had removed them.
   func expect(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
-    told[node] = told[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
+    reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
   }
 
   /// Runs a build or save with a node's tags added to the real engine. `body` gets the tags that conflict there.
@@ -46,46 +46,46 @@ import Workloads
   ) async throws {
     aliasUsers += 1
     var failure: (any Error)?
-    do { try await body(aliasLine.inTurn { [engine] in try await engine.addAliases(idsByName) }) } catch {
+    do { try await body(aliasLine.perform { [engine] in try await engine.addAliases(idsByName) }) } catch {
       failure = error
     }
     aliasUsers -= 1
-    try await aliasLine.inTurn { [self] in if aliasUsers == 0 { try await engine.removeAliases() } }
+    try await aliasLine.perform { [self] in if aliasUsers == 0 { try await engine.removeAliases() } }
     if let failure { throw failure }
   }
 
   private func findOrPull(_ reference: ImageReference, login: String) async throws -> Image {
     let name = reference.digest.map { "\(reference.familiarName)@\($0)" } ?? reference.withDefaultTag.familiar
     for key in [reference.digest, name].compactMap(\.self) {
-      if let image = try await look(at: key, digest: reference.digest) { return image }
+      if let image = try await inspect(at: key, digest: reference.digest) { return image }
     }
     let target = "/images/create?fromImage=" + DateRewriting.percentEncoded(name)
-    try await engine.follow(EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
-    guard let image = try await look(at: name, digest: reference.digest) else {
+    try await engine.sendAwaitingProgress(EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
+    guard let image = try await inspect(at: name, digest: reference.digest) else {
       throw RealEngineError("the real engine has pulled \(name), and shows no such image")
     }
     return image
   }
 
   /// Reports to the nodes each image name that is new or now refers to another image.
-  func tell(_ nodes: [Int], _ report: @Sendable (Int, RealReport) -> Void) async throws {
+  func reportImages(_ nodes: [Int], _ report: @Sendable (Int, RealReport) -> Void) async throws {
     let choice = engine.settings.choice
     for row in try await engine.allImages() where row["Labels"][RealEngine.ownerLabel].isNull {
       guard let id = row["Id"].string else { continue }
       let names = RealEngine.userNames(of: row)
       let wanted = names.filter { (try? ImageReference($0)).map { choice.includes($0) } == true }
       for name in names.isEmpty && choice == .all ? [""] : wanted {
-        if known[id] == nil { known[id] = try await look(at: id, digest: nil) }
+        if known[id] == nil { known[id] = try await inspect(at: id, digest: nil) }
         guard let image = known[id] else { continue }
-        for node in nodes where told[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id {
+        for node in nodes where reportedIDs[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id {
           report(node, .image(image, name: name))
         }
       }
     }
   }
 
-  private func look(at key: String, digest: String?) async throws -> Image? {
-    guard let shown = try await engine.askIfThere("GET", "/images/\(key)/json"), let text = shown["Id"].string,
+  private func inspect(at key: String, digest: String?) async throws -> Image? {
+    guard let shown = try await engine.callIgnoringNotFound("GET", "/images/\(key)/json"), let text = shown["Id"].string,
       let id = ImageID(String(text.dropFirst("sha256:".count)))
     else { return nil }
     // Reproducible builds are dated to the year 1 or 1970.

@@ -7,7 +7,7 @@ import SimBase
 /// written for a disposable node cannot gain access to the laptop.
 extension RealPlan {
   /// The capabilities that affect only the container: Docker's defaults and three more.
-  private static let harmless = [
+  private static let allowedCapabilities = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",
   ]
@@ -17,14 +17,14 @@ extension RealPlan {
   }
 
   /// Returns why the container may not run on the real engine, or nil if it may.
-  func objection(_ binds: BindPolicy, on node: RealNode) -> String? {
+  func refusalReason(_ binds: BindPolicy, on node: RealNode) -> String? {
     let host = container.host.value
     let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { binds.refusal(toBind: $0.source) }
     // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
-    let capability = added.first { !RealPlan.harmless.contains($0) }
+    let capability = added.first { !RealPlan.allowedCapabilities.contains($0) }
     let volumes = node.volumes.filter { volume in container.mounts.contains { $0.source == volume.name } }
     let options: [(isAsked: Bool, words: String)] = [
       (host.isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
@@ -78,21 +78,21 @@ extension RealPlan {
 
   /// Returns the sidecar's create request. The sidecar joins no real network, and exits when the lab disconnects.
   func plugRequest(image: String) -> JSON {
-    let path = JSON.string(PlugProgram.device)
+    let path = JSON.string(SidecarProgram.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
     let machine: JSON = [
       "NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"],
       "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device],
     ]
     return [
-      "Image": .string(image), "Cmd": [.string(PlugProgram.path)], "Env": [.string(PlugImage.libraryPath)],
+      "Image": .string(image), "Cmd": [.string(SidecarProgram.path)], "Env": [.string(SidecarImage.libraryPath)],
       "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
       "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
     ]
   }
 
   /// An archive of the container's secrets and configs at their target paths.
-  var handedFiles: TarArchive {
+  var secretsAndConfigs: TarArchive {
     var archive = TarArchive()
     for file in files {
       var item = TarArchive.Item(path: String(file.path.drop { $0 == "/" }), kind: .file(file.bytes), mode: file.mode)

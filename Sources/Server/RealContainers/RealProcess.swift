@@ -24,13 +24,13 @@ import Workloads
     container.line.add { [self] in
       if isOver { return }
       do { try await begin() } catch { return container.report(.failed(id, "\(error)")) }
-      Task { await follow() }
+      Task { await relayOutput() }
     }
   }
 
   private func begin() async throws {
     guard let exec else {
-      connection = try await container.runtime.admit { try await container.start(as: id) }
+      connection = try await container.runtime.withStartSlot { try await container.start(as: id) }
       path = container.realID.map { "/containers/" + $0 }
       return
     }
@@ -40,23 +40,23 @@ import Workloads
       "AttachStdout": true, "AttachStderr": true,
     ]
     if exec.isPrivileged { throw RealEngineError(RealPlan.refusal(of: "--privileged")) }
-    let made = try await engine.ask("POST", "/containers/\(container.made())/exec", request)
+    let made = try await engine.call("POST", "/containers/\(container.createIfNeeded())/exec", request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
     connection = try await engine.upgrade(start, on: container.runtime.loop)
     self.path = path
   }
 
-  func take(_ input: ProcessInput) {
+  func send(_ input: ProcessInput) {
     container.line.add { [self] in
       switch input {
       case .bytes(let bytes): connection?.write(bytes)
       case .endOfInput:
         // In other cases the engine would treat a half-close as a disconnect, and send no more output.
-        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { connection?.finish() }
+        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { connection?.closeWriting() }
       case .signal(let signal):
         // Ignore errors: the process may have just exited.
-        if let path { _ = try? await engine.ask("POST", "\(path)/kill?signal=\(signal.number)") }
+        if let path { _ = try? await engine.call("POST", "\(path)/kill?signal=\(signal.number)") }
       case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     }
@@ -71,13 +71,13 @@ import Workloads
     }
   }
 
-  private func follow() async {
+  private func relayOutput() async {
     var frames = StreamFrames()
     while let bytes = await connection?.read(), !isOver {
-      for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.take(bytes) {
+      for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.decode(bytes) {
         container.report(.wrote(id, kind == 1 ? .output : .error, piece))
       }
-      if exec == nil { await rest(milliseconds: bytes.count / RealProcess.loggedBytesPerMillisecond) }
+      if exec == nil { await sleepFor(milliseconds: bytes.count / RealProcess.loggedBytesPerMillisecond) }
     }
     do { try await reportEnd() } catch { container.report(.failed(id, "\(error)")) }
   }
@@ -86,12 +86,12 @@ import Workloads
   private func reportEnd() async throws {
     var pauseMilliseconds = 5
     while let path, !isOver {
-      let shown = try await engine.ask("GET", path + "/json")
+      let shown = try await engine.call("GET", path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
         return container.report(.exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
       }
-      await rest(milliseconds: pauseMilliseconds)
+      await sleepFor(milliseconds: pauseMilliseconds)
       pauseMilliseconds = min(500, pauseMilliseconds * 2)
     }
   }

@@ -22,7 +22,7 @@ public struct RealRequest: Sendable {
   }
 
   /// A part of the real engine's response.
-  public enum Piece: Sendable {
+  public enum ResponsePart: Sendable {
     case head(EngineResponse)
     case bytes([UInt8])
     case end
@@ -129,14 +129,14 @@ extension EngineRequest {
 
 extension RealRuntime {
   /// Sends part of a response to a client. The result is false once the client has disconnected.
-  public typealias Client = @Sendable (RealRequest.Piece) -> EventLoopFuture<Bool>
+  public typealias Client = @Sendable (RealRequest.ResponsePart) -> EventLoopFuture<Bool>
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
-  public nonisolated func showImages(dated epoch: Epoch, then goOn: @escaping @Sendable () -> Void) {
+  public nonisolated func syncImages(dated epoch: Epoch, then goOn: @escaping @Sendable () -> Void) {
     post { [self] in
       images.epoch = epoch
       Task {
-        try? await images.tell(nodes.indices.filter { nodes[$0].isUp }, report)
+        try? await images.reportImages(nodes.indices.filter { nodes[$0].isUp }, report)
         goOn()
       }
     }
@@ -155,7 +155,7 @@ extension RealRuntime {
   }
 
   /// Forwards a client's request to the real engine. `input` carries the client's bytes after an upgrade.
-  public nonisolated func pass(
+  public nonisolated func forward(
     _ passed: RealRequest, of node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
   ) {
     post { [self] in
@@ -192,14 +192,14 @@ extension RealRuntime {
     var request = passed.request
     var renamed: [(real: String, own: String)] = []
     switch passed.subject {
-    case .engine: if let kind = passed.upgrade { return try await join(request, as: kind, of: node, input, client) }
+    case .engine: if let kind = passed.upgrade { return try await relayUpgraded(request, as: kind, of: node, input, client) }
     case .container(let id):
       guard let container = containers[id] else { throw RealEngineError("No such container: \(id)") }
-      let real = try await container.line.inTurn { try await container.made() }
+      let real = try await container.line.perform { try await container.createIfNeeded() }
       request.target = "/containers/" + real + request.target
       renamed = [(real, id.description), (container.name, container.plan.container.name)]
     case .exec(let id):
-      guard let process = processes[id], let path = try await process.container.line.inTurn({ process.path }) else {
+      guard let process = processes[id], let path = try await process.container.line.perform({ process.path }) else {
         throw RealEngineError("exec \(id) is not running")
       }
       request.target = path + request.target
@@ -224,7 +224,7 @@ extension RealRuntime {
     }
   }
 
-  private func join(
+  private func relayUpgraded(
     _ request: EngineRequest, as kind: String, of node: Int, _ input: AsyncStream<[UInt8]>, _ client: @escaping Client
   )
     async throws
@@ -240,7 +240,7 @@ extension RealRuntime {
         let verdict = try? await loop.submit { () -> CallFilter.Verdict in
           guard let filter else { return .pass(building: []) }
           if filter.value == nil { filter.value = CallFilter() }
-          return filter.value?.take(bytes) ?? .refuse([])
+          return filter.value?.filter(bytes) ?? .refuse([])
         }.get()
         switch verdict ?? .refuse([]) {
         case .pass(let names):

@@ -32,7 +32,7 @@ public struct RealNode: Sendable {
   let loop: any EventLoop
   let report: @Sendable (_ node: Int, RealReport) -> Void
   let log: @Sendable (String) -> Void
-  let plugImage: PlugImage
+  let plugImage: SidecarImage
   private(set) lazy var images = RealImages(engine)
   private(set) var nodes: [RealNode] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
@@ -46,7 +46,7 @@ public struct RealNode: Sendable {
   private let inbox = AsyncStream<@RealActor () -> Void>.makeStream()
 
   /// The maximum number of concurrent container starts. More would only slow the engine down.
-  private static let mostStarting = 6
+  private static let concurrentStartLimit = 6
 
   /// Creates a runtime without any nodes. `build` identifies this build of swarmlab, and `labSockets` are the socket
   /// folders of all labs.
@@ -57,7 +57,7 @@ public struct RealNode: Sendable {
   ) {
     (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
     binds = BindPolicy(engine.settings, labSockets: labSockets)
-    plugImage = PlugImage(engine, build: build)
+    plugImage = SidecarImage(engine, build: build)
     Task { @RealActor in for await work in inbox.stream { work() } }
   }
 
@@ -65,21 +65,21 @@ public struct RealNode: Sendable {
   nonisolated func post(_ work: @escaping @RealActor () -> Void) { inbox.continuation.yield(work) }
 
   /// Replaces the snapshot of the nodes, which are ordered by index.
-  public nonisolated func see(_ nodes: [RealNode]) { post { self.follow(nodes) } }
+  public nonisolated func updateNodes(_ nodes: [RealNode]) { post { self.reconcile(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func take(_ order: RealOrder, of node: Int) { post { self.obey(order, of: node) } }
+  public nonisolated func submit(_ order: RealOrder, of node: Int) { post { self.obey(order, of: node) } }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func close() throws(RealEngineError) {
-    try waitFor { [self] in
+    try runBlocking { [self] in
       isClosed = true
-      for _ in 0..<40 where starting > 0 { await rest(milliseconds: 50) }
-      try await engine.askEach(engine.ownContainers(), "POST", "/stop?t=10")
+      for _ in 0..<40 where starting > 0 { await sleepFor(milliseconds: 50) }
+      try await engine.callForEach(engine.ownContainers(), "POST", "/stop?t=10")
     }
   }
 
-  private func follow(_ picture: [RealNode]) {
+  private func reconcile(_ picture: [RealNode]) {
     if nodes.isEmpty { Task { await keepSweeping() } }
     let (volumesBefore, before) = (volumeNames, containers)
     (nodes, containers) = (picture, [:])
@@ -87,7 +87,7 @@ public struct RealNode: Sendable {
       for plan in node.plans {
         let container = before[plan.container.id] ?? RealContainer(plan, on: number, self)
         containers[plan.container.id] = container
-        container.follow(plan)
+        container.update(plan)
       }
     }
     // A node that crashes sends no actions, so end its processes here.
@@ -101,7 +101,7 @@ public struct RealNode: Sendable {
     case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
     case .start(let id, let container): begin(id, in: container, nil)
     case .exec(let id, let container, let spec): begin(id, in: container, spec)
-    case .tell(let id, let input): processes[id]?.take(input)
+    case .tell(let id, let input): processes[id]?.send(input)
     case .carry(let id, let event): processes[id]?.container.plug?.deliver(event)
     case .offer(let id, let offer): processes[id]?.container.plug?.router.accept(offer)
     case .end(let id): end(id)
@@ -132,8 +132,8 @@ public struct RealNode: Sendable {
   private func end(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
 
   /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
-  func admit<Value>(_ start: @RealActor () async throws -> Value) async throws -> Value {
-    while starting >= RealRuntime.mostStarting { await rest(milliseconds: 20) }
+  func withStartSlot<Value>(_ start: @RealActor () async throws -> Value) async throws -> Value {
+    while starting >= RealRuntime.concurrentStartLimit { await sleepFor(milliseconds: 20) }
     if isClosed { throw RealEngineError("the lab is stopping") }
     starting += 1
     defer { starting -= 1 }
@@ -148,7 +148,7 @@ public struct RealNode: Sendable {
 
   private func keepSweeping() async {
     // Create the sidecar image now, so that the first container does not wait for it.
-    Task { try? await admit { try await plugImage.id() } }
+    Task { try? await withStartSlot { try await plugImage.id() } }
     var lastTrouble = ""
     while !isClosed {
       do {
@@ -157,7 +157,7 @@ public struct RealNode: Sendable {
         if lastTrouble != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
         (lastTrouble, needsSweep) = ("\(error)", true)
       }
-      await rest(milliseconds: 500)
+      await sleepFor(milliseconds: 500)
     }
   }
 
@@ -176,7 +176,7 @@ public struct RealNode: Sendable {
     }
     try await engine.remove(containers: strays)
     for name in Set(try await engine.ownVolumes()).subtracting(volumeNames) {
-      try await engine.askIfThere("DELETE", "/volumes/" + name)
+      try await engine.callIgnoringNotFound("DELETE", "/volumes/" + name)
     }
   }
 }

@@ -72,8 +72,8 @@ package struct Lesson: Equatable, Sendable {
 
   /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
   package func startAfresh(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
-    _ = try folder.clear()
-    guard let hold = try folder.take(under: folder.folders.lock()) else {
+    _ = try folder.stopAndRemove()
+    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     try folder.create(plan)

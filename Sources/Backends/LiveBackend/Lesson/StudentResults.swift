@@ -45,7 +45,7 @@ package struct StudentResults: Equatable, Sendable {
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
-  package static func file(of folder: LabFolder) -> MirroredFile { MirroredFile(path: folder.address + ".results") }
+  package static func file(of folder: LabFolder) -> MirroredFile { MirroredFile(path: folder.absolutePath + ".results") }
 
   /// Writes empty results for a new student. From then on, a missing file means that results were lost.
   package static func create(for folder: LabFolder) throws(LabError) {
@@ -108,7 +108,7 @@ package struct StudentResults: Equatable, Sendable {
   /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
   package static func update(of folder: LabFolder, _ change: (inout StudentResults) -> Void) throws(LabError) {
     // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
-    let lock = Files.isFolder(folder.address) ? try FileLock(waitingFor: folder.address) : nil
+    let lock = Files.isFolder(folder.absolutePath) ? try FileLock(waitingFor: folder.absolutePath) : nil
     defer { withExtendedLifetime(lock) {} }
     let file = file(of: folder)
     let reading = try file.read()

@@ -58,11 +58,11 @@ struct ClassUp: ParsableCommand {
   func run() throws {
     let folder = try group.folder()
     try folder.server.folders.prepare()
-    folder.server.awaitEnd()
+    folder.server.waitUntilStopped()
     let before = folder.exists ? try ClassRecord(reading: folder) : nil
     let record = try applyingOptions(before ?? ClassRecord())
     let process = try ClassProcess(folder, record)
-    guard let hold = try folder.server.take(under: folder.server.folders.lock()) else {
+    guard let hold = try folder.server.acquireLock(under: folder.server.folders.lock()) else {
       throw LabError.refused(
         "\(group.title.lowercased()) is running already. `\(group.command("status"))` shows its links; to change its "
           + "settings, run `\(group.command("stop"))` first.")
@@ -81,7 +81,7 @@ struct ClassUp: ParsableCommand {
       try welcome()
     } catch {
       // A start that fails changes nothing.
-      if !isReady { try before?.write(to: folder) ?? Files.remove(folder.server.address) }
+      if !isReady { try before?.write(to: folder) ?? Files.remove(folder.server.absolutePath) }
       throw error
     }
   }

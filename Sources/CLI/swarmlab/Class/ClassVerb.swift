@@ -87,14 +87,14 @@ struct ClassOption: ParsableArguments {
 
   func existing() throws -> ClassFolder {
     let folder = try folder()
-    if folder.exists || folder.server.isThere { return folder }
+    if folder.exists || folder.server.exists { return folder }
     let others = folder.knownNames.isEmpty ? "" : "; --name picks one of \(folder.knownNames.joined(separator: ", "))"
     throw LabError.refused("there is no class called \(name). `\(command("up"))` makes it\(others).")
   }
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.
   func show(_ folder: ClassFolder, asJSON: Bool) throws {
-    let (record, state) = (try ClassRecord(reading: folder), folder.server.standing.rawValue)
+    let (record, state) = (try ClassRecord(reading: folder), folder.server.status.rawValue)
     let report = ClassReport(record, in: folder)
     report.problems.forEach(Terminal.complain)
     if asJSON {

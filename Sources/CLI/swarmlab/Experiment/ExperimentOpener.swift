@@ -67,7 +67,7 @@ struct ExperimentOpener {
         "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`.")
     }
     do {
-      try LabOpening(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
+      try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
         .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
     } catch {
       // If this fails too, the folder is an abandoned copy, which a later command removes.

@@ -17,7 +17,7 @@ struct ContextVerb: ParsableCommand {
   func run() throws {
     let folder = try lab.existing()
     if let node { try folder.checkMachine(node) }
-    try folder.checkRuns()
+    try folder.checkRunning()
     let node = try node ?? folder.plan().nodes.first?.name
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
@@ -37,5 +37,5 @@ struct ContextVerb: ParsableCommand {
 }
 
 extension LabFolder {
-  var contexts: OwnedContexts { OwnedContexts(of: address, on: TerminalHost(variables: [:])) }
+  var contexts: OwnedContexts { OwnedContexts(of: absolutePath, on: TerminalHost(variables: [:])) }
 }

@@ -40,11 +40,11 @@ struct Diff: ParsableCommand {
     Terminal.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
   }
 
-  private func facts(of name: String) throws -> LabFacts {
+  private func facts(of name: String) throws -> LabInventory {
     try LabName.check(name, "lab")
     let client = try ControlClient(LabFolders.current().existing(name))
     do {
-      return LabFacts(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
+      return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
     } catch {
       if error != .refused("page not found") { throw error }
       let program = Terminal.program

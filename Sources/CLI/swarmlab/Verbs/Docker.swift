@@ -55,12 +55,12 @@ struct Docker: ParsableCommand {
   private static func host(of name: String?) throws -> String {
     let folders = try LabFolders.current()
     let isStandard = name == nil || name == LabName.standard
-    if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isOfLab(host) { return host }
+    if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isLabHost(host) { return host }
     let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
     let lab = name ?? LabName.standard
     try LabName.check(lab, "lab")
     let folder = try folders.existing(lab)
-    try folder.checkRuns()
+    try folder.checkRunning()
     guard own == nil, let first = try folder.plan().nodes.first else { return try folder.laptopHost() }
     return folder.sockets.host(first.name)
   }

@@ -17,11 +17,11 @@ struct Down: ParsableCommand {
   func run() throws {
     let folder = try lab.folder().isAbandonedCopy ? lab.folder() : lab.existing()
     let engine = (try? folder.plan())?.realEngine
-    let remainders = try folder.clear()
+    let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {
       Terminal.complain("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
     }
-    do throws(RealEngineError) { try engine?.clear() } catch {
+    do throws(RealEngineError) { try engine?.removeLabResources() } catch {
       throw LabError.refused(
         "lab \(folder.name) is gone, but the objects with the label swarmlab.lab=\(folder.name) remain on its real engine: \(error). "
           + "The next lab of this name with real containers removes them.")

@@ -49,7 +49,7 @@ struct Env: ParsableCommand {
   private func settingLines() throws -> [String] {
     let folder = try lab.existing()
     if let node { try folder.checkMachine(node) }
-    try folder.checkRuns()
+    try folder.checkRunning()
     var saved = saved
     for name in changed where !saved.contains(where: { $0.key == name }) {
       saved.append(JSON.Field(name, Terminal.environment(name).map(JSON.string) ?? .null))
@@ -71,7 +71,7 @@ struct Env: ParsableCommand {
     let saved = saved
     if saved.isEmpty {
       // `env` has not run in this shell, so a DOCKER_HOST that the user or `swarmlab shell` set is left alone.
-      let isLabs = Terminal.environment("DOCKER_HOST").map { (try? LabFolders.current().isOfLab($0)) == true }
+      let isLabs = Terminal.environment("DOCKER_HOST").map { (try? LabFolders.current().isLabHost($0)) == true }
       let clears = isLabs ?? (Terminal.environment("DOCKER_CONTEXT") == nil)
       return clears && Terminal.environment("SWARMLAB_LAB") == nil ? [dialect.unset(changed)] : []
     }

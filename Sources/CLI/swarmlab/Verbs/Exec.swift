@@ -22,7 +22,7 @@ struct Exec: ParsableCommand {
   func run() throws {
     let folder = try lab.existing()
     try folder.checkMachine(node)
-    try folder.checkRuns()
+    try folder.checkRunning()
     let words = command.first == "--" ? Array(command.dropFirst()) : command
     guard let program = words.first else {
       Terminal.complain(

@@ -19,7 +19,7 @@ struct List: ParsableCommand {
       writer.array(labs) { writer, lab in
         writer.object {
           $0.field("name", lab.name)
-          let standing = lab.standing
+          let standing = lab.status
           $0.field("running", standing == .running)
           $0.field("state", standing.rawValue)
           if let plan = try? lab.plan() {
@@ -35,7 +35,7 @@ struct List: ParsableCommand {
     for lab in labs {
       let plan = try? lab.plan()
       rows.append([
-        lab.name, lab.standing.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
+        lab.name, lab.status.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
       ])
     }
     Terminal.printTable(rows)

@@ -35,12 +35,12 @@ struct Renew: ParsableCommand {
     var plan = try Up.plan(for: lesson, in: folder, block: old?.block ?? folder.folders.freeBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
-    let page = try? Files.read(folder.pagePath)
+    let page = try? Files.read(folder.dashboardPath)
     let hadShell = Files.exists(folder.shellPath)
     try lesson.startAfresh(in: folder, plan: plan) {
-      try old?.realEngine?.clear()
+      try old?.realEngine?.removeLabResources()
       if hadShell { try ShellPrograms.link(in: folder) }
-      if let page { try Files.write(page, to: folder.pagePath) }
+      if let page { try Files.write(page, to: folder.dashboardPath) }
     }
   }
 }

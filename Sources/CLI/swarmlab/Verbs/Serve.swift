@@ -23,11 +23,11 @@ struct Serve: ParsableCommand {
   func run() throws {
     try Serve.detached { ready in
       let folder = try lab.existing()
-      guard let hold = try LabLock.inherited(folder) ?? folder.take(under: folder.folders.lock()) else {
+      guard let hold = try LabLock.inherited(folder) ?? folder.acquireLock(under: folder.folders.lock()) else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.entered(), report: { Serve.reportToLauncher("progress \($0)") },
+        try folder.enter(), report: { Serve.reportToLauncher("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
           Serve.reportToLauncher("remark \($0)")

@@ -31,7 +31,7 @@ struct ShellVerb: ParsableCommand {
   func run() throws {
     let folder = try node == nil ? lab.runningOrNew() : lab.existing()
     if let node { try folder.checkMachine(node) }
-    try folder.checkRuns()
+    try folder.checkRunning()
     let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
     let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)

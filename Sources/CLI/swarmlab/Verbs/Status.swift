@@ -17,10 +17,10 @@ struct Status: ParsableCommand {
   func run() throws {
     let folder = try lab.existing()
     let holder = folder.holder
-    if holder?.standing != .running && !json {
+    if holder?.status != .running && !json {
       let plan = try folder.plan()
       let process = holder?.pid.map { " (process \($0))" } ?? ""
-      let standing = (holder?.standing ?? .stopped).rawValue
+      let standing = (holder?.status ?? .stopped).rawValue
       Terminal.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
       return
     }

@@ -123,7 +123,7 @@ struct Up: ParsableCommand {
     if !foreground { Interrupt.watch() }
     let folder = try lab.folder()
     try folder.folders.prepare()
-    folder.awaitEnd()
+    folder.waitUntilStopped()
     if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
     let lessonFile = try lesson.map(LabSources.lesson)
     func opened(_ plan: LabPlan, _ isNew: Bool) {
@@ -142,7 +142,7 @@ struct Up: ParsableCommand {
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
-          try folder.entered(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
+          try folder.enter(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
         try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
@@ -195,7 +195,7 @@ struct Up: ParsableCommand {
       ?? newPlan(
         folder, for: lessonFile, block: folder.folders.freeBlock(),
         seed: seed ?? lessonFile.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
-    guard let hold = try folder.take(under: lock) else {
+    guard let hold = try folder.acquireLock(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     if existing == nil {

@@ -12,7 +12,7 @@ final class GRPCCall {
   /// The request headers that started the call.
   let headers: [HTTPHeader]
   /// Called when the caller has finished sending.
-  var heardAll: () -> Void = {}
+  var onEndOfInput: () -> Void = {}
   var ended: (GRPCError?) -> Void = { _ in }
 
   private weak var connection: GRPCConnection?
@@ -69,7 +69,7 @@ final class GRPCCall {
   /// Calls `ended` and releases all handlers.
   func end(_ error: GRPCError?) {
     let onEnd = ended
-    (decode, heardAll, ended, connection) = ({ _ in }, {}, { _ in }, nil)
+    (decode, onEndOfInput, ended, connection) = ({ _ in }, {}, { _ in }, nil)
     onEnd(error)
   }
 }

@@ -52,14 +52,14 @@ public final class GRPCConnection {
     if isClosed { return }
     channel.pipeline.fireChannelRead(ByteBuffer(bytes: bytes))
     channel.pipeline.fireChannelReadComplete()
-    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { take(frame) }
+    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handle(frame) }
     flush()
     do { try channel.throwIfErrorCaught() } catch let error as NIOHTTP2Errors.StreamError {
       if let call = calls[error.streamID] { end(call, .canceled) }
     } catch { close() }
   }
 
-  private func take(_ frame: HTTP2Frame) {
+  private func handle(_ frame: HTTP2Frame) {
     let stream = frame.streamID
     switch frame.payload {
     case .headers(let content):
@@ -68,21 +68,21 @@ public final class GRPCConnection {
         send([HTTPHeader(":status", "200"), Self.contentType], on: stream)
         serve(open(stream, headers))
       }
-      if content.endStream { takeEnd(of: stream, trailers: headers) }
+      if content.endStream { handleEnd(of: stream, trailers: headers) }
     case .data(let content):
       guard case .byteBuffer(let bytes) = content.data else { break }
       let size = bytes.readableBytes + (content.paddingBytes.map { $0 + 1 } ?? 0)
       if size > 0 { send(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
       calls[stream]?.receive(bytes)
-      if content.endStream { takeEnd(of: stream, trailers: []) }
+      if content.endStream { handleEnd(of: stream, trailers: []) }
     case .rstStream: if let call = calls[stream] { end(call, .canceled) }
     default: break
     }
   }
 
-  private func takeEnd(of stream: HTTP2StreamID, trailers: [HTTPHeader]) {
+  private func handleEnd(of stream: HTTP2StreamID, trailers: [HTTPHeader]) {
     guard let call = calls[stream] else { return }
-    if serve == nil { reset(call, GRPCError(trailers: trailers)) } else { call.heardAll() }
+    if serve == nil { reset(call, GRPCError(trailers: trailers)) } else { call.onEndOfInput() }
   }
 
   // MARK: Calls

@@ -19,12 +19,12 @@ extension LabFolder {
 
   /// Creates and locks the folder for a copy with this plan. Returns nil if the lab exists already.
   public func beginCopy(_ plan: LabPlan, under lock: FileLock) throws(LabError) -> LabLock? {
-    if isThere { return nil }
+    if exists { return nil }
     try removeIfAbandonedCopy(under: lock)
     try Files.makeFolder(path)
     do throws(LabError) {
       try Files.write(Self.copyMarker, to: copiedPath)
-      guard let hold = try LabLock.take(self, under: lock) else { return nil }
+      guard let hold = try LabLock.acquire(self, under: lock) else { return nil }
       try create(plan)
       return hold
     } catch {

@@ -52,12 +52,12 @@ public struct LabFolders: Sendable {
   public func lab(_ name: String) -> LabFolder { LabFolder(folders: self, name: name) }
 
   /// The existing labs, sorted by name.
-  public var labs: [LabFolder] { Files.names(in: state).map(lab).filter(\.isThere) }
+  public var labs: [LabFolder] { Files.names(in: state).map(lab).filter(\.exists) }
 
   /// Returns the lab with this name, or throws an error that lists the existing labs.
   public func existing(_ name: String) throws(LabError) -> LabFolder {
     let folder = lab(name)
-    if folder.isThere { return folder }
+    if folder.exists { return folder }
     try checkReadable()
     try Files.checkReadable(folder.path)
     throw .unknownLab(name, known: labs.map(\.name))
@@ -115,7 +115,7 @@ public struct LabFolder: Sendable {
   }
 
   /// The folder's full path as of the start of the lab's server.
-  public var address: String { folders.state + "/" + name }
+  public var absolutePath: String { folders.state + "/" + name }
   /// The file that stores the `LabPlan`.
   public var planPath: String { path + "/lab.json" }
   /// The file that the lab's owning process locks; see `LabLock`.
@@ -166,9 +166,9 @@ public struct LabFolder: Sendable {
     return Instant(nanoseconds: Int64(String(decoding: bytes, as: UTF8.self).trimmed()) ?? 0)
   }
   /// The file with the dashboard's port and key.
-  public var pagePath: String { path + "/page" }
+  public var dashboardPath: String { path + "/page" }
   /// The file with the path of the lab's socket folder, for sessions whose environment selects a different one.
-  var socketsNotePath: String { path + "/sockets" }
+  var socketsPointerPath: String { path + "/sockets" }
 
   /// The plain files in a lab's folder, in the order in which `down` removes them. It removes no unknown files.
   ///
@@ -176,13 +176,13 @@ public struct LabFolder: Sendable {
   /// renamed to `unfinished` first, and the files that show that a lab exists are removed last.
   private var files: [String] {
     [
-      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, pagePath, lessonPath,
-      progressPath, mountsPath, socketsNotePath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
+      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath, lessonPath,
+      progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }
 
   /// Whether the lab exists, including the leftovers of an interrupted creation or removal.
-  public var isThere: Bool { !isAbandonedCopy && (hasContent || Files.exists(pidPath)) }
+  public var exists: Bool { !isAbandonedCopy && (hasContent || Files.exists(pidPath)) }
 
   /// Whether the folder holds a lab, even a damaged one.
   public var hasContent: Bool {
@@ -203,7 +203,7 @@ public struct LabFolder: Sendable {
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
   public var sockets: LabSockets {
-    if let kept = try? Files.read(socketsNotePath) { return LabSockets(folder: String(decoding: kept, as: UTF8.self)) }
+    if let kept = try? Files.read(socketsPointerPath) { return LabSockets(folder: String(decoding: kept, as: UTF8.self)) }
     return LabSockets(folder: folders.runtime + "/" + name)
   }
 
@@ -220,10 +220,10 @@ public struct LabFolder: Sendable {
   }
 
   /// Locks the lab, creating its folder if needed. Returns nil if another process holds the lab's lock.
-  public func take(under lock: FileLock) throws(LabError) -> LabLock? {
+  public func acquireLock(under lock: FileLock) throws(LabError) -> LabLock? {
     try removeIfAbandonedCopy(under: lock)
     try Files.makeFolder(path)
-    return try LabLock.take(self, under: lock)
+    return try LabLock.acquire(self, under: lock)
   }
 
   /// Writes the plan of a new lab. Socket paths that are too long are rejected before anything is created.
@@ -245,7 +245,7 @@ public struct LabFolder: Sendable {
   /// Changes the working directory to the lab's folder and returns the folder with relative paths.
   ///
   /// The lab's files are then found even if the folder or one of its parents is renamed while the lab runs.
-  public func entered() throws(LabError) -> LabFolder {
+  public func enter() throws(LabError) -> LabFolder {
     if chdir(path) != 0 { throw .system(doing: "enter", path, errno) }
     var inside = self
     inside.path = "."
@@ -255,7 +255,7 @@ public struct LabFolder: Sendable {
   /// Creates the socket folder at server start, where this process's environment selects.
   ///
   /// `listen` must open the control socket, which shows other processes that the folder is in use.
-  package func settleSockets<T>(
+  package func createSocketFolder<T>(
     _ plan: LabPlan, listen: (LabSockets) throws(LabError) -> T
   ) throws(LabError) -> (LabSockets, T) {
     try Files.makeFolder(folders.runtime)
@@ -265,8 +265,8 @@ public struct LabFolder: Sendable {
     for number in 1..<100 {
       let wanted = LabSockets(folder: folders.runtime + "/" + name + (number == 1 ? "" : "-\(number)"))
       try wanted.check(plan)
-      if try !wanted.take(for: self, plan) { continue }
-      try Files.write(Array(wanted.folder.utf8), to: socketsNotePath)
+      if try !wanted.claim(for: self, plan) { continue }
+      try Files.write(Array(wanted.folder.utf8), to: socketsPointerPath)
       return (wanted, try listen(wanted))
     }
     throw .refused("\(folders.runtime) has no place for the sockets of lab \(name): \(name) to \(name)-99 are taken.")

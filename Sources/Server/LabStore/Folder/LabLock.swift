@@ -22,7 +22,7 @@ public enum LabStatus: String, Sendable {
 public struct LabLockOwner: Sendable, Equatable {
   /// The process ID, in that process's PID namespace, or nil if the lock file contains none.
   public var pid: Int32?
-  public var standing: LabStatus
+  public var status: LabStatus
 }
 
 /// The exclusive lock on a lab. Only its holder may serve the lab, or change or remove the lab's files.
@@ -41,7 +41,7 @@ public final class LabLock: Sendable {
   /// Locks a lab, or returns nil if it is locked already.
   ///
   /// The caller must hold the `LabFolders` lock, so that no other process locks or removes the lab meanwhile.
-  package static func take(_ folder: LabFolder, under _: FileLock) throws(LabError) -> LabLock? {
+  package static func acquire(_ folder: LabFolder, under _: FileLock) throws(LabError) -> LabLock? {
     if folder.holder != nil { return nil }
     // Lock and write a new file before renaming it into place. The old file may name a dead process or, in a copied
     // folder, the server of the original lab.
@@ -49,7 +49,7 @@ public final class LabLock: Sendable {
     unlink(draft)
     do throws(LabError) {
       let hold = LabLock(try FileLock(waitingFor: draft))
-      if hold.note(.starting) && rename(draft, folder.pidPath) == 0 { return hold }
+      if hold.writeStatus(.starting) && rename(draft, folder.pidPath) == 0 { return hold }
       throw LabError.system(doing: "write", draft, errno)
     } catch {
       unlink(draft)
@@ -72,7 +72,7 @@ public final class LabLock: Sendable {
 
   /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
-  package func note(_ standing: LabStatus) -> Bool {
+  package func writeStatus(_ standing: LabStatus) -> Bool {
     lock.replaceContents(standing == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(standing.rawValue)")
   }
 }
@@ -85,17 +85,17 @@ extension LabFolder {
     let words = text.prefix { $0 != "\n" }.split(separator: " ")
     // Servers of older builds write only their process ID, whatever their status.
     let standing = words.dropFirst().first.flatMap { LabStatus(rawValue: String($0)) } ?? .running
-    return LabLockOwner(pid: words.first.flatMap { Int32($0) }, standing: standing)
+    return LabLockOwner(pid: words.first.flatMap { Int32($0) }, status: standing)
   }
 
-  public var standing: LabStatus { holder?.standing ?? .stopped }
+  public var status: LabStatus { holder?.status ?? .stopped }
 
   /// Whether the lab's nodes respond to requests.
-  public var isRunning: Bool { standing == .running }
+  public var isRunning: Bool { status == .running }
 
   /// Throws unless the lab is running.
-  public func checkRuns() throws(LabError) {
-    switch standing {
+  public func checkRunning() throws(LabError) {
+    switch status {
     case .running: return
     case .starting: throw .stillStarting(name)
     case .stopped, .stopping: throw .notRunning(name)

@@ -45,13 +45,13 @@ public struct LabSockets: Sendable {
   // MARK: Ownership
 
   /// The marker file. Its lines are the lab folder's path, that folder's `FileIdentity`, and the socket names.
-  private struct Mark {
+  private struct OwnerMarker {
     var lab: String
     var identity: String
     var names: [String]
 
     init(lab: LabFolder, names: [String]) {
-      self.lab = lab.address
+      self.lab = lab.absolutePath
       identity = FileIdentity(at: lab.path)?.description ?? ""
       self.names = names
     }
@@ -66,16 +66,16 @@ public struct LabSockets: Sendable {
     var bytes: [UInt8] { Array(([lab, identity] + names).joined(separator: "\n").utf8) + [0x0A] }
 
     /// Returns whether the marker names this lab, even if its folder was renamed or restored from a copy.
-    func isOf(_ folder: LabFolder) -> Bool {
-      lab == folder.address || FileIdentity(at: folder.path)?.description == identity
+    func belongs(_ folder: LabFolder) -> Bool {
+      lab == folder.absolutePath || FileIdentity(at: folder.path)?.description == identity
     }
 
     /// Whether the lab that the marker names still exists at the recorded path.
-    var isKept: Bool { FileIdentity(at: lab)?.description == identity }
+    var ownerExists: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
   /// Returns whether these sockets are this lab's. While a lab is stopped, another with its name may take the folder.
-  package func belong(to lab: LabFolder) -> Bool { Mark(at: markPath)?.isOf(lab) == true }
+  package func belong(to lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.belongs(lab) == true }
 
   private static func names(_ plan: LabPlan) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
@@ -83,7 +83,7 @@ public struct LabSockets: Sendable {
 
   /// Records the socket name of a newly added machine in the marker file.
   package func add(_ name: String, for lab: LabFolder) throws(LabError) {
-    guard var mark = Mark(at: markPath), !mark.names.contains(name + ".sock") else { return }
+    guard var mark = OwnerMarker(at: markPath), !mark.names.contains(name + ".sock") else { return }
     mark.names.append(name + ".sock")
     try Files.write(mark.bytes, to: markPath, synced: false)
   }
@@ -94,46 +94,46 @@ public struct LabSockets: Sendable {
   /// Claims the folder for this lab and removes stale sockets.
   ///
   /// Returns false if a lab of the same name in another home owns the folder, or if other files use the socket names.
-  package func take(for lab: LabFolder, _ plan: LabPlan) throws(LabError) -> Bool {
+  package func claim(for lab: LabFolder, _ plan: LabPlan) throws(LabError) -> Bool {
     let names = LabSockets.names(plan)
     if Files.exists(folder) {
       if !Files.isOwnFolder(folder) || isServed { return false }
-      if let mark = Mark(at: markPath) {
-        if !mark.isOf(lab) && mark.isKept { return false }
-        _ = try sweep(mark.names)
+      if let mark = OwnerMarker(at: markPath) {
+        if !mark.belongs(lab) && mark.ownerExists { return false }
+        _ = try removeSockets(mark.names)
       } else if Files.exists(control) {
-        _ = try sweep(names)  // Older builds wrote no marker file.
+        _ = try removeSockets(names)  // Older builds wrote no marker file.
       }
     }
     try Files.makeFolder(folder)
     let wanted = Set(names)
     if Files.allNames(in: folder).contains(where: wanted.contains) { return false }
-    try Files.write(Mark(lab: lab, names: names).bytes, to: markPath, synced: false)
+    try Files.write(OwnerMarker(lab: lab, names: names).bytes, to: markPath, synced: false)
     return true
   }
 
   /// Removes the sockets left by this lab's killed server. Returns the remaining files, unless another lab owns them.
   func clear(for lab: LabFolder) throws(LabError) -> LeftoverFolder? {
     if !Files.exists(folder) || isServed { return nil }
-    if let mark = Mark(at: markPath) {
-      if !mark.isOf(lab) { return nil }
-      let remainder = try sweep(mark.names)
+    if let mark = OwnerMarker(at: markPath) {
+      if !mark.belongs(lab) { return nil }
+      let remainder = try removeSockets(mark.names)
       // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
     }
     // Older builds wrote no marker file.
-    if Files.exists(control), let plan = try? lab.plan() { return try sweep(LabSockets.names(plan)) }
-    return Files.exists(lab.socketsNotePath) ? LeftoverFolder(folder: folder, names: []) : nil
+    if Files.exists(control), let plan = try? lab.plan() { return try removeSockets(LabSockets.names(plan)) }
+    return Files.exists(lab.socketsPointerPath) ? LeftoverFolder(folder: folder, names: []) : nil
   }
 
   /// Removes the sockets of this server process.
   package func close(_ plan: LabPlan) throws(LabError) {
-    _ = try sweep(Mark(at: markPath)?.names ?? LabSockets.names(plan))
+    _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSockets.names(plan))
   }
 
   /// Removes the sockets of these names, and the folder with its mark if nothing else is in it.
-  private func sweep(_ names: [String]) throws(LabError) -> LeftoverFolder? {
+  private func removeSockets(_ names: [String]) throws(LabError) -> LeftoverFolder? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
     let others = Files.allNames(in: folder).filter { folder + "/" + $0 != markPath }
     if !others.isEmpty { return LeftoverFolder(folder: folder, names: others.sorted()) }

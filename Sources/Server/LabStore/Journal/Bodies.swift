@@ -6,9 +6,9 @@ import SimBase
 ///
 /// The store retains known blobs and recognises them by their memory address, to avoid hashing them again. It releases
 /// a blob after writing it or, with `comeAgain`, once nothing else uses it.
-package final class Bodies {
+package final class BlobStore {
   /// The size from which data is stored as a blob, with only its digest in the record.
-  package static let leastSize = 4_097
+  package static let minimumSize = 4_097
 
   static let copySuffix: String = ".copy"
 
@@ -35,7 +35,7 @@ package final class Bodies {
 
   /// Registers a blob that another thread has already written to the folder.
   package func adopt(_ body: StoredBody) {
-    if let place = body.place { known[place] = (body.bytes, body.digest) }
+    if let place = body.baseAddress { known[place] = (body.bytes, body.digest) }
   }
 
   /// Stores a blob and returns its digest.
@@ -69,12 +69,12 @@ package final class Bodies {
 
   /// Stores a backup copy of a blob, for use if the first is damaged.
   func duplicate(_ bytes: [UInt8], _ digest: [UInt8]) throws(LabError) {
-    let copy = path(digest) + Bodies.copySuffix
+    let copy = path(digest) + BlobStore.copySuffix
     if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
   }
 
   /// Returns the error-correcting code of the blob with this digest.
-  package func code(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
+  package func repairCode(of bytes: [UInt8], _ digest: [UInt8]) -> RepairCode {
     let code = codes[digest] ?? RepairCode(of: bytes)
     codes[digest] = code
     return code
@@ -105,17 +105,17 @@ package final class Bodies {
   package func has(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
 
   /// Clears the set of used digests.
-  func forgetUse() { (used, codes) = ([], [:]) }
+  func resetUsage() { (used, codes) = ([], [:]) }
 
   /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {
-    for digest in digests { for suffix in ["", Bodies.copySuffix] { try? Files.remove(path(digest) + suffix) } }
+    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(path(digest) + suffix) } }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
   /// Deletes all files that are not in `used`, such as those left by a killed server.
   package func removeUnused() {
-    let names = Set(used.map(hexText).flatMap { [$0, $0 + Bodies.copySuffix] })
+    let names = Set(used.map(hexText).flatMap { [$0, $0 + BlobStore.copySuffix] })
     for name in Files.names(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
   }
 

@@ -5,9 +5,9 @@ import SimBase
 ///
 /// A torn record at the end of the file was never acknowledged and is ignored. Any other mismatch is damage: a single
 /// flipped bit is corrected, and anything worse is reported with its offset, so no later record is dropped silently.
-struct Frames {
+struct RecordFrames {
   /// The result of reading at an offset.
-  enum Piece: Equatable {
+  enum ReadResult: Equatable {
     /// A complete record.
     case record([UInt8])
     /// The end of the file.
@@ -23,11 +23,11 @@ struct Frames {
   /// The offset of the next record.
   private(set) var offset: Int
   /// The number of records in which a flipped bit has been corrected so far.
-  private(set) var mended = 0
+  private(set) var repairedCount = 0
 
   private static let headSize = 8
   /// Records up to this size are searched for a flipped bit: a tenth of a second at most.
-  private static let mendLimit = 8_192
+  private static let repairLimit = 8_192
   /// How many bytes after a bad record are searched for a valid one.
   private static let searchLimit = 262_144
 
@@ -52,15 +52,15 @@ struct Frames {
   /// Reads the next record. The offset advances only if a complete record is found.
   ///
   /// Not inlined: where a caller ignores the record, Swift 6.3's optimiser frees the array before it has filled it.
-  @inline(never) mutating func next() -> Piece {
+  @inline(never) mutating func next() -> ReadResult {
     if offset == bytes.count { return .end }
     if let content = content(at: offset, length: word(offset)) {
       offset = content.upperBound
       return .record(Array(bytes[content]))
     }
-    if let (content, end) = mendedContent() {
+    if let (content, end) = repairedContent() {
       offset = end
-      mended += 1
+      repairedCount += 1
       return .record(content)
     }
     return hasRecordLater ? .damage : .torn
@@ -71,22 +71,22 @@ struct Frames {
   }
 
   private func content(at offset: Int, length: UInt32) -> Range<Int>? {
-    let start = offset + Frames.headSize
+    let start = offset + RecordFrames.headSize
     guard start <= bytes.count, Int(length) <= bytes.count - start else { return nil }
     let content = start..<start + Int(length)
     return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == word(offset + 4) ? content : nil
   }
 
   /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
-  private func mendedContent() -> (content: [UInt8], end: Int)? {
+  private func repairedContent() -> (content: [UInt8], end: Int)? {
     let (length, check) = (word(offset), word(offset + 4))
     for bit in 0..<UInt32(32) {
       if let content = content(at: offset, length: length ^ 1 << bit), !content.isEmpty {
         return (Array(bytes[content]), content.upperBound)
       }
     }
-    let start = offset + Frames.headSize
-    guard start <= bytes.count, Int(length) <= min(bytes.count - start, Frames.mendLimit) else { return nil }
+    let start = offset + RecordFrames.headSize
+    guard start <= bytes.count, Int(length) <= min(bytes.count - start, RecordFrames.repairLimit) else { return nil }
     let end = start + Int(length)
     var content = Array(bytes[start..<end])
     if (UInt32(truncatingIfNeeded: FNV.hash(content)) ^ check).nonzeroBitCount == 1 { return (content, end) }
@@ -107,8 +107,8 @@ struct Frames {
   /// Whether more data follows the bad record. A crash tears only the last record, so this means damage.
   private var hasRecordLater: Bool {
     let length = Int(word(offset))
-    if length < bytes.count - offset - Frames.headSize { return true }
-    for start in offset + 1..<min(bytes.count, offset + Frames.searchLimit) where word(start) <= Frames.mendLimit {
+    if length < bytes.count - offset - RecordFrames.headSize { return true }
+    for start in offset + 1..<min(bytes.count, offset + RecordFrames.searchLimit) where word(start) <= RecordFrames.repairLimit {
       if let content = content(at: start, length: word(start)), content.count > 2 { return true }
     }
     return false

@@ -8,13 +8,13 @@ package struct PastEpoch {
   /// The epoch's number. Epoch 0 starts with new machines.
   package let number: UInt64
   /// The epoch's journal records.
-  package let journal: Journal.Past
+  package let journal: Journal.Contents
   /// The large request bodies that the journal refers to.
-  package let bodies: Bodies
+  package let bodies: BlobStore
   /// The digests of the blobs that the epoch's initial state refers to.
   let startBodies: Set<[UInt8]>
 
-  package static let fullRemark: String =
+  package static let journalFullNotice: String =
     "The history ends where the journal reached its limit of \(InputLimits.historyBytes >> 20) MiB. `stop` and `up` begin a new one."
 
   /// Returns the folder that contains the journal: the path itself, or the parent of the file at that path.
@@ -28,7 +28,7 @@ package struct PastEpoch {
 
   /// Reads the last epoch in a folder.
   package init(_ folder: String, _ plan: LabPlan) throws(LabError) {
-    bodies = Bodies(folder + "/bodies")
+    bodies = BlobStore(folder + "/bodies")
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
       let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
@@ -37,7 +37,7 @@ package struct PastEpoch {
       if journal.header.epoch > 0 { throw .refused("\(Files.absolute(folder))/start is missing.") }
       return
     }
-    let blobs = Bodies(folder + "/blobs")
+    let blobs = BlobStore(folder + "/blobs")
     let start = try StateFile.read(folder + "/start", bodies: blobs)
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
@@ -80,6 +80,6 @@ public struct History: Sendable {
       .run(past.journal.records, to: .zero)
     return History(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
-      shortfall: past.journal.isFull ? PastEpoch.fullRemark : nil)
+      shortfall: past.journal.isFull ? PastEpoch.journalFullNotice : nil)
   }
 }

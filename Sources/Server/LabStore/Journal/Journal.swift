@@ -37,7 +37,7 @@ package struct JournalHeader: Sendable, Equatable {
 /// written but not synced, so it survives a killed process.
 package final class Journal {
   /// The records that were read from a journal for one epoch.
-  package struct Past {
+  package struct Contents {
     package var header: JournalHeader
     package var records: [JournalRecord] = []
     /// The offset at which the valid records end.
@@ -45,7 +45,7 @@ package final class Journal {
     /// Whether the bytes after `end` are damaged, rather than a record torn by a crash.
     package var isDamaged = false
     /// The number of records in which a flipped bit was corrected.
-    var mended = 0
+    var repairedCount = 0
     /// Whether the journal reached its size limit and lacks later inputs.
     package var isFull: Bool = false
     /// The offsets of the records that may have changed the lab.
@@ -55,17 +55,17 @@ package final class Journal {
   private let file: Int32
   private let path: String
   /// The large bodies.
-  package let bodies: Bodies
+  package let bodies: BlobStore
   /// The file's length in bytes.
   private(set) var length: Int
   /// How much of the size limit the bodies take.
   private var bodyBytes: Int = 0
   package private(set) var isFull: Bool = false
   /// Encoded records that are buffered until `flush`.
-  private var gathered: [UInt8] = []
+  private var buffered: [UInt8] = []
 
   /// Creates a new journal, replacing any existing file.
-  init(creating path: String, bodies: Bodies, _ header: JournalHeader) throws(LabError) {
+  init(creating path: String, bodies: BlobStore, _ header: JournalHeader) throws(LabError) {
     self.path = path
     self.bodies = bodies
     var archive = Archive()
@@ -73,7 +73,7 @@ package final class Journal {
     archive.field(&header.build)
     archive.field(&header.seed)
     archive.field(&header.epoch)
-    let beginning = LabFormat.heading("journal") + Frames.framed(archive.exactPieces)
+    let beginning = LabFormat.heading("journal") + RecordFrames.framed(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
     file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -81,7 +81,7 @@ package final class Journal {
   }
 
   /// Opens an existing journal for appending, and truncates it at `end` to drop a torn record.
-  init(resuming path: String, bodies: Bodies, at end: Int) throws(LabError) {
+  init(resuming path: String, bodies: BlobStore, at end: Int) throws(LabError) {
     self.path = path
     self.bodies = bodies
     file = open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
@@ -95,20 +95,20 @@ package final class Journal {
 
   /// Writes a record. If the write fails, the file is unchanged.
   package func append(_ record: JournalRecord) throws(LabError) {
-    try gather(record)
-    try writeGathered()
+    try enqueue(record)
+    try flush()
   }
 
   /// Whether a body of this size would still be recorded.
   package func hasRoom(for size: Int) -> Bool {
-    !isFull && length + gathered.count + bodyBytes + size <= InputLimits.historyBytes
+    !isFull && length + buffered.count + bodyBytes + size <= InputLimits.historyBytes
   }
 
   /// Buffers a record until the next `flush`.
-  package func gather(_ record: JournalRecord) throws(LabError) {
+  package func enqueue(_ record: JournalRecord) throws(LabError) {
     let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
     guard hasRoom(for: size) else {
-      if !isFull { gathered += Frames.framed([]) }
+      if !isFull { buffered += RecordFrames.framed([]) }
       isFull = true
       return
     }
@@ -117,19 +117,19 @@ package final class Journal {
     archive.field(&record.instant)
     archive.field(&record.replayHash)
     try write(record.input, into: &archive)
-    gathered += Frames.framed(archive.exactPieces)
+    buffered += RecordFrames.framed(archive.exactPieces)
   }
 
   /// Writes all buffered records, or none if the write fails.
-  func writeGathered() throws(LabError) {
-    if gathered.isEmpty { return }
-    defer { gathered.removeAll(keepingCapacity: gathered.count <= 1 << 20) }
-    if !Files.writeAll(file, gathered) {
+  func flush() throws(LabError) {
+    if buffered.isEmpty { return }
+    defer { buffered.removeAll(keepingCapacity: buffered.count <= 1 << 20) }
+    if !Files.writeAll(file, buffered) {
       let failure = errno
       ftruncate(file, off_t(length))
       throw .system(doing: "write", path, failure)
     }
-    length += gathered.count
+    length += buffered.count
   }
 
   /// Reads a range of the file.
@@ -143,7 +143,7 @@ package final class Journal {
 
   /// Reads the records in a byte range up to and including `instant`, and returns the offset after the last one.
   func records(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
-    var (frames, records, end) = (Frames(try bytes(in: range), from: 0), [JournalRecord](), range.lowerBound)
+    var (frames, records, end) = (RecordFrames(try bytes(in: range), from: 0), [JournalRecord](), range.lowerBound)
     while end < range.upperBound {
       guard case .record(let content) = frames.next() else { throw .damaged(path, why: "a record cannot be read") }
       let record = try Journal.record(content, bodies: bodies, path: path)
@@ -157,8 +157,8 @@ package final class Journal {
   /// Replaces everything from an offset on with these encoded records.
   func replace(from start: Int, by records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
-    (length, gathered) = (start, records)
-    try writeGathered()
+    (length, buffered) = (start, records)
+    try flush()
     // Sync, so that the truncated records cannot reappear after a power cut.
     if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
   }
@@ -168,28 +168,28 @@ package final class Journal {
     guard let bytes = try? Files.read(path), let first = try? LabFormat.check(bytes, is: "journal", path) else {
       return false
     }
-    var frames = Frames(bytes, from: min(max(first, start), bytes.count))
+    var frames = RecordFrames(bytes, from: min(max(first, start), bytes.count))
     while case .record = frames.next() {}
-    return frames.mended > 0 || frames.next() == .damage
+    return frames.repairedCount > 0 || frames.next() == .damage
   }
 
   /// Reads a journal from an offset on, by default from its first record.
-  package static func read(_ path: String, bodies: Bodies, from start: Int = 0) throws(LabError) -> Past {
+  package static func read(_ path: String, bodies: BlobStore, from start: Int = 0) throws(LabError) -> Contents {
     try read(Files.read(path), of: path, bodies: bodies, from: start)
   }
 
   /// Parses bytes that were read from the journal at `path`.
-  static func read(_ bytes: [UInt8], of path: String, bodies: Bodies, from start: Int) throws(LabError) -> Past {
+  static func read(_ bytes: [UInt8], of path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
     let headingEnd = try LabFormat.check(bytes, is: "journal", path)
-    var frames = Frames(bytes, from: headingEnd)
+    var frames = RecordFrames(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
     var archive = Archive(reading: first)
-    var past = Past(header: JournalHeader(build: "", seed: 0), end: 0)
+    var past = Contents(header: JournalHeader(build: "", seed: 0), end: 0)
     archive.field(&past.header.build)
     archive.field(&past.header.seed)
     if !archive.isAtEnd { archive.field(&past.header.epoch) }
     guard archive.isValid else { throw .damaged(path, why: "its header is broken") }
-    if start > 0 { frames = Frames(bytes, from: min(start, bytes.count)) }
+    if start > 0 { frames = RecordFrames(bytes, from: min(start, bytes.count)) }
     while true {
       let (offset, next) = (frames.offset, frames.next())
       past.isFull = next == .record([])
@@ -198,7 +198,7 @@ package final class Journal {
         if past.records.last?.input.isChange == true { past.changeOffsets.append(offset) }
         continue
       }
-      (past.end, past.isDamaged, past.mended) = (frames.offset, next == .damage, frames.mended)
+      (past.end, past.isDamaged, past.repairedCount) = (frames.offset, next == .damage, frames.repairedCount)
       return past
     }
   }
@@ -215,12 +215,12 @@ extension Journal {
       archive.number(id)
       archive.field(&node)
       request.archiveHead(&archive)
-      try write(body: request.body, isApart: request.body.count >= Bodies.leastSize, into: &archive)
+      try write(body: request.body, isApart: request.body.count >= BlobStore.minimumSize, into: &archive)
     case .bytes(let id, let bytes):
       kind = 2
       archive.field(&kind)
       archive.number(id)
-      try write(body: bytes, isApart: bytes.count > Journal.pieceLimit, into: &archive)
+      try write(body: bytes, isApart: bytes.count > Journal.inlineChunkLimit, into: &archive)
     case .closeWriting(let id):
       kind = 3
       archive.field(&kind)
@@ -256,13 +256,13 @@ extension Journal {
       archive.field(&kind)
       archive.field(&node)
       let body = changes.archived()
-      try write(body: body, isApart: body.count >= Bodies.leastSize, into: &archive)
+      try write(body: body, isApart: body.count >= BlobStore.minimumSize, into: &archive)
     }
   }
 
   /// Stream chunks up to this size, which is one socket read, are stored inline: hashing them would take longer than
   /// writing them.
-  private static let pieceLimit = 64 << 10
+  private static let inlineChunkLimit = 64 << 10
 
   private func write(body: [UInt8], isApart: Bool, into archive: inout Archive) throws(LabError) {
     var isApart = isApart
@@ -273,7 +273,7 @@ extension Journal {
     archive.field(&stored)
   }
 
-  private static func record(_ bytes: [UInt8], bodies: Bodies, path: String) throws(LabError) -> JournalRecord {
+  private static func record(_ bytes: [UInt8], bodies: BlobStore, path: String) throws(LabError) -> JournalRecord {
     var archive = Archive(reading: bytes)
     var record = JournalRecord(instant: .zero, replayHash: 0, input: .fault([]))
     archive.field(&record.instant)
@@ -324,7 +324,7 @@ extension Journal {
     return record
   }
 
-  private static func body(_ archive: inout Archive, _ bodies: Bodies) throws(LabError) -> [UInt8] {
+  private static func body(_ archive: inout Archive, _ bodies: BlobStore) throws(LabError) -> [UInt8] {
     var isApart = false
     archive.field(&isApart)
     var stored: [UInt8] = []
@@ -345,7 +345,7 @@ extension LabPort: Archivable {
     a.field(&node)
     a.field(&number)
     a.field(&isUDP)
-    a.field(&isWithin)
+    a.field(&isLoopbackOnly)
   }
 }
 

@@ -35,7 +35,7 @@ package enum JournalInput: Sendable, Equatable {
   }
 
   /// The ID of the request that this input starts, or nil if it starts none.
-  var opened: RequestID? {
+  var openedRequest: RequestID? {
     switch self {
     case .request(let id, _, _), .connect(let id, _), .run(let id, _, _): id
     case .bytes, .closeWriting, .hangUp, .fault, .real, .files: nil
@@ -50,11 +50,11 @@ package struct LabPort: Sendable, Hashable {
   package var number: UInt16 = 0
   package var isUDP = false
   /// Whether the port is bound only to the node's 127.0.0.1, so that connections must come from that node.
-  package var isWithin = false
+  package var isLoopbackOnly = false
 
   package init() {}
 
   package init(node: Int, number: UInt16, isUDP: Bool = false, isWithin: Bool = false) {
-    (self.node, self.number, self.isUDP, self.isWithin) = (node, number, isUDP, isWithin)
+    (self.node, self.number, self.isUDP, self.isLoopbackOnly) = (node, number, isUDP, isWithin)
   }
 }

@@ -11,7 +11,7 @@ import SimBase
 /// waits. Later changes wait too, because changes are written in order, but read-only requests do not.
 package final class LabStore {
   /// A pending write: either a state change or the whole state.
-  private struct Part {
+  private struct PendingWrite {
     var isWhole: Bool
     var serverState: ServerState
     var pieces: [[UInt8]]
@@ -31,7 +31,7 @@ package final class LabStore {
   /// Whether the last state write failed. If so, the next write must contain the whole state.
   private var hasFailed = false
   /// State that has been captured from the world but not yet written.
-  private var parts: [Part] = []
+  private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
   /// The callers that wait for those threads to finish.
@@ -50,7 +50,7 @@ package final class LabStore {
   }
 
   /// The journal's large request bodies.
-  package var bodies: Bodies { journal.bodies }
+  package var bodies: BlobStore { journal.bodies }
 
   /// Whether the history would still record a body of this size.
   package func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
@@ -65,44 +65,44 @@ package final class LabStore {
   /// Journals an input at the world's current instant.
   ///
   /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
-  package func note(_ input: JournalInput) throws(LabError) {
-    try journal.gather(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
-    if journal.isFull { noteGap() }
-    if case .request = input { try journal.writeGathered() }
+  package func record(_ input: JournalInput) throws(LabError) {
+    try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
+    if journal.isFull { markJournalGap() }
+    if case .request = input { try journal.flush() }
   }
 
   /// Writes the buffered journal records.
-  package func noteGathered() throws(LabError) { try journal.writeGathered() }
+  package func flushJournal() throws(LabError) { try journal.flush() }
 
   /// Resets the measured CPU cost of the history, so that the next start replays it however long that takes.
-  func forgetWork() { threadBefore = CurrentProcess.threadTime }
+  func resetReplayCost() { threadBefore = CurrentProcess.threadTime }
 
   /// Records that the world accepted an input that the journal lacks, so the epoch can no longer be replayed.
-  package func noteGap() { serverState.hasGap = true }
+  package func markJournalGap() { serverState.hasGap = true }
 
   /// Brings the state on the laptop's disk up to date. With `synced` it also survives a power cut.
-  package func keep(synced: Bool) throws(LabError) {
-    takeOver()
+  package func persist(synced: Bool) throws(LabError) {
+    captureState()
     try write(synced: synced)
   }
 
   /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
-  package func keep(synced: Bool, on loop: any EventLoop, then goOn: @escaping (LabError?) -> Void) {
+  package func persist(synced: Bool, on loop: any EventLoop, then goOn: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, goOn)) }
-    takeOver()
-    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.leastSize && !state.bodies.has($0) }
-    if large.isEmpty { return goOn(trouble(synced: synced)) }
+    captureState()
+    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.minimumSize && !state.bodies.has($0) }
+    if large.isEmpty { return goOn(writeReturningError(synced: synced)) }
     isStoring = true
     let storing = large.map { StoredBody.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
       // A blob that failed is retried below, which also yields the error to report.
       for case .success(let body) in results { state.bodies.adopt(body) }
       isStoring = false
-      goOn(trouble(synced: synced))
+      goOn(writeReturningError(synced: synced))
       let others = waiting
       waiting = []
       if others.isEmpty { return }
-      keep(synced: others.contains(where: \.synced), on: loop) { trouble in for other in others { other.goOn(trouble) }
+      persist(synced: others.contains(where: \.synced), on: loop) { trouble in for other in others { other.goOn(trouble) }
       }
     }
   }
@@ -120,38 +120,38 @@ package final class LabStore {
     var marked = serverState
     (marked.hasGap, marked.journalEnd) = (true, start)
     hasFailed = true
-    try state.begin(marked, world.wholeState(), keeping: startBodies)
+    try state.writeWhole(marked, world.wholeState(), keeping: startBodies)
     hasFailed = false
     do { try journal.replace(from: start, by: records) } catch {
-      noteGap()
+      markJournalGap()
       return error
     }
-    do { try keep(synced: true) } catch { return error }
+    do { try persist(synced: true) } catch { return error }
     return nil
   }
 
-  private func trouble(synced: Bool) -> LabError? {
+  private func writeReturningError(synced: Bool) -> LabError? {
     do throws(LabError) { try write(synced: synced) } catch { return error }
     return nil
   }
 
-  private func takeOver() {
+  private func captureState() {
     serverState.journalEnd = journal.length
     serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
-    let isWhole = parts.isEmpty && (hasFailed || state.wantsWhole)
+    let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
     parts.append(
-      Part(isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))
+      PendingWrite(isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))
   }
 
   private func write(synced: Bool) throws(LabError) {
     // A synchronous write has failed meanwhile and dropped the pending parts, so the whole state must be written.
-    if parts.isEmpty && hasFailed { takeOver() }
+    if parts.isEmpty && hasFailed { captureState() }
     let parts = parts
     self.parts = []
     do throws(LabError) {
       for part in parts {
         if part.isWhole {
-          try state.begin(part.serverState, part.pieces, keeping: startBodies)
+          try state.writeWhole(part.serverState, part.pieces, keeping: startBodies)
         } else {
           try state.add(part.serverState, part.pieces)
         }

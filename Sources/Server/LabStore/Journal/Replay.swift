@@ -7,7 +7,7 @@ import SwarmNode
 /// Replays a journal's inputs in a world.
 package struct Replay {
   /// What to do if the world diverges from the hashes in the journal.
-  package enum Parting {
+  package enum DivergencePolicy {
     /// Stop and throw an error.
     case refused
     /// Continue to apply the remaining inputs.
@@ -21,7 +21,7 @@ package struct Replay {
     /// The requests that were still open.
     package var open: [RequestID] = []
     /// The index of the first input before which the world had diverged, or nil if it never did.
-    package var partedAt: Int?
+    package var divergedAt: Int?
   }
 
   package let world: ServedWorld
@@ -42,7 +42,7 @@ package struct Replay {
   ///
   /// `open` lists the requests that are in progress at the start.
   package func run(
-    _ records: [JournalRecord], to reached: Instant, parting: Parting = .refused, open: [RequestID] = []
+    _ records: [JournalRecord], to reached: Instant, parting: DivergencePolicy = .refused, open: [RequestID] = []
   ) throws(LabError) -> Outcome {
     let began = WallClock.system.monotonic()
     var reportedAt = began
@@ -50,12 +50,12 @@ package struct Replay {
     var open = Set(open)
     for (index, record) in records.enumerated() {
       runAll(to: record.instant, &open)
-      if outcome.partedAt == nil, world.replayHash() != record.replayHash {
+      if outcome.divergedAt == nil, world.replayHash() != record.replayHash {
         if parting == .refused { throw divergence(index, records.count) }
-        outcome.partedAt = index
+        outcome.divergedAt = index
       }
       world.accept(record.input)
-      if let id = record.input.opened {
+      if let id = record.input.openedRequest {
         outcome.lastRequest = max(outcome.lastRequest, id.number)
         open.insert(id)
       }

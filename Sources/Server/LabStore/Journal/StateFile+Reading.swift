@@ -18,10 +18,10 @@ extension StateFile {
   }
 
   /// Reads a file. With `journalEnd`, only the records that were written before the journal grew beyond that.
-  package static func read(_ path: String, bodies: Bodies, upTo journalEnd: Int = .max) throws(LabError) -> Content {
-    var note = Frames((try? Files.read(path + ".length")) ?? [], from: 0)
+  package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError) -> Content {
+    var note = RecordFrames((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)
-    var frames = Frames(bytes, from: try LabFormat.check(bytes, is: "disks", path))
+    var frames = RecordFrames(bytes, from: try LabFormat.check(bytes, is: "disks", path))
     var reader = RecordReader(bodies: bodies)
     var next = frames.next()
     while case .record(let record) = next {
@@ -39,14 +39,14 @@ extension StateFile {
     } else if content.changes.isEmpty || frames.offset < leastLength {
       content.damage = "\(Files.absolute(path)) is cut short or damaged from byte \(frames.offset) on."
     }
-    if frames.mended > 0 { content.repaired.append(Files.absolute(path)) }
+    if frames.repairedCount > 0 { content.repaired.append(Files.absolute(path)) }
     return content
   }
 }
 
 /// Decodes records, and reads each of their blobs once.
 private struct RecordReader {
-  let bodies: Bodies
+  let bodies: BlobStore
   var content: StateFile.Content = StateFile.Content()
   var blobs: [[UInt8]: [UInt8]] = [:]
 
@@ -73,7 +73,7 @@ private struct RecordReader {
   private mutating func salvage(_ digest: [UInt8], _ code: RepairCode, after pieces: [[UInt8]]) -> [UInt8] {
     let path = Files.absolute(bodies.path(digest))
     let found = (try? Files.read(path)) ?? []
-    for case let repaired? in [code.repairing(found), try? Files.read(path + Bodies.copySuffix)]
+    for case let repaired? in [code.repairing(found), try? Files.read(path + BlobStore.copySuffix)]
     where SHA256.digest(repaired) == digest {
       content.repaired.append(path)
       return repaired

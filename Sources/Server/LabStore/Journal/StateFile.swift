@@ -51,7 +51,7 @@ extension ServerState: Archivable {
 package final class StateFile {
   private let path: String
   /// The blobs that the records refer to.
-  package let bodies: Bodies
+  package let bodies: BlobStore
   private var file: Int32 = -1
   private var length = 0
   /// The length at which the file is compacted.
@@ -65,7 +65,7 @@ package final class StateFile {
   private static let leastLimit = 4 << 20
 
   /// Prepares to write a state file at this path. Nothing is written until `writeWhole`.
-  package init(_ path: String, bodies: Bodies) {
+  package init(_ path: String, bodies: BlobStore) {
     self.path = path
     self.bodies = bodies
   }
@@ -85,19 +85,19 @@ package final class StateFile {
   var size: Int { 4 * length + blobBytes }
 
   /// Whether the next write should be the whole state.
-  package var wantsWhole: Bool { file < 0 || length > limit }
+  package var needsCompaction: Bool { file < 0 || length > limit }
 
   /// Replaces the file with one that contains the whole state.
-  package func begin(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = []) throws(LabError)
+  package func writeWhole(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = []) throws(LabError)
   {
     let before = bodies.used
-    bodies.forgetUse()
+    bodies.resetUsage()
     var written = 0
     let bytes = LabFormat.heading("disks") + (try record(serverState, whole, isWhole: true, &written))
     try bodies.sync()
-    note(length: 0, synced: true)
+    writeLengthFile(length: 0, synced: true)
     try Files.write(bytes, to: path)
-    note(length: bytes.count)
+    writeLengthFile(length: bytes.count)
     if file >= 0 { close(file) }
     file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
@@ -110,7 +110,7 @@ package final class StateFile {
   static func inMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {
-    let bodies = Bodies("")
+    let bodies = BlobStore("")
     bodies.collected = [:]
     var written = 0
     let record = try StateFile("", bodies: bodies).record(serverState, whole, isWhole: true, &written)
@@ -137,7 +137,7 @@ package final class StateFile {
     if !isDirty { return }
     try bodies.sync()
     if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
-    note(length: length)
+    writeLengthFile(length: length)
     isDirty = false
   }
 
@@ -152,25 +152,25 @@ package final class StateFile {
     archive.field(&count)
     for (index, piece) in changes.enumerated() {
       let isFields = StateFile.isFields(pieceAt: index)
-      var isApart = piece.count >= (isFields && !isWhole ? StoredBody.leastSize : Bodies.leastSize)
+      var isApart = piece.count >= (isFields && !isWhole ? StoredBody.minimumSize : BlobStore.minimumSize)
       let usedBefore = bodies.used.count
       var stored = isApart ? try bodies.put(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
       // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
       if isApart && isFields && isWhole { try bodies.duplicate(piece, stored) }
-      var code = isApart ? bodies.code(of: piece, stored) : RepairCode()
+      var code = isApart ? bodies.repairCode(of: piece, stored) : RepairCode()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }
-    return Frames.framed(archive.exactPieces)
+    return RecordFrames.framed(archive.exactPieces)
   }
 
   /// Writes the file's minimum length to a side file, to distinguish a truncated file from a torn last record.
-  private func note(length: Int, synced: Bool = false) {
+  private func writeLengthFile(length: Int, synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }
-    _ = Files.writeAll(note, Frames.framed([Array(String(length).padded(to: 20).utf8)]))
+    _ = Files.writeAll(note, RecordFrames.framed([Array(String(length).padded(to: 20).utf8)]))
     if synced { fsync(note) }
   }
 }

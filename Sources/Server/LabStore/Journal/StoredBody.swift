@@ -22,10 +22,10 @@ package struct StoredBody: Sendable {
   package let digest: [UInt8]
 
   /// The size from which another thread is worthwhile. Smaller bodies take about a millisecond.
-  package static let leastSize = 256 << 10
+  package static let minimumSize = 256 << 10
 
   /// The memory address of the content.
-  package var place: UnsafeRawPointer? { bytes.withUnsafeBytes { $0.baseAddress } }
+  package var baseAddress: UnsafeRawPointer? { bytes.withUnsafeBytes { $0.baseAddress } }
 
   /// Stores a body on a thread of its own.
   package static func store(_ body: [UInt8], in folder: String, for loop: any EventLoop) -> EventLoopFuture<StoredBody>

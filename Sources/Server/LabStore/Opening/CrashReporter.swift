@@ -56,10 +56,10 @@ package enum CrashReporter {
   }
 
   /// Restarts the watchdog: a lab whose clock advances is slow, not hung.
-  package static func noteProgress() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
+  package static func resetWatchdog() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
 
   /// Remembers an input for the report.
-  package static func note(_ input: JournalInput) {
+  package static func recordInput(_ input: JournalInput) {
     guard path != nil else { return }
     let words: [String]
     switch input {

@@ -4,7 +4,7 @@ import SimKernel
 import Simulation
 import World
 
-extension LabOpening {
+extension LabOpener {
   /// Completes a copy (`LabFolder.beginCopy`) with a history that ran in process.
   /// The new lab's server replays the history and starts paused at `end`.
   package func adopt(_ history: [TraceRecorder.Entry], end: Instant, traceHash: UInt64) throws(LabError) {
@@ -18,17 +18,17 @@ extension LabOpening {
         throw .refused("this run has a step before its fault that a lab cannot repeat.")
       }
       advance(to: entry.instant)
-      try lab.store.note(input)
+      try lab.store.record(input)
       lab.world.accept(input)
     }
     advance(to: end)
     if lab.world.traceHash() != traceHash {
       throw .refused("the lab went another way than the run: a bug of swarmlab's, please report it.")
     }
-    try lab.store.noteGathered()
+    try lab.store.flushJournal()
     lab.store.serverState.isPaused = true
-    lab.store.forgetWork()
-    try lab.store.keep(synced: true)
+    lab.store.resetReplayCost()
+    try lab.store.persist(synced: true)
     try folder.finishCopy()
   }
 }

@@ -9,11 +9,11 @@ import World
 #endif
 
 /// Opens a lab after crashes or file damage. Any loss is reported, and the old files are saved in `recovery`.
-extension LabOpening {
+extension LabOpener {
   /// How many of the last changes are undone after the second crash in a row, the third, and so on.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
 
-  private var keptAside: String { "The earlier files are kept in \(Files.absolute(folder.recoveryPath))." }
+  private var backupNotice: String { "The earlier files are kept in \(Files.absolute(folder.recoveryPath))." }
 
   func restoreSmallFiles() throws(LabError) {
     if !Files.exists(folder.formedPath) {
@@ -52,12 +52,12 @@ extension LabOpening {
     // If the length file exists, a truncated state has been detected already.
     guard length > serverState.journalEnd, !Files.exists(folder.disksPath + ".length"),
       let later = try? Journal.read(
-        folder.journalPath, bodies: Bodies(folder.bodiesPath), from: serverState.journalEnd),
+        folder.journalPath, bodies: BlobStore(folder.bodiesPath), from: serverState.journalEnd),
       !later.changeOffsets.isEmpty
     else { return }
     remark(
       "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolute(folder.disksPath)): they "
-        + "were never answered, or the file was cut short. " + keepAside())
+        + "were never answered, or the file was cut short. " + backUpFiles())
   }
 
   // MARK: Damage
@@ -66,8 +66,8 @@ extension LabOpening {
   func recover(damaged state: StateFile.Content) throws(LabError) -> Opened {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
-    let aside = keepAside()
-    if folder.crashes.isEmpty, let lab = try? repeatEpoch(state) {
+    let aside = backUpFiles()
+    if folder.crashes.isEmpty, let lab = try? replayEpoch(state) {
       remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
       return lab
     }
@@ -100,38 +100,38 @@ extension LabOpening {
     let crashes = folder.crashes
     guard let last = crashes.last else { return nil }
     if crashes.count == 1 {
-      remark("\(last). The lab starts from its last stored state, without replaying that input. " + keepAside())
+      remark("\(last). The lab starts from its last stored state, without replaying that input. " + backUpFiles())
       return nil
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
     let old = folder.recoveryPath
-    let start = (try? StateFile.read(old + "/start", bodies: Bodies(old + "/blobs")))?.serverState.journalStart ?? 0
+    let start = (try? StateFile.read(old + "/start", bodies: BlobStore(old + "/blobs")))?.serverState.journalStart ?? 0
     let offsets =
-      (try? Journal.read(old + "/journal", bodies: Bodies(old + "/bodies"), from: start))?.changeOffsets.suffix(steps)
+      (try? Journal.read(old + "/journal", bodies: BlobStore(old + "/bodies"), from: start))?.changeOffsets.suffix(steps)
       ?? []
     let candidates = [
       ("disks", offsets.first ?? 0, "its last \(offsets.count) recorded changes and all after them"),
       ("start", .max, "all changes since its last start"),
     ]
     for (file, end, undone) in candidates {
-      guard let state = try? StateFile.read("\(old)/\(file)", bodies: Bodies(old + "/blobs"), upTo: end),
+      guard let state = try? StateFile.read("\(old)/\(file)", bodies: BlobStore(old + "/blobs"), upTo: end),
         !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.world(plan, file)
       else { continue }
-      remark("\(last). To open the lab, \(undone) are undone. \(keptAside)")
+      remark("\(last). To open the lab, \(undone) are undone. \(backupNotice)")
       return try startFromDisks(kept, state.serverState)
     }
     return nil
   }
 
   /// Copies the lab's files into `recovery`, which `swarmlab replay` can read, and returns a message for the user.
-  private func keepAside() -> String {
+  private func backUpFiles() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
-      if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return keptAside }
+      if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return backupNotice }
       try preserveFiles(in: folder.recoveryPath) { source, target throws(LabError) in
         try Files.write(Files.read(source), to: target)
       }
-      return keptAside
+      return backupNotice
     } catch {
       return "The earlier files could not be kept: \(error)"
     }

@@ -22,7 +22,7 @@ import World
 /// | a fork or a saved lab, at its first start | as for a killed server, but a longer history is replayed |
 /// | a crashed server, or damaged files | see `LabOpening+Recovery` |
 /// | a folder of format 1 | the journal is replayed, even if this build diverges from it |
-package struct LabOpening {
+package struct LabOpener {
   /// A lab that is ready to be served.
   package struct Opened {
     package let world: ServedWorld
@@ -32,7 +32,7 @@ package struct LabOpening {
     /// Requests whose clients are gone.
     package var orphans: [RequestID] = []
     /// Whether all machines have just booted from their disks.
-    package var isWaking = false
+    package var isBooting = false
   }
 
   package let folder: LabFolder
@@ -41,13 +41,13 @@ package struct LabOpening {
   private let progress: (String) -> Void
   /// Receives notices for the user about how the lab was restored.
   package let remark: (String) -> Void
-  private let bodies: Bodies
-  let blobs: Bodies
+  private let bodies: BlobStore
+  let blobs: BlobStore
 
   /// The highest CPU cost, in nanoseconds, at which a history is replayed instead of discarded.
-  private static let repeatLimit: Int64 = 500_000_000
+  private static let replayLimit: Int64 = 500_000_000
   /// The replay limit for the first start of a fork or saved lab, which should continue exactly like the original.
-  private static let repeatLimitOfCopy: Int64 = 60_000_000_000
+  private static let replayLimitOfCopy: Int64 = 60_000_000_000
 
   package init(
     _ folder: LabFolder, _ plan: LabPlan, progress: @escaping (String) -> Void, remark: @escaping (String) -> Void
@@ -56,8 +56,8 @@ package struct LabOpening {
     self.plan = plan
     self.progress = progress
     self.remark = remark
-    bodies = Bodies(folder.bodiesPath)
-    blobs = Bodies(folder.blobsPath, comeAgain: true)
+    bodies = BlobStore(folder.bodiesPath)
+    blobs = BlobStore(folder.blobsPath, comeAgain: true)
   }
 
   package func open() throws(LabError) -> Opened {
@@ -70,12 +70,12 @@ package struct LabOpening {
     if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
     let serverState = state.serverState
     let isCopy = Files.exists(folder.copiedPath)
-    let limit = isCopy ? LabOpening.repeatLimitOfCopy : LabOpening.repeatLimit
+    let limit = isCopy ? LabOpener.replayLimitOfCopy : LabOpener.replayLimit
     if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty {
       // Allow for a debug build that replays the history of an optimised one.
       CrashReporter.watchForHang(cpuSeconds: 10)
       defer { CrashReporter.watchForHang(cpuSeconds: 0) }
-      if let lab = try? repeatEpoch(state) { return lab }
+      if let lab = try? replayEpoch(state) { return lab }
     }
     compareWithJournal(serverState)
     if isCopy {
@@ -105,7 +105,7 @@ package struct LabOpening {
   // MARK: From the history
 
   /// Replays the current epoch exactly, or throws if that is impossible.
-  func repeatEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
+  func replayEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
     let past = try PastEpoch(folder.path, plan)
     var serverState = state.serverState
     // A damaged state may end before this epoch began.
@@ -125,7 +125,7 @@ package struct LabOpening {
     let replay = Replay(world: past.world, build: past.journal.header.build, report: progress) {
       if past.world.now() - watched < .seconds(1) { return }
       watched = past.world.now()
-      CrashReporter.noteProgress()
+      CrashReporter.resetWatchdog()
     }
     let outcome = try replay.run(past.journal.records, to: reached)
     serverState.epoch = past.number
@@ -146,10 +146,10 @@ package struct LabOpening {
         "\(folder.journalPath) is damaged at byte \(end), behind input \(records.count): nothing was changed. Put the file "
           + "back from a copy, if there is one.")
     }
-    if past.journal.mended > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }
+    if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which could be put right.") }
     let outcome = try Replay(world: past.world, build: past.journal.header.build, report: progress)
       .run(records, to: folder.reachedInFormat1, parting: .accepted)
-    if let parted = outcome.partedAt {
+    if let parted = outcome.divergedAt {
       remark(
         "the lab was made by an older swarmlab (\(past.journal.header.build)); from input \(parted + 1) of \(records.count) on "
           + "its history could not be repeated to the byte, and what was asked then has been asked again.")
@@ -158,7 +158,7 @@ package struct LabOpening {
     var serverState = ServerState()
     serverState.speed = plan.speed
     let store = store(past.world, journal, StateFile(folder.disksPath, bodies: blobs), serverState)
-    if outcome.partedAt != nil { store.noteGap() }
+    if outcome.divergedAt != nil { store.markJournalGap() }
     return Opened(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
@@ -180,7 +180,7 @@ package struct LabOpening {
     )
     let state = StateFile(folder.disksPath, bodies: blobs)
     let whole = kept.fullEncoding
-    try state.begin(serverState, whole)
+    try state.writeWhole(serverState, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: serverState.epoch)
     let journal =
@@ -192,7 +192,7 @@ package struct LabOpening {
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = ServedWorld(plan, from: kept, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
-    return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isWaking: true)
+    return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isBooting: true)
   }
 
   private func store(

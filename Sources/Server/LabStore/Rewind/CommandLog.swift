@@ -53,7 +53,7 @@ package struct CommandLog {
 
   /// Records a client's request, or returns nil if it is read-only. A build belongs to the client that pinged last,
   /// since BuildKit sends it on that client's behalf.
-  mutating func note(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
+  mutating func record(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
     let agent = request.header("User-Agent")
     if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
     guard request.mayChangeLab else { return nil }

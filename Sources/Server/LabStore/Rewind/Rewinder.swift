@@ -57,7 +57,7 @@ package final class Rewinder {
     (self.store, self.served, self.folder, self.openRequests) = (store, served, folder, openRequests)
     progress = ProgressHistory(of: folder)
     snapshots = Snapshots(first: present)
-    followProgress()
+    recordProgressFile()
   }
 
   /// A snapshot of the current state. No input may be pending.
@@ -72,29 +72,29 @@ package final class Rewinder {
   // MARK: Recording
 
   /// Takes a snapshot if one is due. No input may be pending.
-  package func follow() {
+  package func snapshotIfDue() {
     if store.serverState.hasGap { (snapshots, left) = (nil, nil) }
     if snapshots?.isDue(in: served.world) == true { snapshots?.add(present) }
   }
 
   /// Records a new version of the progress file if a session has changed it.
-  package func followProgress() {
+  package func recordProgressFile() {
     // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
     try? progress.update(at: position)
   }
 
   /// Records a client's request before the world accepts it. Returns nil if the request is read-only.
-  package func note(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog.PendingChange? {
-    let change = log.note(request, isFromBuildKit: isFromBuildKit, at: position)
-    if change != nil { followProgress() }
+  package func record(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog.PendingChange? {
+    let change = log.record(request, isFromBuildKit: isFromBuildKit, at: position)
+    if change != nil { recordProgressFile() }
     return change
   }
 
   /// Records an effective fault before it is applied.
-  package func note(fault arguments: [String]) { log.add("chaos " + arguments.joined(separator: " "), at: position) }
+  package func record(fault arguments: [String]) { log.add("chaos " + arguments.joined(separator: " "), at: position) }
 
   /// Records another kind of change before it is made. Repeats of a summary within 100 ms count as one command.
-  package func note(change summary: String) {
+  package func record(change summary: String) {
     if let last = log.commands.last, last.summary == summary, served.world.now - last.start.instant < .milliseconds(100)
     {
       return

@@ -32,7 +32,7 @@ extension SavedLab {
     var storedNames: [String] = []
     if !serverState.hasGap {
       let journal = try store.journal.bytes(in: 0..<snapshot.journalEnd)
-      let bodies = Bodies(folder.bodiesPath)
+      let bodies = BlobStore(folder.bodiesPath)
       _ = try Journal.read(journal, of: folder.journalPath, bodies: bodies, from: serverState.journalStart)
       entries["journal"] = journal
       storedNames = ["start"] + bodies.used.map { "bodies/" + hexText($0) }

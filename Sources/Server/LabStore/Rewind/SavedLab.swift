@@ -23,7 +23,7 @@ public struct SavedLab {
     if let later = (try? JSON.parse(json))?["format"].int, later > LabFormat.current {
       throw .laterFormat(source, Int(later))
     }
-    guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isSound(plan) else {
+    guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isValid(plan) else {
       throw SavedLabFile.damaged(source, "its lab.json or its disks are missing or wrong")
     }
     if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
@@ -39,7 +39,7 @@ public struct SavedLab {
       && parts[1].utf8.allSatisfy("0123456789abcdef".utf8.contains)
   }
 
-  private static func isSound(_ plan: LabPlan) -> Bool {
+  private static func isValid(_ plan: LabPlan) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
       && plan.nodes.allSatisfy { (try? LabName.check($0.name, "node")) != nil && IPv4Address($0.address) != nil }
   }

@@ -10,7 +10,7 @@ package struct LabMachine: Sendable, Equatable {
   package var address: String
   package var isLaptop = false
   /// False once the machine has been removed.
-  package var isThere = true
+  package var exists = true
 }
 
 extension LabPlan {

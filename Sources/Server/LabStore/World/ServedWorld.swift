@@ -132,7 +132,7 @@ package class ServedWorld {
       return LabMachine(
         name: isLaptop ? LabSockets.laptopName(besides: planned) : isPlain ? node.name : "machine-\(number)",
         address: node.ip, isLaptop: isLaptop,
-        isThere: world.isPresent(host))
+        exists: world.isPresent(host))
     }
   }
 
@@ -206,7 +206,7 @@ package class ServedWorld {
   // MARK: Inputs
 
   private func apply(_ input: JournalInput) {
-    CrashReporter.note(input)
+    CrashReporter.recordInput(input)
     for input in Self.inputs(input, in: world) { simulation.accept(input) }
   }
 
@@ -228,7 +228,7 @@ package class ServedWorld {
     case .connect(let id, let port):
       [
         .connect(
-          id, from: port.isWithin ? .node(HostID(port.node)) : .outside, to: port.address(in: world),
+          id, from: port.isLoopbackOnly ? .node(HostID(port.node)) : .outside, to: port.address(in: world),
           over: port.transport)
       ]
     case .run(let id, let node, let words): [.run(id, at: node.map { .node(HostID($0)) } ?? .outside, words)]
@@ -241,7 +241,7 @@ extension LabPort {
 
   /// Returns the port's address on the simulated network.
   fileprivate func address(in world: World) -> SocketAddress {
-    let node = isWithin ? nil : IPv4Address(world.plan.nodes[self.node].ip)
+    let node = isLoopbackOnly ? nil : IPv4Address(world.plan.nodes[self.node].ip)
     return SocketAddress(node ?? .loopback, number)
   }
 

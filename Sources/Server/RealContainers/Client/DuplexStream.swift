@@ -44,7 +44,7 @@ import NIOPosix
   func write(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
 
   /// Closes the write side after all pending data has been sent.
-  func finish() {
+  func closeWriting() {
     channel.writeAndFlush(ByteBuffer()).whenComplete { [channel] _ in channel.close(mode: .output, promise: nil) }
   }
 

@@ -27,7 +27,7 @@ struct LibCurl: Sendable {
   private let perform: @Sendable @convention(c) (Handle) -> Int32
   private let ask: @Sendable @convention(c) (Handle, Int32, UnsafeMutablePointer<Int32>) -> Int32
   private let free: @Sendable @convention(c) (Handle) -> Void
-  private let words: @Sendable @convention(c) (Int32) -> UnsafePointer<CChar>
+  private let errorText: @Sendable @convention(c) (Int32) -> UnsafePointer<CChar>
   private let append: @Sendable @convention(c) (Int, UnsafePointer<CChar>) -> Int
   private let freeList: @Sendable @convention(c) (Int) -> Void
 
@@ -35,7 +35,7 @@ struct LibCurl: Sendable {
 
   private init() throws {
     // List the loaded libraries before libcurl adds its thirty dependencies.
-    _ = PlugImage.libraries
+    _ = SidecarImage.libraries
     let missing = RealEngineError("real containers need Linux and its libcurl: `apt-get install libcurl4`, or the like")
     guard let library = dlopen("libcurl.so.4", RTLD_NOW) ?? dlopen("libcurl-gnutls.so.4", RTLD_NOW) else {
       throw missing
@@ -49,7 +49,7 @@ struct LibCurl: Sendable {
     perform = try find("easy_perform")
     ask = try find("easy_getinfo")
     free = try find("easy_cleanup")
-    words = try find("easy_strerror")
+    errorText = try find("easy_strerror")
     append = try find("slist_append")
     freeList = try find("slist_free_all")
     // Creating the first handle initialises the library, which is not thread-safe.
@@ -57,8 +57,8 @@ struct LibCurl: Sendable {
   }
 
   private final class Listener {
-    let hear: ([UInt8]) -> Bool
-    init(_ hear: @escaping ([UInt8]) -> Bool) { self.hear = hear }
+    let receive: ([UInt8]) -> Bool
+    init(_ hear: @escaping ([UInt8]) -> Bool) { self.receive = hear }
   }
 
   /// Sends a request and streams the response to the callbacks until one returns false. A timeout of 0 means none.
@@ -81,7 +81,7 @@ struct LibCurl: Sendable {
     }
     let callback: Callback = { bytes, _, count, listener in
       let listener = Unmanaged<Listener>.fromOpaque(listener).takeUnretainedValue()
-      return listener.hear(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
+      return listener.receive(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
     }
     for option in [Option.headFunction, .bodyFunction] { set(handle, option, unsafeBitCast(callback, to: Int.self)) }
     set(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
@@ -128,7 +128,7 @@ struct LibCurl: Sendable {
     let code = perform(handle)
     if code == 0 { return }
     throw RealEngineError(
-      "the real engine at \(host) does not answer (\(String(cString: words(code)))): see that it runs and that you may use it"
+      "the real engine at \(host) does not answer (\(String(cString: errorText(code)))): see that it runs and that you may use it"
     )
   }
 

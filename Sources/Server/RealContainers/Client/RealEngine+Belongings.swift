@@ -17,26 +17,26 @@ extension RealEngine {
     return "filters=" + DateRewriting.percentEncoded(filters.text)
   }
 
-  func ownContainers() async throws -> [JSON] { try await ask("GET", "/containers/json?all=1&" + filter).array ?? [] }
-  func ownImages() async throws -> [JSON] { try await ask("GET", "/images/json?" + filter).array ?? [] }
+  func ownContainers() async throws -> [JSON] { try await call("GET", "/containers/json?all=1&" + filter).array ?? [] }
+  func ownImages() async throws -> [JSON] { try await call("GET", "/images/json?" + filter).array ?? [] }
   func ownVolumes() async throws -> [String] {
-    try await ask("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
+    try await call("GET", "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
   }
 
   func remove(containers: [JSON]) async throws {
     // Podman refuses to remove a container whose network another one uses.
     for plugs in [false, true] {
       let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
-      try await askEach(group, "DELETE", "?force=1&v=1")
+      try await callForEach(group, "DELETE", "?force=1&v=1")
     }
   }
 
   /// Sends the same request for each container, up to 64 at a time.
-  func askEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
+  func callForEach(_ containers: [JSON], _ method: String, _ tail: String) async throws {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
         if count >= 64 { try await group.next() }
-        group.addTask { _ = try await askIfThere(method, "/containers/\(id)\(tail)") }
+        group.addTask { _ = try await callIgnoringNotFound(method, "/containers/\(id)\(tail)") }
       }
       try await group.waitForAll()
     }
@@ -44,21 +44,21 @@ extension RealEngine {
 
   /// Checks that the engine responds and that its platform can run this program as the network sidecar.
   public func check() throws(RealEngineError) {
-    try waitFor {
-      let version = try await ask("GET", "/version", patienceSeconds: 20)
+    try runBlocking {
+      let version = try await call("GET", "/version", patienceSeconds: 20)
       let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
-      if platform == PlugImage.platform { return }
-      throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(PlugImage.platform)")
+      if platform == SidecarImage.platform { return }
+      throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(SidecarImage.platform)")
     }
   }
 
   /// Removes all of the lab's containers, volumes and images from the real engine.
-  public func clear() throws(RealEngineError) {
-    try waitFor {
+  public func removeLabResources() throws(RealEngineError) {
+    try runBlocking {
       // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
         do { return try await removeAll() } catch let trouble as RealEngineError where trouble.status == 409 {
-          await rest(milliseconds: 500)
+          await sleepFor(milliseconds: 500)
         }
       }
       try await removeAll()
@@ -67,8 +67,8 @@ extension RealEngine {
 
   private func removeAll() async throws {
     try await remove(containers: ownContainers())
-    for name in try await ownVolumes() { try await askIfThere("DELETE", "/volumes/" + name) }
+    for name in try await ownVolumes() { try await callIgnoringNotFound("DELETE", "/volumes/" + name) }
     try await removeAliases(andHolds: true)
-    for id in try await ownImages().compactMap({ $0["Id"].string }) { try await askIfThere("DELETE", "/images/" + id) }
+    for id in try await ownImages().compactMap({ $0["Id"].string }) { try await callIgnoringNotFound("DELETE", "/images/" + id) }
   }
 }

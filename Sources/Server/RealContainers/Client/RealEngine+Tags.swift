@@ -19,7 +19,7 @@ extension RealEngine {
 
   /// Pins an image with a hold tag. Does nothing if the engine has no such image.
   func hold(_ image: String) async throws {
-    guard let id = try await askIfThere("GET", "/images/\(image)/json")?["Id"].string else { return }
+    guard let id = try await callIgnoringNotFound("GET", "/images/\(image)/json")?["Id"].string else { return }
     try await tag(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
@@ -44,11 +44,11 @@ extension RealEngine {
     for names in try await allImages().map(Self.tags) {
       let aliases = names.filter { names.contains("\(ownRepository):\(Self.marker(of: $0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
-      for name in aliases + own { try await askIfThere("DELETE", "/images/\(name)?force=1&noprune=1") }
+      for name in aliases + own { try await callIgnoringNotFound("DELETE", "/images/\(name)?force=1&noprune=1") }
     }
   }
 
-  func allImages() async throws -> [JSON] { try await ask("GET", "/images/json", patienceSeconds: 10).array ?? [] }
+  func allImages() async throws -> [JSON] { try await call("GET", "/images/json", patienceSeconds: 10).array ?? [] }
 
   private static func marker(of alias: String) -> String { "alias-" + SHA256.hex(alias).prefix(16) }
 
@@ -59,6 +59,6 @@ extension RealEngine {
 
   private func tag(_ id: String, as name: String) async throws {
     let reference = try ImageReference(name)
-    try await ask("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
+    try await call("POST", "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
   }
 }

@@ -24,22 +24,22 @@ public struct RealEngine: Sendable {
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
-  func ask(_ method: String, _ target: String, _ body: JSON = .null, patienceSeconds: Int = 120) async throws -> JSON {
+  func call(_ method: String, _ target: String, _ body: JSON = .null, patienceSeconds: Int = 120) async throws -> JSON {
     let answer = try await send(EngineRequest(method, target, json: body), patienceSeconds: patienceSeconds)
     return (try? JSON.parse(answer)) ?? .null
   }
 
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
-  func askIfThere(_ method: String, _ target: String) async throws -> JSON? {
-    do { return try await ask(method, target) } catch let trouble as RealEngineError where trouble.status == 404 {
+  func callIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
+    do { return try await call(method, target) } catch let trouble as RealEngineError where trouble.status == 404 {
       return nil
     }
   }
 
   /// Sends a request whose response is a stream of JSON progress lines, and returns the last line.
   @discardableResult
-  func follow(_ request: EngineRequest) async throws -> JSON {
+  func sendAwaitingProgress(_ request: EngineRequest) async throws -> JSON {
     let answer = try await send(request, patienceSeconds: 0)
     let last = answer.suffix(16_384).split(separator: 0x0A).last.flatMap { try? JSON.parse(Array($0)) } ?? .null
     if let why = last["errorDetail"]["message"].string { throw RealEngineError(why, status: 500) }

@@ -4,14 +4,14 @@
 struct StreamFrames {
   private var held: [UInt8] = []
 
-  static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] { [kind, 0, 0, 0] + UInt32(bytes.count).wire + bytes }
+  static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] { [kind, 0, 0, 0] + UInt32(bytes.count).bigEndianBytes + bytes }
 
   /// Adds received bytes and returns the frames that are now complete.
-  mutating func take(_ bytes: [UInt8]) -> [(kind: UInt8, bytes: [UInt8])] {
+  mutating func decode(_ bytes: [UInt8]) -> [(kind: UInt8, bytes: [UInt8])] {
     held += bytes
     var frames: [(kind: UInt8, bytes: [UInt8])] = []
     var start = 0
-    while start + 8 <= held.count, case let end = start + 8 + Int(held.long(at: start + 4)), end <= held.count {
+    while start + 8 <= held.count, case let end = start + 8 + Int(held.uint32(at: start + 4)), end <= held.count {
       frames.append((held[start], Array(held[start + 8..<end])))
       start = end
     }
@@ -22,10 +22,10 @@ struct StreamFrames {
 
 extension FixedWidthInteger {
   /// The integer's bytes in network (big-endian) order.
-  var wire: [UInt8] { withUnsafeBytes(of: bigEndian) { Array($0) } }
+  var bigEndianBytes: [UInt8] { withUnsafeBytes(of: bigEndian) { Array($0) } }
 }
 
 extension [UInt8] {
-  func short(at place: Int) -> UInt16 { UInt16(self[place]) << 8 | UInt16(self[place + 1]) }
-  func long(at place: Int) -> UInt32 { UInt32(short(at: place)) << 16 | UInt32(short(at: place + 2)) }
+  func uint16(at place: Int) -> UInt16 { UInt16(self[place]) << 8 | UInt16(self[place + 1]) }
+  func uint32(at place: Int) -> UInt32 { UInt32(uint16(at: place)) << 16 | UInt32(uint16(at: place + 2)) }
 }

@@ -10,7 +10,7 @@
 }
 
 /// A serial queue of asynchronous work.
-@RealActor final class WorkLine {
+@RealActor final class SerialWorkQueue {
   private var last: Task<Void, Never>?
 
   func add(_ work: @escaping @RealActor () async -> Void) {
@@ -21,7 +21,7 @@
   }
 
   /// Enqueues work and waits for its result.
-  func inTurn<Value: Sendable>(_ work: @escaping @RealActor () async throws -> Value) async throws -> Value {
+  func perform<Value: Sendable>(_ work: @escaping @RealActor () async throws -> Value) async throws -> Value {
     try await withCheckedThrowingContinuation { caller in
       add {
         do { caller.resume(returning: try await work()) } catch { caller.resume(throwing: error) }
@@ -57,10 +57,10 @@ func onThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) a
   }
 }
 
-func rest(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
+func sleepFor(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
 
 /// Blocks the calling thread until the asynchronous work has finished.
-func waitFor(_ work: @escaping @RealActor () async throws -> Void) throws(RealEngineError) {
+func runBlocking(_ work: @escaping @RealActor () async throws -> Void) throws(RealEngineError) {
   var ends: [Int32] = [0, 0]
   guard pipe(&ends) == 0 else { throw RealEngineError("no more files may be opened") }
   defer { close(ends[0]) }

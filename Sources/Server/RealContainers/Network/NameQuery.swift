@@ -2,11 +2,11 @@ import SimBase
 import SimSockets
 
 /// A DNS query from a real program. Source: RFC 1035 §4.1.
-struct NameQuery {
+struct DNSQuery {
   /// The question for the simulated resolver. Types other than A and PTR are treated as AAAA, which has no records.
   let question: NameLookup
   /// The message up to the end of its question.
-  private let asked: [UInt8]
+  private let queryBytes: [UInt8]
 
   /// Parses a DNS message. Returns nil if it has no valid question.
   init?(_ message: [UInt8]) {
@@ -17,8 +17,8 @@ struct NameQuery {
       offset += 1 + size
     }
     guard offset + 5 <= message.count, message[offset] == 0 else { return nil }
-    asked = Array(message[..<(offset + 5)])
-    let type = message.short(at: offset + 1)
+    queryBytes = Array(message[..<(offset + 5)])
+    let type = message.uint16(at: offset + 1)
     question =
       type == 12
       ? NameLookup(labels.prefix(4).reversed().joined(separator: "."), .pointer)
@@ -30,18 +30,18 @@ struct NameQuery {
     var (records, code): ([[UInt8]], UInt8) = ([], 0)
     switch answer {
     case .addresses(let addresses): records = question.kind == .a ? addresses.map(\.octets) : []
-    case .names(let names): records = names.map(NameQuery.labels)
+    case .names(let names): records = names.map(DNSQuery.labels)
     case .nothing: break
     case .failure: code = 2
     case .unknown: code = 3
     case .silence: return nil
     }
-    var message = asked
+    var message = queryBytes
     message.replaceSubrange(
-      2..<12, with: [0x81, 0x80 | code, 0, 1] + UInt16(clamping: records.count).wire + [0, 0, 0, 0])
+      2..<12, with: [0x81, 0x80 | code, 0, 1] + UInt16(clamping: records.count).bigEndianBytes + [0, 0, 0, 0])
     for record in records {
       // The question's name, type and class, and Docker's TTL of 600 s.
-      for part in [[0xC0, 12], Array(asked.suffix(4)), UInt32(600).wire, UInt16(record.count).wire, record] {
+      for part in [[0xC0, 12], Array(queryBytes.suffix(4)), UInt32(600).bigEndianBytes, UInt16(record.count).bigEndianBytes, record] {
         message += part
       }
     }

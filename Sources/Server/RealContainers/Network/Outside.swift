@@ -13,7 +13,7 @@ import World
 
 /// Gives one real container access to the real internet: the lab's process resolves external names and makes TCP
 /// connections for it. Private addresses are never treated as external.
-@RealActor final class Outside {
+@RealActor final class InternetGateway {
   weak var router: PacketRouter?
   private let container: RealContainer
   /// The external connections by socket. The value is nil while a connection is being established.
@@ -21,59 +21,59 @@ import World
 
   init(of container: RealContainer) { self.container = container }
 
-  private func has(_ address: IPv4Address) -> Bool {
+  private func isExternal(_ address: IPv4Address) -> Bool {
     !address.isPrivate && !container.plan.interfaces.contains { $0.subnet.contains(address) }
       && !container.runtime.nodes.contains { $0.address == address }
   }
 
   /// Performs a container's network action if it is external. Returns false if the world should handle it.
-  func takes(_ order: NetOrder) -> Bool {
+  func intercept(_ order: NetOrder) -> Bool {
     switch order {
-    case .dial(let socket, let target, .tcp) where has(target.ip):
+    case .dial(let socket, let target, .tcp) where isExternal(target.ip):
       connections[socket] = .some(nil)
-      Task { await carry(socket, to: target) }
+      Task { await relay(socket, to: target) }
     case .send(let socket, let bytes) where connections[socket] != nil: connections[socket]??.write(bytes)
-    case .finish(let socket) where connections[socket] != nil: connections[socket]??.finish()
+    case .finish(let socket) where connections[socket] != nil: connections[socket]??.closeWriting()
     case .close(let socket), .reset(let socket):
       guard let connection = connections.removeValue(forKey: socket) else { return false }
       connection?.close()
-    case .echo(_, let address, _, _): return has(address)
+    case .echo(_, let address, _, _): return isExternal(address)
     default: return false
     }
     return true
   }
 
   /// Replaces a simulated DNS answer for an external name with a real lookup. Returns false for all other events.
-  func takes(_ event: NetEvent) -> Bool {
-    guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: has) else { return false }
+  func intercept(_ event: NetEvent) -> Bool {
+    guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else { return false }
     Task {
-      let answer = try? await onThread { Outside.lookUp(question.name) }
-      router?.hear(.resolved(question, answer ?? .failure))
+      let answer = try? await onThread { InternetGateway.lookUp(question.name) }
+      router?.handle(.resolved(question, answer ?? .failure))
     }
     return true
   }
 
-  func close() { for socket in connections.keys { _ = takes(.close(socket)) } }
+  func close() { for socket in connections.keys { _ = intercept(.close(socket)) } }
 
-  private func carry(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
+  private func relay(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
     guard container.plan.leadsOut, !container.node.isCut,
       let address = try? NIOCore.SocketAddress(ipAddress: target.ip.description, port: Int(target.port)),
       let connection = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
     else {
       connections[socket] = nil
-      router?.hear(.failed(socket, container.node.isCut ? .noRoute : .refused))
+      router?.handle(.failed(socket, container.node.isCut ? .noRoute : .refused))
       return
     }
     if connections[socket] == nil { return connection.close() }
     connections[socket] = connection
-    router?.hear(.connected(socket))
+    router?.handle(.connected(socket))
     while let bytes = await connection.read() {
       while connections[socket] != nil, container.node.isCut || router?.backlog(of: socket) ?? 0 > 1 << 20 {
-        await rest(milliseconds: 10)
+        await sleepFor(milliseconds: 10)
       }
-      router?.hear(.received(socket, bytes))
+      router?.handle(.received(socket, bytes))
     }
-    router?.hear(.finished(socket))
+    router?.handle(.finished(socket))
   }
 
   private nonisolated static func lookUp(_ name: String) -> NameAnswer {

@@ -14,15 +14,15 @@ struct Packet {
   var body: [UInt8]
 
   /// The MTU of the TUN devices, large enough that packets are never fragmented.
-  static let largest = 65_535
+  static let mtu = 65_535
 
   /// The encoded packet, with the IP and transport checksums filled in.
   var bytes: [UInt8] {
     let ends = source.octets + target.octets
-    var head: [UInt8] = [0x45, 0] + UInt16(20 + body.count).wire
+    var head: [UInt8] = [0x45, 0] + UInt16(20 + body.count).bigEndianBytes
     head += [0, 0, 0x40, 0, 64, kind.rawValue, 0, 0] + ends
     head.replaceSubrange(10..<12, with: Packet.checksum(head))
-    let pseudo = kind == .icmp ? [] : ends + UInt16(kind.rawValue).wire + UInt16(body.count).wire
+    let pseudo = kind == .icmp ? [] : ends + UInt16(kind.rawValue).bigEndianBytes + UInt16(body.count).bigEndianBytes
     let checksumOffset =
       switch kind {
       case .tcp: 16
@@ -53,11 +53,11 @@ struct Packet {
 extension Packet {
   /// Parses a packet. Returns nil for an unsupported protocol, a fragment or a truncated packet.
   init?(_ bytes: [UInt8]) {
-    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.short(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
+    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0, let kind = Kind(rawValue: bytes[9]),
       case let start = Int(bytes[0] & 15) * 4, bytes.count >= start + (kind == .tcp ? 20 : 8)
     else { return nil }
     self.init(
-      kind: kind, source: IPv4Address(raw: bytes.long(at: 12)), target: IPv4Address(raw: bytes.long(at: 16)),
+      kind: kind, source: IPv4Address(raw: bytes.uint32(at: 12)), target: IPv4Address(raw: bytes.uint32(at: 16)),
       body: Array(bytes[start...]))
   }
 }
@@ -80,13 +80,13 @@ struct Segment: Equatable {
   var data: [UInt8] = []
 
   /// The maximum segment size, in bytes.
-  static let mostData = 16_000
+  static let maximumDataSize = 16_000
 
   var bytes: [UInt8] {
-    let options: [UInt8] = flags.contains(.syn) ? [2, 4] + UInt16(Segment.mostData).wire : []
+    let options: [UInt8] = flags.contains(.syn) ? [2, 4] + UInt16(Segment.maximumDataSize).bigEndianBytes : []
     let size = UInt8(20 + options.count) << 2
-    var bytes = number.wire + acknowledged.wire
-    for part in [[size, flags.rawValue], window.wire, [0, 0, 0, 0], options, data] { bytes += part }
+    var bytes = number.bigEndianBytes + acknowledged.bigEndianBytes
+    for part in [[size, flags.rawValue], window.bigEndianBytes, [0, 0, 0, 0], options, data] { bytes += part }
     return bytes
   }
 }
@@ -95,7 +95,7 @@ extension Segment {
   init(_ packet: Packet) {
     let body = packet.body
     self.init(
-      flags: Flags(rawValue: body[13]), number: body.long(at: 4), acknowledged: body.long(at: 8),
-      window: body.short(at: 14), data: Array(body.dropFirst(Int(body[12] >> 4) * 4)))
+      flags: Flags(rawValue: body[13]), number: body.uint32(at: 4), acknowledged: body.uint32(at: 8),
+      window: body.uint16(at: 14), data: Array(body.dropFirst(Int(body[12] >> 4) * 4)))
   }
 }

@@ -6,16 +6,16 @@ import SimSockets
 /// routing mesh and faults are thus simulated in the same way for real and simulated containers.
 final class PacketRouter {
   /// The protocol and addresses that identify a connection. `near` is the container's side.
-  private struct Ends: Hashable {
+  private struct ConnectionKey: Hashable {
     var kind: Packet.Kind
     var near: SocketAddress
     var far: SocketAddress
   }
 
   private struct Connection {
-    let ends: Ends
+    let ends: ConnectionKey
     /// The TCP state, or nil for UDP.
-    var tcp: TCPEnd?
+    var tcp: TCPEndpoint?
     /// The start of the packet that opened the connection, for quoting in an ICMP error.
     var opening: [UInt8] = []
     var quietTicks = 0
@@ -23,20 +23,20 @@ final class PacketRouter {
 
   static let tickMilliseconds = 250
   /// A UDP flow expires after one minute without datagrams.
-  private static let mostQuietTicks = 60_000 / tickMilliseconds
-  private static let mostPings = 256
+  private static let idleTickLimit = 60_000 / tickMilliseconds
+  private static let pendingPingLimit = 256
 
   /// The container's addresses. The last one has the default route.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
-  private let toPlug: (PlugFrame, [UInt8]) -> Void
+  private let toPlug: (SidecarFrame, [UInt8]) -> Void
   private let order: (NetOrder) -> Void
   private var connections: [SocketNumber: Connection] = [:]
-  private var sockets: [Ends: SocketNumber] = [:]
-  private var questions: [NameLookup: [(asker: [UInt8], query: NameQuery)]] = [:]
+  private var sockets: [ConnectionKey: SocketNumber] = [:]
+  private var questions: [NameLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
   private var pings: [Int: Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 
-  init(toPlug: @escaping (PlugFrame, [UInt8]) -> Void, order: @escaping (NetOrder) -> Void) {
+  init(toPlug: @escaping (SidecarFrame, [UInt8]) -> Void, order: @escaping (NetOrder) -> Void) {
     (self.toPlug, self.order) = (toPlug, order)
   }
 
@@ -45,22 +45,22 @@ final class PacketRouter {
 
   // MARK: From the container
 
-  func take(question bytes: [UInt8]) {
-    guard let query = NameQuery(Array(bytes.dropFirst(PlugFrame.askerSize))) else { return }
-    questions[query.question, default: []].append((Array(bytes[..<PlugFrame.askerSize]), query))
+  func receive(question bytes: [UInt8]) {
+    guard let query = DNSQuery(Array(bytes.dropFirst(SidecarFrame.askerSize))) else { return }
+    questions[query.question, default: []].append((Array(bytes[..<SidecarFrame.askerSize]), query))
     order(.resolve(query.question))
   }
 
-  func take(packet bytes: [UInt8]) {
+  func receive(packet bytes: [UInt8]) {
     guard let packet = Packet(bytes) else { return }
-    let ends = Ends(
-      kind: packet.kind, near: SocketAddress(packet.source, packet.body.short(at: 0)),
-      far: SocketAddress(packet.target, packet.body.short(at: 2)))
+    let ends = ConnectionKey(
+      kind: packet.kind, near: SocketAddress(packet.source, packet.body.uint16(at: 0)),
+      far: SocketAddress(packet.target, packet.body.uint16(at: 2)))
     switch packet.kind {
     case .icmp:
       guard packet.body[0] == 8 else { return }
       lastPing += 1
-      (pings[lastPing], pings[lastPing - PacketRouter.mostPings]) = (packet, nil)
+      (pings[lastPing], pings[lastPing - PacketRouter.pendingPingLimit]) = (packet, nil)
       order(.echo(lastPing, to: packet.target))
     case .udp:
       let socket = sockets[ends] ?? dial(ends, by: bytes, nil)
@@ -69,7 +69,7 @@ final class PacketRouter {
     case .tcp:
       let segment = Segment(packet)
       if let socket = sockets[ends] {
-        step(socket) { $0.take(segment) }
+        step(socket) { $0.receive(segment) }
       } else if segment.flags.intersection([.syn, .ack]) == .syn {
         _ = dial(ends, by: bytes, segment)
       } else if !segment.flags.contains(.reset) {
@@ -78,19 +78,19 @@ final class PacketRouter {
     }
   }
 
-  private func dial(_ ends: Ends, by packet: [UInt8], _ syn: Segment?) -> SocketNumber {
+  private func dial(_ ends: ConnectionKey, by packet: [UInt8], _ syn: Segment?) -> SocketNumber {
     lastSocket += 1
     let socket = SocketNumber.own(lastSocket)
     sockets[ends] = socket
     connections[socket] = Connection(
-      ends: ends, tcp: syn.map { TCPEnd(socket, calledBy: $0) }, opening: Array(packet[..<28]))
+      ends: ends, tcp: syn.map { TCPEndpoint(socket, calledBy: $0) }, opening: Array(packet[..<28]))
     order(.dial(socket, to: ends.far, over: syn == nil ? .udp : .tcp))
     return socket
   }
 
   // MARK: From the world
 
-  func hear(_ event: NetEvent) {
+  func handle(_ event: NetEvent) {
     switch event {
     case .resolved(let question, let answer):
       for (asker, query) in questions.removeValue(forKey: question) ?? [] {
@@ -103,11 +103,11 @@ final class PacketRouter {
     case .failed(let socket, let failure): fail(socket, failure)
     case .connected(let socket), .received(let socket, _), .finished(let socket), .reset(let socket):
       guard let ends = connections[socket]?.ends else { return }
-      if ends.kind == .tcp { return step(socket) { $0.hear(event) } }
+      if ends.kind == .tcp { return step(socket) { $0.handle(event) } }
       if case .reset = event { forget(socket) }
-      guard case .received(_, let bytes) = event, bytes.count <= Packet.largest - 28 else { return }
+      guard case .received(_, let bytes) = event, bytes.count <= Packet.mtu - 28 else { return }
       connections[socket]?.quietTicks = 0
-      send(UInt16(8 + bytes.count).wire + [0, 0] + bytes, on: ends)
+      send(UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
     case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
     }
   }
@@ -120,19 +120,19 @@ final class PacketRouter {
     }
     // The kernel drops packets that arrive on a device with a local source address, so substitute the gateway's.
     let far = caller.ip.isLoopback || caller.ip == near.address ? near.subnet.address(at: 1) : caller.ip
-    let ends = Ends(
+    let ends = ConnectionKey(
       kind: transport == .udp ? .udp : .tcp, near: SocketAddress(near.address, port),
       far: SocketAddress(far, caller.port))
     if sockets[ends] != nil { return order(.reset(socket)) }
     sockets[ends] = socket
-    connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEnd(socket, calledBy: nil))
+    connections[socket] = Connection(ends: ends, tcp: transport == .udp ? nil : TCPEndpoint(socket, calledBy: nil))
     step(socket) { _ in }
   }
 
   /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
   private func fail(_ socket: SocketNumber, _ failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
-    if failure == .refused, ends.kind == .tcp { return step(socket) { $0.hear(.failed(socket, failure)) } }
+    if failure == .refused, ends.kind == .tcp { return step(socket) { $0.handle(.failed(socket, failure)) } }
     forget(socket)
     if failure == .timedOut { return }
     let head: [UInt8] = [3, failure == .refused ? 3 : 1, 0, 0, 0, 0, 0, 0]
@@ -147,13 +147,13 @@ final class PacketRouter {
       step(socket) { $0.tick() }
       guard connections[socket]?.ends.kind == .udp else { continue }
       connections[socket]?.quietTicks += 1
-      if connections[socket]?.quietTicks != PacketRouter.mostQuietTicks { continue }
+      if connections[socket]?.quietTicks != PacketRouter.idleTickLimit { continue }
       forget(socket)
       order(.close(socket))
     }
   }
 
-  private func step(_ socket: SocketNumber, _ change: (inout TCPEnd) -> Void) {
+  private func step(_ socket: SocketNumber, _ change: (inout TCPEndpoint) -> Void) {
     // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
@@ -167,8 +167,8 @@ final class PacketRouter {
     if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
   }
 
-  private func send(_ behindPorts: [UInt8], on ends: Ends) {
-    let body = ends.far.port.wire + ends.near.port.wire + behindPorts
+  private func send(_ behindPorts: [UInt8], on ends: ConnectionKey) {
+    let body = ends.far.port.bigEndianBytes + ends.near.port.bigEndianBytes + behindPorts
     toPlug(.packet, Packet(kind: ends.kind, source: ends.far.ip, target: ends.near.ip, body: body).bytes)
   }
 }

@@ -4,10 +4,10 @@ import SimBase
 import SimSockets
 
 /// The lab's connection to a real container's network sidecar (its *plug*), which runs `SidecarProgram`.
-@RealActor final class Plug {
+@RealActor final class NetworkSidecar {
   let router: PacketRouter
   private let connection: DuplexStream
-  private let outside: Outside
+  private let outside: InternetGateway
   private let lost: (String) -> Void
   private var (streams, frames) = (StreamFrames(), StreamFrames())
   private var complaint = ""
@@ -15,22 +15,22 @@ import SimSockets
   private var isClosed = false
 
   init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
-    let outside = Outside(of: container)
+    let outside = InternetGateway(of: container)
     (self.connection, self.outside) = (connection, outside)
     lost = { container.report(.failed(run, $0)) }
     router = PacketRouter {
       connection.write(StreamFrames.frame($0.rawValue, $1))
     } order: { order in
-      if !outside.takes(order) { container.report(.talked(run, order)) }
+      if !outside.intercept(order) { container.report(.talked(run, order)) }
     }
     outside.router = router
   }
 
   /// Sends the container's network configuration, and waits until it has been applied.
   func setUp(_ plan: RealPlan) async throws {
-    follow(plan)
+    update(plan)
     while let frames = await read() {
-      guard let answer = frames.first(where: { $0.kind == PlugFrame.setUp.rawValue }) else { continue }
+      guard let answer = frames.first(where: { $0.kind == SidecarFrame.setUp.rawValue }) else { continue }
       if answer.bytes.isEmpty { return }
       complaint = String(decoding: answer.bytes, as: UTF8.self)
       break
@@ -39,7 +39,7 @@ import SimSockets
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
-  func follow(_ plan: RealPlan) {
+  func update(_ plan: RealPlan) {
     let host = plan.container.host.value
     var resolver = "nameserver 127.0.0.11\n"
     if let domains = host.dnsSearch, !domains.isEmpty { resolver += "search \(domains.joined(separator: " "))\n" }
@@ -52,32 +52,32 @@ import SimSockets
     if new == wish { return }
     wish = new
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(StreamFrames.frame(PlugFrame.setUp.rawValue, Array(wish.text.utf8)))
+    connection.write(StreamFrames.frame(SidecarFrame.setUp.rawValue, Array(wish.text.utf8)))
   }
 
   /// Starts forwarding the container's packets and DNS queries.
-  func carry() {
+  func startForwarding() {
     Task {
       while let frames = await read() {
         for (kind, bytes) in frames {
-          if kind == PlugFrame.packet.rawValue { router.take(packet: bytes) }
-          if kind == PlugFrame.name.rawValue { router.take(question: bytes) }
+          if kind == SidecarFrame.packet.rawValue { router.receive(packet: bytes) }
+          if kind == SidecarFrame.name.rawValue { router.receive(question: bytes) }
         }
       }
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.
-      await rest(milliseconds: 1_000)
+      await sleepFor(milliseconds: 1_000)
       if !isClosed { lost("its plug was ended on the real engine, and its network with it") }
     }
     Task {
       while !isClosed {
-        await rest(milliseconds: PacketRouter.tickMilliseconds)
+        await sleepFor(milliseconds: PacketRouter.tickMilliseconds)
         router.tick()
       }
     }
   }
 
   /// Delivers an event from the simulated network to the container.
-  func deliver(_ event: NetEvent) { if !outside.takes(event) { router.hear(event) } }
+  func deliver(_ event: NetEvent) { if !outside.intercept(event) { router.handle(event) } }
 
   func close() {
     isClosed = true
@@ -88,9 +88,9 @@ import SimSockets
   private func read() async -> [(kind: UInt8, bytes: [UInt8])]? {
     guard let bytes = await connection.read() else { return nil }
     var output: [UInt8] = []
-    for (stream, piece) in streams.take(bytes) {
+    for (stream, piece) in streams.decode(bytes) {
       if stream == 1 { output += piece } else { complaint = String(decoding: piece, as: UTF8.self) }
     }
-    return frames.take(output)
+    return frames.decode(output)
   }
 }

@@ -9,10 +9,10 @@ import SimBase
 #endif
 
 /// The image for a lab's network sidecars. It is built from this executable and its libraries, so nothing is pulled.
-@RealActor final class PlugImage {
+@RealActor final class SidecarImage {
   private let engine: RealEngine
   private let build: String
-  private lazy var line = WorkLine()
+  private lazy var line = SerialWorkQueue()
   private var known: String?
 
   #if arch(arm64)
@@ -44,8 +44,8 @@ import SimBase
 
   /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
   func id() async throws -> String {
-    try await line.inTurn { [self] in
-      if let known, try await engine.askIfThere("GET", "/images/\(known)/json") != nil { return known }
+    try await line.perform { [self] in
+      if let known, try await engine.callIgnoringNotFound("GET", "/images/\(known)/json") != nil { return known }
       known = try await engine.ownImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
       if known == nil { known = try await make() }
       return known ?? ""
@@ -58,18 +58,18 @@ import SimBase
     let request = try await onThread {
       var archive = TarArchive()
       // Docker 20.10, rootless or on vfs, gives the folders that an archive leaves out mode 0600.
-      let folders = (PlugImage.libraries + [PlugProgram.path]).flatMap { path in
+      let folders = (SidecarImage.libraries + [SidecarProgram.path]).flatMap { path in
         path.indices.dropFirst().filter { path[$0] == "/" }.map { String(path[..<$0].dropFirst()) }
       }
       for path in Set(folders).sorted() { archive.add(TarArchive.Item(path: path, kind: .directory, mode: 0o755)) }
-      for (source, path) in [("/proc/self/exe", PlugProgram.path)] + PlugImage.libraries.map({ ($0, $0) }) {
+      for (source, path) in [("/proc/self/exe", SidecarProgram.path)] + SidecarImage.libraries.map({ ($0, $0) }) {
         archive.add(
-          TarArchive.Item(path: String(path.dropFirst()), kind: .file(try PlugImage.read(source)), mode: 0o755))
+          TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.read(source)), mode: 0o755))
       }
       let target = "/images/create?fromSrc=-&changes=" + DateRewriting.percentEncoded(change)
       return EngineRequest("POST", target, archive: archive)
     }
-    return try await engine.follow(request)["status"].string
+    return try await engine.sendAwaitingProgress(request)["status"].string
   }
 
   private nonisolated static func read(_ path: String) throws -> [UInt8] {

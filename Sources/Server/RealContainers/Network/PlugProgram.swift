@@ -8,7 +8,7 @@ import SimBase
 #endif
 
 /// The kinds of `StreamFrames` that the lab and a network sidecar exchange.
-enum PlugFrame: UInt8 {
+enum SidecarFrame: UInt8 {
   /// An IP packet.
   case packet
   /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
@@ -23,7 +23,7 @@ enum PlugFrame: UInt8 {
 /// lab addresses and a DNS socket at 127.0.0.11, and relays their traffic over stdin and stdout. It makes no decisions.
 ///
 /// Source of the numbers and layouts: Linux `include/uapi/linux/{if,if_tun,route,sockios}.h`.
-public struct PlugProgram {
+public struct SidecarProgram {
   /// The path under which swarmlab is started to run as the sidecar.
   public static let path = "/swarmlab-plug"
   static let device = "/dev/net/tun"
@@ -38,7 +38,7 @@ public struct PlugProgram {
 
   /// Relays traffic until stdin is closed.
   public static func run() -> Never {
-    var plug = PlugProgram()
+    var plug = SidecarProgram()
     _ = withAddress(socketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
     var frames = StreamFrames()
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
@@ -48,32 +48,32 @@ public struct PlugProgram {
       var waits = files.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
       poll(&waits, nfds_t(waits.count), -1)
       for wait in waits where wait.revents != 0 {
-        var (asker, size) = (sockaddr(), socklen_t(PlugFrame.askerSize))
+        var (asker, size) = (sockaddr(), socklen_t(SidecarFrame.askerSize))
         let count =
           wait.fd == plug.names
           ? recvfrom(wait.fd, &buffer, 1 << 16, 0, &asker, &size) : read(wait.fd, &buffer, 1 << 16)
         if count <= 0, wait.fd != plug.names { exit(0) }
         let bytes = Array(buffer[..<max(0, count)])
         switch wait.fd {
-        case 0: for frame in frames.take(bytes) { plug.take(frame.bytes, as: PlugFrame(rawValue: frame.kind)) }
-        case plug.names: say(.name, native(asker) + bytes)
-        default: say(.packet, bytes)
+        case 0: for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrame(rawValue: frame.kind)) }
+        case plug.names: writeFrame(.name, native(asker) + bytes)
+        default: writeFrame(.packet, bytes)
         }
       }
     }
   }
 
-  private mutating func take(_ bytes: [UInt8], as kind: PlugFrame?) {
+  private mutating func handleFrame(_ bytes: [UInt8], as kind: SidecarFrame?) {
     switch kind {
-    case .packet: if let device = devices[bytes.long(at: 16)] { write(device.file, bytes, bytes.count) }
+    case .packet: if let device = devices[bytes.uint32(at: 16)] { write(device.file, bytes, bytes.count) }
     case .name:
-      let message = Array(bytes[PlugFrame.askerSize...])
+      let message = Array(bytes[SidecarFrame.askerSize...])
       _ = withAddress(bytes) { sendto(names, message, message.count, 0, $0, $1) }
     case .setUp:
       do {
         try setUp(JSON.parse(bytes))
-        say(.setUp, [])
-      } catch { say(.setUp, Array("\(error)".utf8)) }
+        writeFrame(.setUp, [])
+      } catch { writeFrame(.setUp, Array("\(error)".utf8)) }
     case nil: break
     }
   }
@@ -99,13 +99,13 @@ public struct PlugProgram {
   }
 
   private mutating func add(_ address: IPv4Address, in subnet: IPv4Subnet) throws {
-    let file = open(PlugProgram.device, O_RDWR)
+    let file = open(SidecarProgram.device, O_RDWR)
     let barePackets: UInt16 = 0x1001
     let name = Array(try control(.attach, padded(Array("eth%d".utf8), to: 16) + native(barePackets), on: file)[..<16])
     devices[address.raw] = (file, name)
     try control(.address, name + socketAddress(address.raw))
     try control(.mask, name + socketAddress(~UInt32(subnet.count - 1)))
-    try control(.size, name + native(Int32(Packet.largest)))
+    try control(.size, name + native(Int32(Packet.mtu)))
     try control(.flags, name + native(UInt16(1)))
   }
 
@@ -113,12 +113,12 @@ public struct PlugProgram {
   private func control(_ control: Control, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
     var request = padded(request, to: 128)
     let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
-    if outcome != 0 { throw RealEngineError("\(PlugProgram.device), \(control): \(String(cString: strerror(errno)))") }
+    if outcome != 0 { throw RealEngineError("\(SidecarProgram.device), \(control): \(String(cString: strerror(errno)))") }
     return request
   }
 }
 
-private func say(_ kind: PlugFrame, _ bytes: [UInt8]) {
+private func writeFrame(_ kind: SidecarFrame, _ bytes: [UInt8]) {
   let frame = StreamFrames.frame(kind.rawValue, bytes)
   if write(1, frame, frame.count) != frame.count { exit(1) }
 }
@@ -127,10 +127,10 @@ private func native<Value>(_ value: Value) -> [UInt8] { withUnsafeBytes(of: valu
 private func padded(_ bytes: [UInt8], to size: Int) -> [UInt8] { bytes + repeatElement(0, count: size - bytes.count) }
 
 private func socketAddress(_ address: UInt32, port: UInt16 = 0) -> [UInt8] {
-  padded(native(UInt16(AF_INET)) + port.wire + address.wire, to: PlugFrame.askerSize)
+  padded(native(UInt16(AF_INET)) + port.bigEndianBytes + address.bigEndianBytes, to: SidecarFrame.askerSize)
 }
 
 private func withAddress<Value>(_ bytes: [UInt8], _ body: (UnsafePointer<sockaddr>, socklen_t) -> Value) -> Value {
   var address = bytes.withUnsafeBytes { $0.loadUnaligned(as: sockaddr.self) }
-  return body(&address, socklen_t(PlugFrame.askerSize))
+  return body(&address, socklen_t(SidecarFrame.askerSize))
 }

@@ -6,7 +6,7 @@ import SimSockets
 /// accepted, and all unacknowledged data is resent after a tick without progress. The world simulates delay and loss.
 ///
 /// Source: RFC 9293 §3.10.
-struct TCPEnd {
+struct TCPEndpoint {
   private enum Phase {
     /// The container has sent a SYN, and the world has not yet accepted or refused the connection.
     case asked
@@ -32,7 +32,7 @@ struct TCPEnd {
   private var hasMoved = true
 
   /// The world has no flow control, so unread data is buffered here. Beyond this many bytes the connection is reset.
-  private static let mostWaiting = 256 << 20
+  private static let bufferLimit = 256 << 20
 
   var isOver: Bool { phase == .over }
   var backlog: Int { waiting.count }
@@ -43,16 +43,16 @@ struct TCPEnd {
     if let syn { (expected, window) = (syn.number &+ 1, Int(syn.window)) } else { post(.syn, at: 0) }
   }
 
-  mutating func hear(_ event: NetEvent) {
+  mutating func handle(_ event: NetEvent) {
     switch event {
     case .connected:
       phase = .open
       post([.syn, .ack], at: 0)
     case .received(_, let bytes):
       waiting += bytes
-      if waiting.count > TCPEnd.mostWaiting {
+      if waiting.count > TCPEndpoint.bufferLimit {
         orders.append(.reset(socket))
-        hear(.reset(socket))
+        handle(.reset(socket))
       }
     case .finished: isFinishing = true
     case .reset, .failed:
@@ -63,7 +63,7 @@ struct TCPEnd {
     send(upTo: window)
   }
 
-  mutating func take(_ segment: Segment) {
+  mutating func receive(_ segment: Segment) {
     if segment.flags.contains(.reset) { return end(.reset(socket)) }
     switch phase {
     case .asked, .over: return
@@ -74,8 +74,8 @@ struct TCPEnd {
       post(.ack)
       orders.append(.send(socket, []))
     case .open:
-      if segment.flags.contains(.ack) { takeAcknowledgement(segment) }
-      takeData(segment)
+      if segment.flags.contains(.ack) { receiveAcknowledgement(segment) }
+      receiveData(segment)
       if hasFinished && hasHeardFinish { end(.close(socket)) }
     }
     send(upTo: window)
@@ -89,7 +89,7 @@ struct TCPEnd {
     send(upTo: max(window, 1))
   }
 
-  private mutating func takeAcknowledgement(_ segment: Segment) {
+  private mutating func receiveAcknowledgement(_ segment: Segment) {
     let count = Int(segment.acknowledged &- first)
     guard count <= waiting.count + (isFinishing ? 1 : 0) else { return }
     if count > waiting.count { (isFinishing, hasFinished) = (false, true) }
@@ -98,7 +98,7 @@ struct TCPEnd {
     (first, sent, window) = (segment.acknowledged, max(0, sent - count), Int(segment.window))
   }
 
-  private mutating func takeData(_ segment: Segment) {
+  private mutating func receiveData(_ segment: Segment) {
     let known = Int(expected &- segment.number)
     guard known <= segment.data.count else { return post(.ack) }
     if known < segment.data.count { orders.append(.send(socket, Array(segment.data[known...]))) }
@@ -112,7 +112,7 @@ struct TCPEnd {
 
   private mutating func send(upTo room: Int) {
     guard phase == .open else { return }
-    while case let count = min(min(waiting.count, room) - sent, Segment.mostData), count > 0 {
+    while case let count = min(min(waiting.count, room) - sent, Segment.maximumDataSize), count > 0 {
       post([.ack, .push], Array(waiting.dropFirst(sent).prefix(count)))
       sent += count
     }
