@@ -62,7 +62,7 @@ import Testing
   @Test(
     "a command's prompt determines where it runs",
     arguments: [
-      ("[root@manager1 ~]# docker node ls", LabPlace.node("manager1"), "docker node ls"),
+      ("[root@manager1 ~]# docker node ls", LabLocation.node("manager1"), "docker node ls"),
       ("[sangmin@was ~]$ docker ps", .node("was"), "docker ps"),
       ("[root@manager2 ~]#     docker swarm join", .node("manager2"), "docker swarm join"),
       ("docker@swarm-manager-1:~$ docker pull x", .node("swarm-manager-1"), "docker pull x"),
@@ -74,7 +74,7 @@ import Testing
       ("$ docker ps", .laptop, "docker ps"), ("$docker ps", .laptop, "docker ps"),
       ("> docker swarm init", .laptop, "docker swarm init"),
     ])
-  func prompts(line: String, place: LabPlace, script: String) throws {
+  func prompts(line: String, place: LabLocation, script: String) throws {
     let prompt = try #require(Prompt(line))
     #expect(prompt.place == place)
     #expect(prompt.command == script)

@@ -48,17 +48,17 @@ import Testing
     _ keys: String, of text: String = lab, from step: String? = nil, columns: Int = 80, on live: LabRunner? = nil
   ) throws -> Show {
     let document = try LabDocument(text)
-    let performance = try LabPerformance(live: live) {
+    let performance = try LabPlayback(live: live) {
       LabRunner(document, file: "a.lab.md", on: ScriptedBackend(nodes: ["node1"]))
     }
     var (show, input, isOver) = (Show(), Array(keys.utf8)[...], false)
-    performance.prompter = { show.notes += $0 }
+    performance.showNotes = { show.notes += $0 }
     if let step { performance.skip(to: try document.section(step)) }
     func read(waits: Bool) -> UInt8? {
       isOver = waits && input.isEmpty
       return input.popFirst()
     }
-    let stage = LabStage(hasStyles: false, columns: { columns }, read: read) { if !isOver { show.written += $0 } }
+    let stage = PresenterTerminal(hasStyles: false, columns: { columns }, read: read) { if !isOver { show.written += $0 } }
     var presenter = LabPresenter(performance, on: stage)
     show.ending = try presenter.play()
     return show

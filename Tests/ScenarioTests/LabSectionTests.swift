@@ -30,7 +30,7 @@ import Testing
     "an unknown or ambiguous step is rejected with the list of steps", arguments: ["lose", "0", "5", "", "No section"])
   func refused(step: String) throws {
     let document = try LabDocument(text)
-    let error = #expect(throws: UnknownStep.self) { try document.section(step) }
+    let error = #expect(throws: UnknownStepError.self) { try document.section(step) }
     #expect(error?.message.hasSuffix("\n  1  Lose one\n  2  Lose one of 5\n  Mend  (exercise)\n  end") == true)
   }
 

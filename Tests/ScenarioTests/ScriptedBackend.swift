@@ -8,12 +8,12 @@ import SimBase
 /// A backend on which `docker` and `curl` return scripted output.
 final class ScriptedBackend: ClusterBackend {
   struct Call {
-    let place: LabPlace
+    let place: LabLocation
     let words: [String]
     let program: any CLIHost & Waiter
   }
 
-  lazy var scheduler = Scheduler(self)
+  lazy var scheduler = CooperativeScheduler(self)
   var now = Instant.zero
   let firstNodeNames: [String]
   var summary: RunSummary
@@ -31,9 +31,9 @@ final class ScriptedBackend: ClusterBackend {
   var nodes: [ClusterNode] { firstNodeNames.map { ClusterNode(name: $0, address: "") } }
 
   func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
-  func runsItself(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
+  func runsInCluster(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
 
-  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
     throw EngineUnreachableError(reason: "no engine")
   }
 

@@ -23,7 +23,7 @@ import Testing
   /// Changes generated names as another swarm would, by rotating letters and digits five places and keeping fixed
   /// parts.
   static func renamed(_ text: String) -> String {
-    Variables.pieces(of: text).map { piece in
+    GeneratedIDScanner.pieces(of: text).map { piece in
       switch piece {
       case .text(let text): text
       case .variable(let name):
@@ -94,9 +94,9 @@ import Testing
     }
     #expect(runner.step() == nil)
     // The commands that ran spoke the other swarm's names.
-    let original = document.commands.flatMap { Variables.pieces(of: $0.script) }
+    let original = document.commands.flatMap { GeneratedIDScanner.pieces(of: $0.script) }
     for call in host.calls {
-      for piece in call.words.flatMap(Variables.pieces) {
+      for piece in call.words.flatMap(GeneratedIDScanner.pieces) {
         if case .variable = piece { #expect(!original.contains(piece), "\(call.words)") }
       }
     }

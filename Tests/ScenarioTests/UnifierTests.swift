@@ -4,10 +4,10 @@ import Testing
 
 /// A mutable wrapper around a unifier, for use inside `#expect`.
 private final class Unification {
-  var unifier = Unifier()
+  var unifier = OutputMatcher()
 
   func agrees(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
-    unifier.agrees(expected: expected, actual: actual, isUnordered: isUnordered)
+    unifier.matches(expected: expected, actual: actual, isUnordered: isUnordered)
   }
 
   func substituted(_ text: String) -> String { unifier.substituted(text) }
@@ -41,7 +41,7 @@ private final class Unification {
 
   @Test("randomly generated names are recognised, and nothing else is", arguments: variables)
   func finds(line: String, found: [String]) {
-    let names = Variables.pieces(of: line).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+    let names = GeneratedIDScanner.pieces(of: line).compactMap { if case .variable(let name) = $0 { name } else { nil } }
     #expect(names == found)
   }
 

@@ -56,7 +56,7 @@ extension InProcessBackend {
     return span
   }
 
-  private func run(_ words: [String], at place: LabPlace, for program: any CLIHost & Waiter) -> Int32 {
+  private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & Waiter) -> Int32 {
     let host = place == .laptop ? nil : simulation.world.host(named: place.name)
     let id = simulation.start(words, at: host.map(Origin.node) ?? .outside)
     defer { simulation.close(id) }

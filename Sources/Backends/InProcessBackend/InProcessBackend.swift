@@ -16,7 +16,7 @@ import World
 /// A simulated cluster in this process. Time passes only while all tasks wait, so a run depends only on its seed.
 package final class InProcessBackend: ClusterBackend {
   package var simulation: Simulation
-  package private(set) lazy var scheduler: Scheduler = Scheduler(self)
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   package let firstNodeNames: [String]
 
   /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed.
@@ -78,7 +78,7 @@ package final class InProcessBackend: ClusterBackend {
     return summary
   }
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
       throw EngineUnreachableError(reason: "there is no node \(place.name)")
     }

@@ -10,7 +10,7 @@ extension StormCommand {
       if command.count > 10 {
         throw ValidationError("at a lab's prompt, 10 storms at most; type it in your own terminal.")
       }
-      return Int(try command.conduct(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
+      return Int(try command.runStorms(say: { host.write(Array(($0 + "\n").utf8), to: .output) }, keep: { _ in }))
     } catch { throw .malformed(message(for: error)) }
   }
 }

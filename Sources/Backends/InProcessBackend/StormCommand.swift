@@ -47,14 +47,14 @@ package struct StormCommand: ParsableArguments {
   }
 
   /// Runs the storms, and returns the exit code. `say` prints a line; `keep` gets each failing storm's shrunk report.
-  package func conduct(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
+  package func runStorms(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
     var (failed, idle) = (0, 0)
     for number in seed..<(seed + count) {
       var plan = StormPlan(seed: number)
       (plan.managers, plan.workers, plan.only) = (managers, workers, steps)
       if let breadth { plan.isWide = breadth == .wide }
       say("\(plan)")
-      var report = try raise(plan)
+      var report = try runStorm(plan)
       if verbose || !report.isClean { report.log.forEach(say) }
       report.findings.forEach(say)
       say(report.summary)
@@ -62,7 +62,7 @@ package struct StormCommand: ParsableArguments {
         failed += 1
         if shrink && only == nil, let smaller = try smallest(plan) {
           say("smaller: \(smaller.command)")
-          report = try raise(smaller)
+          report = try runStorm(smaller)
         }
         try keep(report)
       } else if !report.hadEffect {
@@ -74,7 +74,7 @@ package struct StormCommand: ParsableArguments {
     return idle > 0 ? 2 : 0
   }
 
-  private func raise(_ plan: StormPlan) throws -> StormReport {
+  private func runStorm(_ plan: StormPlan) throws -> StormReport {
     do throws(SwarmSetupError) {
       var storm = try Storm(plan)
       return storm.run()

@@ -45,7 +45,7 @@ extension ControlClient {
     try post("/clock/advance", ["for": .string("\(span.nanoseconds)ns")])
   }
 
-  private func run(_ words: [String], at place: LabPlace, for host: any CLIHost) throws(LabError) -> Int {
+  private func run(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
     var (code, isSaved) = (Int64?.none, true)
     let node: JSON = place == .laptop ? .null : .string(place.name)
     try follow("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in

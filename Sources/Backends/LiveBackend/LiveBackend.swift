@@ -12,7 +12,7 @@ import SimBase
 package final class LiveBackend: ClusterBackend {
   package let folder: LabFolder
   package let plan: LabPlan
-  package private(set) lazy var scheduler: Scheduler = Scheduler(self)
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
@@ -26,7 +26,7 @@ package final class LiveBackend: ClusterBackend {
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
   private var exchanges: [any EngineExchange] = []
   /// While fast-forwarding: the wall time at which it starts, and the virtual time skipped so far.
-  private var hurry: (from: Instant, jumped: Duration)?
+  private var fastForward: (from: Instant, jumped: Duration)?
   private var jumped: Duration = .zero
   /// The number of `clock` commands in progress on the server.
   private var clockChanges: Int = 0
@@ -42,7 +42,7 @@ package final class LiveBackend: ClusterBackend {
   package var summary: RunSummary { RunSummary(seed: plan.seed) }
 
   package var nodes: [ClusterNode] {
-    knownNodes = (ask("/status")["nodes"].array ?? []).map {
+    knownNodes = (fetchStatus("/status")["nodes"].array ?? []).map {
       ClusterNode(name: $0["name"].string ?? "", address: $0["address"].string ?? "", isUp: $0["up"].bool ?? true)
     }
     return knownNodes
@@ -50,9 +50,9 @@ package final class LiveBackend: ClusterBackend {
 
   // MARK: Requests
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
     // Check the node's name first, so that an unknown name never becomes a socket path.
-    if place.lack(among: knownNodes.map(\.name)) != nil, let lack = place.lack(among: nodeNames) {
+    if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil, let lack = place.unknownNodeMessage(among: nodeNames) {
       throw EngineUnreachableError(reason: lack)
     }
     let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
@@ -67,7 +67,7 @@ package final class LiveBackend: ClusterBackend {
   }
 
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
-    if case .wait(let span) = command, hurry != nil || !isPaused {
+    if case .wait(let span) = command, fastForward != nil || !isPaused {
       program.sleep(span)
       return .done
     }
@@ -103,7 +103,7 @@ package final class LiveBackend: ClusterBackend {
       EngineRequest("POST", "/files", headers: [HTTPHeader("Swarmlab-Node", node)], body: changes.archived()))
   }
 
-  private func ask(_ path: String) -> JSON {
+  private func fetchStatus(_ path: String) -> JSON {
     do {
       let answer = try control.get(path)
       (clock, failure) = ((answer, wall), nil)
@@ -119,7 +119,7 @@ package final class LiveBackend: ClusterBackend {
   private var wall: Instant { Instant(nanoseconds: WallClock.system.monotonic()) }
 
   private var presentClock: JSON {
-    if wall - clock.readAt > .milliseconds(5) { _ = ask("/clock") }
+    if wall - clock.readAt > .milliseconds(5) { _ = fetchStatus("/clock") }
     return clock.state
   }
 
@@ -132,16 +132,16 @@ package final class LiveBackend: ClusterBackend {
   private lazy var zero: Timestamp =
     (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? WallClock.system.date()) + (.zero - now)
 
-  package func hurrying<Result>(after delay: Duration, _ body: () -> Result) -> Result {
-    let before = hurry
-    hurry = (wall + delay, .zero)
-    defer { hurry = before }
+  package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result {
+    let before = fastForward
+    fastForward = (wall + delay, .zero)
+    defer { fastForward = before }
     return body()
   }
 
   package func idle(until alarm: Instant?, or timeout: Instant?) {
     var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
-    if let hurry, wall >= hurry.from || isPaused {
+    if let hurry = fastForward, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
         jump(atMost: min(pause, alarm.map { $0 - now } ?? pause))
         if plan.real != nil { reportWait(isSleeping: alarm != nil) }
@@ -154,8 +154,8 @@ package final class LiveBackend: ClusterBackend {
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
     if waitObserver != nil { pause = min(pause, ClientWait.reportInterval) }
-    if scheduler.wakeup.wait(atMost: min(pause, hurry.map { $0.from - wall } ?? pause)) { return }
-    if hurry == nil { reportWait(isSleeping: alarm != nil) }
+    if scheduler.wakeup.wait(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
+    if fastForward == nil { reportWait(isSleeping: alarm != nil) }
   }
 
   private func reportWait(isSleeping: Bool) {
@@ -167,11 +167,11 @@ package final class LiveBackend: ClusterBackend {
     // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
     if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
     // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
-    let stride = Duration.milliseconds(min(250, 1 + (hurry?.jumped.milliseconds ?? 0) / 8))
+    let stride = Duration.milliseconds(min(250, 1 + (fastForward?.jumped.milliseconds ?? 0) / 8))
     let span = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
     guard span > .zero, clockChanges == 0 else { return }
     clock = (try? control.advance(by: span)).map { ($0, wall) } ?? (clock.state, .zero)
     jumped += span
-    hurry?.jumped += span
+    fastForward?.jumped += span
   }
 }

@@ -44,11 +44,11 @@ final class FaultInjector {
     context = self.context
     do { orders = try FaultParser.parse(words, in: context) } catch { throw error.labError }
     let outcome = FaultOutcome(of: orders, in: context)
-    try carryOut(orders)
+    try execute(orders)
     return outcome
   }
 
-  func carryOut(_ orders: [FaultParser.TimedFault]) throws(LabError) {
+  func execute(_ orders: [FaultParser.TimedFault]) throws(LabError) {
     // Look up all commands before running any, since a partial partition would be a different fault.
     var plan: [(FaultParser.TimedFault, [BackendFile.FaultCommands])] = []
     for order in orders where !active.contains(where: { $0.fault == order.fault }) {

@@ -4,7 +4,7 @@ import EngineTypes
 import SimBase
 
 /// Tracks the objects on real engines. It protects pre-existing objects, and removes those that a run adds.
-final class Ledger {
+final class ResourceTracker {
   private struct Creation {
     let engine: RemoteEngine
     let kind: Inventory.Kind
@@ -55,8 +55,8 @@ final class Ledger {
   // MARK: Before a request
 
   /// Returns the reason why a request must not be sent, or nil if it is allowed.
-  func objection(to call: ParsedRequest, at engine: RemoteEngine) -> String? {
-    if call.onlyLooks { return nil }
+  func rejectionReason(to call: ParsedRequest, at engine: RemoteEngine) -> String? {
+    if call.isReadOnly { return nil }
     if call.body == nil { return "the request's body is not JSON" }
     if !allowsHostAccess, let access = call.hostAccess {
       return
@@ -94,8 +94,8 @@ final class Ledger {
       && (call.action == "create" && call.kind != .images || call.path.first == "swarm" && call.action != "leave")
   }
 
-  func note(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: TranslatedExchange) {
-    if call.onlyLooks { return }
+  func record(_ call: ParsedRequest, at engine: RemoteEngine, _ exchange: TranslatedExchange) {
+    if call.isReadOnly { return }
     creations += call.newTags.map { Creation(engine: engine, kind: .images, name: $0) }
     // A service creates its volumes on every node that runs one of its tasks.
     for holder in call.kind == .services ? engines : [engine] {
@@ -115,7 +115,7 @@ final class Ledger {
   private typealias Step = (what: String, run: () throws(EngineUnreachableError) -> Void)
 
   /// Removes what the run has added, and returns a message for everything that could not be removed.
-  func cleanUp(on scheduler: Scheduler) -> [String] {
+  func cleanUp(on scheduler: CooperativeScheduler) -> [String] {
     scheduler.wait(atMost: .seconds(25)) { [self] in
       (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
     }
@@ -143,7 +143,7 @@ final class Ledger {
   }
 
   /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
-  private static func complete(_ steps: [Step], on scheduler: Scheduler) -> [String] {
+  private static func complete(_ steps: [Step], on scheduler: CooperativeScheduler) -> [String] {
     var (steps, left, deadline) = (steps, [String](), ContinuousClock.now + .seconds(30))
     repeat {
       if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }

@@ -22,7 +22,7 @@ struct ParsedRequest {
     body = isJSON && !request.body.isEmpty ? try? JSON.parse(request.body) : .null
   }
 
-  var onlyLooks: Bool { method == "GET" || method == "HEAD" }
+  var isReadOnly: Bool { method == "GET" || method == "HEAD" }
   var kind: Inventory.Kind? { path.first.flatMap(Inventory.Kind.init) }
   /// The last path component, such as `create`, `update` or `prune`. Empty for a DELETE request.
   var action: String { method == "DELETE" ? "" : path.last ?? "" }

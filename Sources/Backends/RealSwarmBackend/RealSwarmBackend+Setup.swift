@@ -39,7 +39,7 @@ extension RealSwarmBackend {
         "\(file.path): \(twin.engine.name) and \(member.engine.name) have the same host name, \(member.engine.firstInfo["Name"].text); "
           + "each node needs an engine and a host name of its own.")
     }
-    do { ledger = try Ledger(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
+    do { ledger = try ResourceTracker(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
       throw .refused("\(file.path): cannot list what is there: \(error.reason)")
     }
     if hasDaemonFlags {
@@ -48,7 +48,7 @@ extension RealSwarmBackend {
   }
 
   /// A reason to ask the user before running a lab, such as existing services or other nodes; nil if there is none.
-  package var concern: String? {
+  package var confirmationReason: String? {
     let services = ledger?.swarmObjects(.services).flatMap(\.names).sorted() ?? []
     let strangers = ledger?.swarmObjects(.nodes).filter { ledger?.isNamed($0) == false }.compactMap(\.names.last) ?? []
     func list(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }

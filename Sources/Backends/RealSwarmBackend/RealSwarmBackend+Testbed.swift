@@ -13,7 +13,7 @@ extension RealSwarmBackend: Testbed {
 
   package func causes(of service: String) -> [String] { [] }
 
-  package func inject(_ order: FaultParser.TimedFault) throws(LabError) { try faults.carryOut([order]) }
+  package func inject(_ order: FaultParser.TimedFault) throws(LabError) { try faults.execute([order]) }
 
   package func checkpoint() -> (() -> Void)? { nil }
 

@@ -17,12 +17,12 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   let file: BackendFile
-  package private(set) lazy var scheduler: Scheduler = Scheduler(self)
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   package var summary: RunSummary
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
   var members: [Member] = []
-  var ledger: Ledger?
+  var ledger: ResourceTracker?
   private(set) lazy var faults: FaultInjector = FaultInjector(self)
   private let start: Int64 = WallClock.system.monotonic()
 
@@ -65,7 +65,7 @@ package final class RealSwarmBackend: ClusterBackend {
     return map
   }
 
-  package func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
     func refusal(_ reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
     }
@@ -75,7 +75,7 @@ package final class RealSwarmBackend: ClusterBackend {
     }
     var request = names.translate(request)
     let call = ParsedRequest(request)
-    if let objection = ledger.objection(to: call, at: engine) { throw refusal(objection) }
+    if let objection = ledger.rejectionReason(to: call, at: engine) { throw refusal(objection) }
     if call.path == ["swarm", "join"], let fields = call.body?.fields {
       var peers: [JSON] = []
       for peer in call.values(of: "remoteaddrs").flatMap(\.strings) {
@@ -88,8 +88,8 @@ package final class RealSwarmBackend: ClusterBackend {
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
     let exchange = TranslatedExchange(
-      try engine.open(request), by: names.inverse, outlivesClient: Ledger.isTracked(call))
-    ledger.note(call, at: engine, exchange)
+      try engine.open(request), by: names.inverse, outlivesClient: ResourceTracker.isTracked(call))
+    ledger.record(call, at: engine, exchange)
     return exchange
   }
 

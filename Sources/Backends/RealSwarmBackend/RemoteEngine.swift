@@ -11,10 +11,10 @@ final class RemoteEngine {
   /// The engine's `/info` response from before the run.
   private(set) var firstInfo: JSON = .null
   private let endpoint: SocketEndpoint
-  private let scheduler: Scheduler
+  private let scheduler: CooperativeScheduler
   private var apiVersion: APIVersion?
 
-  init(_ settings: BackendFile.Node, _ scheduler: Scheduler) throws(EngineUnreachableError) {
+  init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
     (self.settings, self.scheduler) = (settings, scheduler)
     endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
   }

@@ -56,7 +56,7 @@ final class RealSwarmRunner {
   }
 
   private func prepare(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
-    if !isConfirmed, let concern = backend.concern?.printable {
+    if !isConfirmed, let concern = backend.confirmationReason?.printable {
       guard Terminal.isInteractive else {
         throw LabError.refused("\(concern). Add --yes to run the lab there anyway.")
       }

@@ -34,11 +34,11 @@ struct StudentLabRepair {
   func run() throws {
     try repairPlan()
     if Lesson(of: folder) == nil {
-      try lesson.lesson.remember(in: folder)
+      try lesson.lesson.save(in: folder)
       notify("The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
     }
     let wasUsed = Files.exists(folder.progressPath) || !StudentResults(of: folder).lastCommand.isEmpty
-    if wasUsed, !ProgressChecksum.isWhole(in: folder) {
+    if wasUsed, !ProgressChecksum.isIntact(in: folder) {
       notify("The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
     }
     if !folder.crashes.isEmpty {

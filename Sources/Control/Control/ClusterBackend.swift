@@ -10,7 +10,7 @@ import SimBase
 ///
 /// Only tasks of the backend's `scheduler` may call its methods.
 package protocol ClusterBackend: SchedulerClock {
-  var scheduler: Scheduler { get }
+  var scheduler: CooperativeScheduler { get }
   /// The date by the cluster's clock.
   var date: Timestamp { get }
   /// The current nodes, in a stable order. `docker compose up` may add nodes.
@@ -22,18 +22,18 @@ package protocol ClusterBackend: SchedulerClock {
   var failure: LabError? { get }
 
   /// Starts an Engine API request to a node's or the laptop's engine.
-  func open(_ request: EngineRequest, at place: LabPlace) throws(EngineUnreachableError) -> any EngineExchange
+  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply
   /// Returns whether the command runs inside the cluster, through `ControlCommand.tool`.
-  func runsItself(_ words: [String]) -> Bool
+  func runsInCluster(_ words: [String]) -> Bool
 
   /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
   func apply(_ changes: FileChanges, to node: String) throws(LabError)
 
   /// Runs a closure. After `delay` of wall time, a paced clock skips ahead whenever the closure waits.
-  func hurrying<Result>(after delay: Duration, _ body: () -> Result) -> Result
+  func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
   /// Cleans up whatever must not outlive the run.
   func close()
 }
@@ -42,14 +42,14 @@ extension ClusterBackend {
   package var nodeNames: [String] { nodes.map(\.name) }
   package var failure: LabError? { nil }
 
-  package func runsItself(_ words: [String]) -> Bool {
+  package func runsInCluster(_ words: [String]) -> Bool {
     let name = words.first ?? ""
     return NetTool.names.contains(name) && !(name == "curl" && CurlCommandLine.isForEngine(Array(words.dropFirst())))
   }
 
   package func files(of node: String) -> FileTree? { nil }
   package func apply(_ changes: FileChanges, to node: String) {}
-  package func hurrying<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
+  package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
   package func close() {}
 }
 
@@ -96,7 +96,7 @@ package enum ControlCommand: Equatable {
   case clock(Clock)
   case wait(Duration)
   /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
-  case tool([String], at: LabPlace)
+  case tool([String], at: LabLocation)
   /// Runs an experiment on separate swarms, reading the calling program's files.
   case experiment([String])
   /// Runs `swarmlab chaos storm` on separate swarms.
@@ -118,7 +118,7 @@ package enum ControlCommand: Equatable {
     case rewind(Rewind)
   }
 
-  var onlyLooks: Bool {
+  var isReadOnly: Bool {
     switch self {
     case .listFaults, .clock(.status), .wait, .tool, .experiment, .storm, .explain: true
     case .fault, .clock: false

@@ -1,5 +1,5 @@
 /// The machine on which a command runs: the laptop or a node.
-public enum LabPlace: Sendable, Hashable, Comparable {
+public enum LabLocation: Sendable, Hashable, Comparable {
   /// The machine that hosts the lab, where the user types `swarmlab` commands.
   case laptop
   /// A node, identified by its host name.
@@ -17,7 +17,7 @@ public enum LabPlace: Sendable, Hashable, Comparable {
   package var prompt: String { name + (self == .laptop ? "$" : "#") }
 
   /// Orders the laptop first, then the nodes by name.
-  public static func < (a: LabPlace, b: LabPlace) -> Bool {
+  public static func < (a: LabLocation, b: LabLocation) -> Bool {
     switch (a, b) {
     case (.laptop, .node): true
     case (.node(let one), .node(let other)): one < other
@@ -26,7 +26,7 @@ public enum LabPlace: Sendable, Hashable, Comparable {
   }
 
   /// Returns an error message if this is a node that is not in `nodes`, and nil otherwise.
-  package func lack(among nodes: [String]) -> String? {
+  package func unknownNodeMessage(among nodes: [String]) -> String? {
     if self == .laptop || nodes.contains(name) { return nil }
     return "there is no node \(name): the lab has \(nodes.isEmpty ? "none" : nodes.joined(separator: ", "))"
   }

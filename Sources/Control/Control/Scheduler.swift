@@ -19,7 +19,7 @@ package protocol SchedulerClock: AnyObject {
 /// The built-in command lines block, so each task has a thread. The next to run is always the one that has waited
 /// longest among those that can, so with a deterministic clock the order is deterministic, and tasks need no locks. The
 /// thread that makes the scheduler is its first task.
-package final class Scheduler {
+package final class CooperativeScheduler {
   private struct Waiting {
     let resume: BinarySemaphore
     var alarm: Instant?

@@ -28,7 +28,7 @@ package struct ExperimentCommand: ParsableArguments {
 
   package func validate() throws {
     do {
-      _ = try ExperimentOptions.checked(seeds, "--seeds", in: Design.seedCounts)
+      _ = try ExperimentOptions.checked(seeds, "--seeds", in: ExperimentSpec.seedCounts)
       _ = try ExperimentOptions.checked(jobs, "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
   }
@@ -36,7 +36,7 @@ package struct ExperimentCommand: ParsableArguments {
   /// Plans the experiment, runs it by calling `run`, and writes its reports. Returns the exit code.
   ///
   /// `opening` maps a scenario's title and a seed to the command that opens that run as a lab, or to "" for none.
-  package func conduct(
+  package func runAndReport(
     in host: any CLIHost, reading input: InputReader, isReal: Bool = false, opening: (String, UInt64) -> String,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {

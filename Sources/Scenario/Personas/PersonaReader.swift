@@ -26,7 +26,7 @@ struct PersonaReader {
     let fields = Fields(pairs: pairs)
     try readIdentity(fields)
     try readConfig(fields)
-    try readInsides(fields)
+    try readToolsAndFiles(fields)
     try readPrograms(fields)
     try readServices(fields)
     return PersonaFile.Entry(persona: persona, atHand: try references(fields))
@@ -143,7 +143,7 @@ struct PersonaReader {
 
   // MARK: Tools and files
 
-  private mutating func readInsides(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readToolsAndFiles(_ fields: Fields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
       persona.toolbox = try tools.choice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
     }

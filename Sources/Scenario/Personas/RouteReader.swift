@@ -16,7 +16,7 @@ struct RouteReader {
     var found: [(rank: [Int], route: WebRoute)] = []
     var seen: Set<String> = []
     for (key, value) in try field.pairs() {
-      let (methods, path) = try address(key, at: value)
+      let (methods, path) = try parseRouteKey(key, at: value)
       let parts = path.split(separator: "/")
       var names: [String] = []
       for part in parts { if let name = try name(of: part, isLast: part == parts.last, value) { names.append(name) } }
@@ -43,7 +43,7 @@ struct RouteReader {
   // MARK: Paths
 
   /// Parses a route's key, such as `GET /users/{id}`, `GET POST /vote` or `/`, into methods and a path.
-  private func address(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
+  private func parseRouteKey(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
     var words = key.split { $0 == " " || $0 == "," }.map(String.init)
     guard let path = words.popLast(), path.hasPrefix("/") else {
       throw value.validationError("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
@@ -142,12 +142,12 @@ struct RouteReader {
         }
       }
     }
-    reply.type = type ?? RouteReader.type(of: text)
+    reply.type = type ?? RouteReader.contentType(of: text)
     return reply
   }
 
   /// Guesses a body's content type from its first characters. Returns "" for an empty body.
-  private static func type(of text: String) -> String {
+  private static func contentType(of text: String) -> String {
     let letters = text.filter { !$0.isWhitespace }
     if letters.isEmpty { return "" }
     if letters.hasPrefix("<") { return "text/html; charset=utf-8" }

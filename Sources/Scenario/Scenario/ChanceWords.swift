@@ -2,9 +2,9 @@ import SimBase
 
 /// Normalises the parts of command output that vary at random: packet timings, MAC addresses, and the order of DNS
 /// answers. These differences do not matter when output is compared with a lab file.
-enum ChanceWords {
+enum OutputNoise {
   /// Removes the image pulls of `docker run` from the output, and sorts the DNS answers of each name.
-  static func settled(_ lines: [String]) -> [String] { sortedAnswers(withoutPulls(lines)) }
+  static func normalizedLines(_ lines: [String]) -> [String] { sortedAnswers(withoutPulls(lines)) }
 
   /// Removes each `Unable to find image 'alpine:latest' locally` line and the pull output that follows it.
   private static func withoutPulls(_ lines: [String]) -> [String] {
@@ -39,7 +39,7 @@ enum ChanceWords {
   }
 
   /// Replaces timings, interface numbers and random MAC addresses in a line with fixed placeholders.
-  static func tidy(_ line: String) -> String {
+  static func normalize(_ line: String) -> String {
     if line.includes(" dockerd: "), let time = line.firstMatch(of: /^.* dockerd: time="[^"]*"/) {
       return "<time>" + line[time.range.upperBound...]
     }

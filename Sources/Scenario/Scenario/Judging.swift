@@ -1,16 +1,16 @@
 import Control
 import SimBase
 
-extension Unifier {
+extension OutputMatcher {
   /// Compares a command's output with the lab file's expected output. A nil `status` means that the command timed out.
-  mutating func judge(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep {
+  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep {
     var step = LabStep(
       file: file, line: command.line, place: command.place, script: substituted(command.script),
       expected: command.expected.map(substituted), actual: Self.lines(output, status), status: status, verdict: .failed)
     let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
-    let counts = !command.isOwnVerb || !Unifier.tidy(command.expected).isEmpty
-    if counts ? agrees(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
+    let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
+    if counts ? matches(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
       step.verdict = .passed
     }
     return step
@@ -35,17 +35,17 @@ extension Unifier {
 
   /// Returns the IDs, tokens and randomly generated names in a text.
   package static func variables(in text: String) -> [String] {
-    Variables.pieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+    GeneratedIDScanner.pieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
   }
 }
 
 extension LabStep {
-  var actualWithoutOptionalLines: [String] { actual.filter { !Unifier.isOptionalLine($0) } }
+  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isOptionalLine($0) } }
 }
 
 extension LabCommand {
   /// Whether the command is a `swarmlab` command, which acts on the lab itself.
-  package var isOwnVerb: Bool { script.hasPrefix("swarmlab ") }
+  package var isSwarmlabCommand: Bool { script.hasPrefix("swarmlab ") }
 
   private var lastLine: String { expected.last { !$0.trimmed().isEmpty }?.trimmed() ?? "" }
 

@@ -12,7 +12,7 @@ struct LabParser {
   private let lines: [String]
   private var at = 0
   private var document: LabDocument
-  private var prompts: [(prefix: String, place: LabPlace)] = []
+  private var prompts: [(prefix: String, place: LabLocation)] = []
 
   static func parse(_ text: SavedText) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
@@ -237,7 +237,7 @@ struct LabParser {
   }
 
   private func file(_ argument: String, _ inside: [String], line: Int) -> LabFile {
-    var place = LabPlace.laptop
+    var place = LabLocation.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
       place = .node(String(argument[..<colon]))
@@ -287,7 +287,7 @@ struct LabParser {
       }
       let output = place
       while place < range.upperBound, Prompt(lines[place], prompts) == nil { place += 1 }
-      let remark = Prompt.remark(script)
+      let remark = Prompt.trailingComment(script)
       found.append(
         LabCommand(
           line: first + 1, place: prompt.place, script: script, expected: Array(lines[output..<place]),
@@ -300,11 +300,11 @@ struct LabParser {
 
 /// A prompt at the beginning of a line, and the command after it.
 struct Prompt: Equatable {
-  var place: LabPlace
+  var place: LabLocation
   var command: String
 
   /// Parses a line. Returns nil if the line does not begin with a prompt.
-  init?(_ line: String, _ prompts: [(prefix: String, place: LabPlace)] = []) {
+  init?(_ line: String, _ prompts: [(prefix: String, place: LabLocation)] = []) {
     for (prefix, place) in prompts where line.hasPrefix(prefix) {
       self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
       return
@@ -316,7 +316,7 @@ struct Prompt: Equatable {
     }
   }
 
-  private init(place: LabPlace, command: String) {
+  private init(place: LabLocation, command: String) {
     self.place = place
     self.command = command
   }
@@ -390,7 +390,7 @@ struct Prompt: Equatable {
   }
 
   /// Returns the text of the shell comment at the end of a command, or "" if there is none.
-  static func remark(_ script: String) -> String {
+  static func trailingComment(_ script: String) -> String {
     guard let last = script.split(separator: "\n").last, let mark = last.lastIndex(of: "#"), mark > last.startIndex,
       last[last.index(before: mark)] == " "
     else { return "" }

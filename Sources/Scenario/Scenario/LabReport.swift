@@ -18,7 +18,7 @@ public struct LabStep: Sendable, Equatable {
   /// The line on which the command begins.
   public var line: Int
   /// The machine on which the command ran.
-  public var place: LabPlace
+  public var place: LabLocation
   /// The command as it ran, with the lab file's IDs and tokens replaced by this run's.
   public var script: String
   /// The expected output, with the lab file's IDs and tokens replaced by this run's.
@@ -32,7 +32,7 @@ public struct LabStep: Sendable, Equatable {
   /// Whether `lab bless` writes this output into the file: it differs, or is `swarmlab` output that the file omits.
   public var needsBlessing: Bool {
     verdict == .failed
-      || verdict == .passed && Unifier.tidy(expected).isEmpty && !Unifier.tidy(actualWithoutOptionalLines).isEmpty
+      || verdict == .passed && OutputMatcher.normalize(expected).isEmpty && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
   }
 
   /// The step as text for a report: its location, its command, and a diff if it failed.
@@ -40,7 +40,7 @@ public struct LabStep: Sendable, Equatable {
     let head = "\(file):\(line): \(place.prompt) \(script)"
     if verdict == .passed { return head }
     if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
-    let lines = Difference.lines(Unifier.tidy(expected), Unifier.tidy(actual))
+    let lines = LineDiff.lines(OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
     return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
   }
 }
@@ -78,11 +78,11 @@ public struct LabReport: Sendable, Equatable {
 }
 
 /// Computes a line diff of expected and actual output.
-enum Difference {
+enum LineDiff {
   /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
   static func lines(_ expected: [String], _ actual: [String]) -> [String] {
     // Lines that differ only in generated IDs are shown as common.
-    let (wanted, found) = (expected.map(shape), actual.map(shape))
+    let (wanted, found) = (expected.map(maskingIDs), actual.map(maskingIDs))
     var common = Array(repeating: Array(repeating: 0, count: found.count + 1), count: wanted.count + 1)
     for i in wanted.indices.reversed() {
       for j in found.indices.reversed() {
@@ -112,8 +112,8 @@ enum Difference {
     return lines
   }
 
-  private static func shape(_ line: String) -> String {
-    Variables.pieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
+  private static func maskingIDs(_ line: String) -> String {
+    GeneratedIDScanner.pieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
   }
 }
 

@@ -6,9 +6,9 @@ import SimBase
 /// Persists a lab file's progress on a running lab, which outlives the runner.
 package protocol ProgressStore: AnyObject {
   /// Returns a unifier that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
-  func unifier(for text: String) -> Unifier
+  func unifier(for text: String) -> OutputMatcher
   /// Records that an item was run. `step` is nil for a file.
-  func note(_ item: LabItem, _ step: LabStep?)
+  func record(_ item: LabItem, _ step: LabStep?)
 }
 
 /// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
@@ -25,13 +25,13 @@ package final class LabRunner {
   }
 
   package let document: LabDocument
-  package let prompts: Prompts
+  package let prompts: PromptSessions
   package let options: Options
   /// A message for each check that was skipped because the backend does not support one of its commands.
   private(set) var skippedChecks: [String] = []
   private let file: String
   private weak var progress: (any ProgressStore)?
-  private var unifier: Unifier = Unifier()
+  private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
   private var steps: [LabStep] = []
   /// The backend's summary at `close`. Nil before then, and always nil if the runner does not own its prompts.
@@ -42,12 +42,12 @@ package final class LabRunner {
   package convenience init(
     _ document: LabDocument, file: String, on backend: any ClusterBackend, options: Options = Options()
   ) {
-    self.init(document, file: file, at: Prompts(on: backend), progress: nil, options: options)
+    self.init(document, file: file, at: PromptSessions(on: backend), progress: nil, options: options)
     ownsPrompts = true
   }
 
   package init(
-    _ document: LabDocument, file: String, at prompts: Prompts, progress: (any ProgressStore)?,
+    _ document: LabDocument, file: String, at prompts: PromptSessions, progress: (any ProgressStore)?,
     options: Options = Options()
   ) {
     (self.document, self.file, self.prompts, self.progress, self.options) = (document, file, prompts, progress, options)
@@ -109,18 +109,18 @@ package final class LabRunner {
     var bound = bindings(for: command.script)
     let step = run(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
     unifier = bound
-    progress?.note(.command(command), step)
+    progress?.record(.command(command), step)
     return step
   }
 
   private func run(
     _ command: LabCommand, as typed: String? = nil, at session: PromptSession, limit: Duration?,
-    binding unifier: inout Unifier
+    binding unifier: inout OutputMatcher
   ) -> LabStep {
     let earlier = backend.summary.skips
-    if !command.isOwnVerb { prompts.scheduler.wait(atMost: Prompts.startTime) }
+    if !command.isSwarmlabCommand { prompts.scheduler.wait(atMost: PromptSessions.startTime) }
     let (output, status) = session.run(typed ?? unifier.substituted(command.script), limit: limit)
-    var step = unifier.judge(command, of: file, printing: output, status: status)
+    var step = unifier.compare(command, of: file, printing: output, status: status)
     if let skip = backend.summary.skips.dropFirst(earlier.count).first {
       step.verdict = .skipped(skip.reason)
     } else if step.verdict == .failed, let cause = earlier.first(where: \.changesCluster) {
@@ -137,29 +137,29 @@ package final class LabRunner {
       FileTree.absolute(file.path, from: session.directory), bindings(for: file.text).substituted(file.text)
     )
     if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
-    progress?.note(.file(file), nil)
+    progress?.record(.file(file), nil)
     return nil
   }
 
-  private func bindings(for text: String) -> Unifier { progress?.unifier(for: text) ?? unifier }
+  private func bindings(for text: String) -> OutputMatcher { progress?.unifier(for: text) ?? unifier }
 
   // MARK: Checks
 
   /// Runs a check's commands, and returns the goals that are not met. After `delay`, waits fast-forward a paced clock.
-  package func judge(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> LabFinding {
+  package func evaluate(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
     // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
     // using the real shell.
     var unifier = bindings(for: check.goals.map(\.command.script).joined(separator: "\n"))
-    var copies: [LabPlace: PromptSession] = [:]
-    var finding = LabFinding(name: check.name, line: check.line, goals: check.goals.count, failures: [])
+    var copies: [LabLocation: PromptSession] = [:]
+    var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
     for goal in check.goals where backend.failure == nil || finding.isPassed {
       let place = goal.command.place
       let session = copies[place] ?? prompts.session(at: place).copyForCheck()
       copies[place] = session
-      let step = backend.hurrying(after: delay) {
+      let step = backend.fastForwarding(after: delay) {
         run(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
       }
-      if step.verdict == .failed { finding.failures.append(LabFinding.Failure(sentence: goal.sentence, step: step)) }
+      if step.verdict == .failed { finding.failures.append(CheckResult.Failure(sentence: goal.sentence, step: step)) }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
     }
     for place in copies.keys.sorted() { copies[place]?.close() }

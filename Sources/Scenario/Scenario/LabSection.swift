@@ -12,7 +12,7 @@ public struct LabSection: Sendable, Equatable {
 }
 
 /// A STEP argument that matches no section of a lab, or several.
-public struct UnknownStep: Error, Sendable, Equatable {
+public struct UnknownStepError: Error, Sendable, Equatable {
   /// The error message, followed by a list of the valid steps.
   public var message: String
 }
@@ -20,7 +20,7 @@ public struct UnknownStep: Error, Sendable, Equatable {
 extension LabDocument {
   /// Resolves a STEP argument, ignoring case. It tries in order: a 1-based section number, an exercise's name, `end`,
   /// a whole heading, and a substring that only one heading contains.
-  public func section(_ step: String) throws(UnknownStep) -> LabSection {
+  public func section(_ step: String) throws(UnknownStepError) -> LabSection {
     let wanted = step.trimmed().lowercased()
     if let number = Int(wanted), number >= 1, number <= sections.count { return sections[number - 1] }
     for case (let index, .check(let check)) in items.enumerated() where check.name.lowercased() == wanted {
@@ -37,6 +37,6 @@ extension LabDocument {
     let steps =
       sections.enumerated().map { "\($0.offset + 1)  \($0.element.title)" } + checks.map { "\($0.name)  (exercise)" }
     let lines = ["\(trouble). Name one of these:"] + (steps + ["end"]).map { "  " + $0 }
-    throw UnknownStep(message: lines.joined(separator: "\n").printable)
+    throw UnknownStepError(message: lines.joined(separator: "\n").printable)
   }
 }

@@ -5,10 +5,10 @@ extension LabTrial {
   ///
   /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
   /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.
-  static func dependences(of document: LabDocument, fresh: () throws -> LabRunner) rethrows -> [String] {
+  static func independenceProblems(of document: LabDocument, fresh: () throws -> LabRunner) rethrows -> [String] {
     let untouched = try fresh()
     let (file, seed) = (untouched.report.file, untouched.report.summary.seed)
-    var problems = document.checks.filter { untouched.judge($0).isPassed }
+    var problems = document.checks.filter { untouched.evaluate($0).isPassed }
       .map { "\(file):\($0.line): check \($0.name) passes on a fresh lab (seed \(seed))" }
     untouched.close()
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
@@ -16,7 +16,7 @@ extension LabTrial {
       let alone = try fresh()
       alone.advance(toItem: index)
       alone.perform(solution)
-      problems += require(check, on: alone, "without the earlier exercises")
+      problems += unmetGoals(check, on: alone, "without the earlier exercises")
       alone.close()
     }
     for step in try fresh().run().failures {

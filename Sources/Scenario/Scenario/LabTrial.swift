@@ -2,7 +2,7 @@ import Control
 import SimBase
 
 /// The result of evaluating an exercise's check.
-public struct LabFinding: Sendable, Equatable {
+public struct CheckResult: Sendable, Equatable {
   /// A goal that is not met.
   public struct Failure: Sendable, Equatable {
     /// The hint shown to the student.
@@ -84,10 +84,10 @@ public struct LabTrial: Sendable, Equatable {
       func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
       let runner = try fresh()
-      problems += prove(runner, "\(file):", "seed \(seed)")
+      problems += verifyChecks(runner, "\(file):", "seed \(seed)")
       let report = runner.report
       if asksIndependence {
-        for check in document.checks { problems += require(check, on: runner, "at the end of the lab") }
+        for check in document.checks { problems += unmetGoals(check, on: runner, "at the end of the lab") }
       }
       runner.close()
       skipped += runner.skippedChecks
@@ -99,16 +99,16 @@ public struct LabTrial: Sendable, Equatable {
           replay(document, before: index, on: other)
           other.perform(wrong)
           let (head, mistake) = ("\(file):\(check.line):", "the wrong solution of line \(wrong.line) (seed \(seed))")
-          if other.judge(check).isPassed {
+          if other.evaluate(check).isPassed {
             problems.append("\(head) check \(check.name) passes after \(mistake)")
           } else if let solution = document.solution(of: check) {
             other.perform(solution)
-            if other.judge(check).failures.isEmpty { continue }
+            if other.evaluate(check).failures.isEmpty { continue }
             warnings.append("\(head) warning: the solution of \(check.name) does not help after \(mistake)")
           }
         }
       }
-      if asksIndependence { problems += try dependences(of: document, fresh: fresh) }
+      if asksIndependence { problems += try independenceProblems(of: document, fresh: fresh) }
       for (index, step) in report.steps.enumerated() {
         agreements[index].runs += 1
         if step.verdict != .failed { continue }
@@ -125,27 +125,27 @@ public struct LabTrial: Sendable, Equatable {
   }
 
   /// Runs the whole lab, solving each exercise in turn. Returns a message for each defect of a check.
-  private static func prove(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
+  private static func verifyChecks(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
     var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.advance(toItem: index)
       let head = "\(file)\(check.line): check \(check.name)"
-      if runner.judge(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
+      if runner.evaluate(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {
         problems.append("\(head) has no solution")
         continue
       }
       runner.perform(solution)
-      problems += require(check, on: runner, "after its solution")
+      problems += unmetGoals(check, on: runner, "after its solution")
     }
     runner.advance(toItem: runner.document.items.count)
     return problems
   }
 
   /// Evaluates a check, and returns a message for each goal that is not met.
-  static func require(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
+  static func unmetGoals(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
     let (file, seed) = (runner.report.file, runner.report.summary.seed)
-    return runner.judge(check).failures.map {
+    return runner.evaluate(check).failures.map {
       "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.sentence)\n\($0.step.text)"
     }
   }

@@ -7,7 +7,7 @@ enum LinePiece: Equatable, Sendable {
 }
 
 /// Finds the randomly generated values in Docker output: join tokens, unlock keys, digests, and long and short IDs.
-enum Variables {
+enum GeneratedIDScanner {
   /// Splits a line into plain text and generated values, from left to right.
   static func pieces(of line: String) -> [LinePiece] {
     let scalars = Array(line.unicodeScalars)
@@ -114,21 +114,21 @@ enum LineScanner {
 
   /// Returns whether a line is a numbered progress line, such as `3/5: running`.
   private static func isCount(_ scalars: [UnicodeScalar]) -> Bool {
-    let first = scalars.prefix(while: Variables.isDigit).count
+    let first = scalars.prefix(while: GeneratedIDScanner.isDigit).count
     guard first > 0, first < scalars.count, scalars[first] == "/" else { return false }
-    let second = scalars[(first + 1)...].prefix(while: Variables.isDigit).count
-    return second > 0 && Variables.starts(scalars, first + 1 + second, ": ")
+    let second = scalars[(first + 1)...].prefix(while: GeneratedIDScanner.isDigit).count
+    return second > 0 && GeneratedIDScanner.starts(scalars, first + 1 + second, ": ")
   }
 
   /// Returns whether a line is a task's or layer's progress, such as `w9jbv1owdt78: preparing`, and not its error.
   private static func isTaskState(_ scalars: [UnicodeScalar]) -> Bool {
-    let name = scalars.prefix { ("a"..."z").contains($0) || Variables.isDigit($0) }.count
-    return (10...25).contains(name) && Variables.starts(scalars, name, ": ")
-      && !Variables.starts(scalars, name, ": error")
+    let name = scalars.prefix { ("a"..."z").contains($0) || GeneratedIDScanner.isDigit($0) }.count
+    return (10...25).contains(name) && GeneratedIDScanner.starts(scalars, name, ": ")
+      && !GeneratedIDScanner.starts(scalars, name, ": error")
   }
 
   /// Replaces ages and timestamps in a line with placeholders, and collapses runs of whitespace.
-  static func tidy(_ line: String) -> String {
+  static func normalize(_ line: String) -> String {
     var scalars = Array(line.replacing(packageMark, with: "").unicodeScalars)
     scalars = replaced(scalars, "<age>", ageLength)
     scalars = replaced(scalars, "<time>", timeLength)
@@ -183,7 +183,7 @@ enum LineScanner {
     if let words = wordyAges.first(where: { starts($0, at) }) {
       end = at + words.count
     } else {
-      let digits = scalars[at...].prefix(while: Variables.isDigit).count
+      let digits = scalars[at...].prefix(while: GeneratedIDScanner.isDigit).count
       if digits > 0, at + digits < scalars.count, scalars[at + digits] == " ",
         let unit = units.first(where: { starts($0, at + digits + 1) })
       {
@@ -204,7 +204,7 @@ enum LineScanner {
         let scalar = scalars[index]
         let isFit =
           switch mark {
-          case "0": Variables.isDigit(scalar)
+          case "0": GeneratedIDScanner.isDigit(scalar)
           case "T": scalar == "T" || scalar == " "
           case "±": scalar == "+" || scalar == "-"
           default: scalar == mark
@@ -216,13 +216,13 @@ enum LineScanner {
     }
     guard var end = fits("0000-00-00T00:00:00", at) else { return nil }
     if end < scalars.count, scalars[end] == "." {
-      let digits = scalars[(end + 1)...].prefix(while: Variables.isDigit).count
+      let digits = scalars[(end + 1)...].prefix(while: GeneratedIDScanner.isDigit).count
       if digits > 0 { end += 1 + digits }
     }
     if end < scalars.count, scalars[end] == "Z" { return end + 1 - at }
     for zone in ["±00:00", "±0000", " ±00:00", " ±0000"] {
       guard let stop = fits(zone, end) else { continue }
-      return (Variables.starts(scalars, min(stop, scalars.count), " UTC") ? stop + 4 : stop) - at
+      return (GeneratedIDScanner.starts(scalars, min(stop, scalars.count), " UTC") ? stop + 4 : stop) - at
     }
     return end - at
   }

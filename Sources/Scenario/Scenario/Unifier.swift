@@ -7,7 +7,7 @@ import SimBase
 /// Any age or timestamp matches any other, and so do runs of spaces. Progress lines, empty lines and random network
 /// details (`OutputNoise`) are ignored.
 /// `...` matches any text within a line, or any number of lines if it stands alone.
-public struct Unifier: Sendable {
+public struct OutputMatcher: Sendable {
   /// Maps each ID in the expected text to the actual ID in this run.
   private var names = Table<String, String>()
   /// Maps each actual ID to the ID in the expected text.
@@ -18,7 +18,7 @@ public struct Unifier: Sendable {
   /// Returns the text with every bound variable replaced by its actual value. Used for a transcript's later commands.
   public func substituted(_ text: String) -> String {
     var result = ""
-    for piece in Variables.pieces(of: text) {
+    for piece in GeneratedIDScanner.pieces(of: text) {
       switch piece {
       case .text(let text): result += text
       case .variable(let name): result += self.name(of: name) ?? name
@@ -28,8 +28,8 @@ public struct Unifier: Sendable {
   }
 
   /// Returns whether the output matches. Variables stay bound up to the first line that does not match.
-  public mutating func agrees(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
-    let (wanted, found) = (Unifier.tidy(expected), Unifier.tidy(actual))
+  public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
+    let (wanted, found) = (OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
     return isUnordered ? agreeUnordered(wanted, found) : agreeOrdered(wanted[...], found[...])
   }
 
@@ -62,7 +62,7 @@ public struct Unifier: Sendable {
   /// Returns whether two normalised lines match. Binds their variables only if they do.
   private mutating func agree(_ wanted: String, _ found: String) -> Bool {
     let saved = self
-    if agree(Variables.pieces(of: wanted)[...], Variables.pieces(of: found)[...]) { return true }
+    if agree(GeneratedIDScanner.pieces(of: wanted)[...], GeneratedIDScanner.pieces(of: found)[...]) { return true }
     self = saved
     return false
   }
@@ -131,7 +131,7 @@ public struct Unifier: Sendable {
   // MARK: Normalisation
 
   /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
-  public static func tidy(_ lines: [String]) -> [String] {
-    ChanceWords.settled(lines).filter { !LineScanner.isProgress($0) }.map { LineScanner.tidy(ChanceWords.tidy($0)) }
+  public static func normalize(_ lines: [String]) -> [String] {
+    OutputNoise.normalizedLines(lines).filter { !LineScanner.isProgress($0) }.map { LineScanner.normalize(OutputNoise.normalize($0)) }
   }
 }

@@ -18,7 +18,7 @@ package struct Lesson: Equatable, Sendable {
   /// The commands of the transcript and of the solutions, in file order.
   let commands: [LabCommand]
   /// A hash of the lesson's commands. It ignores the prose, so stored progress survives edits to the text.
-  let mark: String
+  let commandHash: String
 
   package init(_ document: LabDocument, at path: String) {
     (self.document, self.path) = (document, path)
@@ -31,7 +31,7 @@ package struct Lesson: Equatable, Sendable {
     }
     commands = commandsByItem.flatMap { $0 }
     let text = commandsByItem.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
-    mark = Base64.text(SHA256.digest(text.utf8))
+    commandHash = Base64.text(SHA256.digest(text.utf8))
   }
 
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
@@ -62,7 +62,7 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Stores this lesson as the lab's current lesson.
-  package func remember(in folder: LabFolder) throws(LabError) {
+  package func save(in folder: LabFolder) throws(LabError) {
     let text = document.source.text
     let kept: JSON = [
       "path": .string(path), "text": .string(text), "checksum": .string(Self.checksum(of: text, at: path)),
@@ -77,7 +77,7 @@ package struct Lesson: Equatable, Sendable {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     try folder.create(plan)
-    try remember(in: folder)
+    try save(in: folder)
     try prepare()
     try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: CurrentProcess.log)
   }
@@ -95,7 +95,7 @@ package struct Lesson: Equatable, Sendable {
   /// The built-in lesson that has the same commands in the other language.
   var translation: Lesson? {
     let other = path == id ? Lesson(builtIn: name + (isKorean ? ".lab.md" : ".ko.lab.md")) : nil
-    return other?.mark == mark ? other : nil
+    return other?.commandHash == commandHash ? other : nil
   }
 
   package var managers: Int { document.nodes.managers }
@@ -107,7 +107,7 @@ package struct Lesson: Equatable, Sendable {
       return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {
-        let address = node.address ?? LabNode.usualAddress(index)
+        let address = node.address ?? LabNode.defaultAddress(index)
         if IPv4Address(address) == nil {
           throw .refused("\(path): '\(address)' of \(node.name) is no IPv4 address.".printable)
         }
@@ -118,7 +118,7 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
-  func misfit(with plan: LabPlan) -> String? {
+  func mismatch(with plan: LabPlan) -> String? {
     let wanted: [LabNode]
     do { wanted = try machines() } catch { return "\(error)" }
     func describe(_ names: [String], managers: Int) -> String {

@@ -7,8 +7,8 @@ import SimBase
 /// The implementation of `lab goto`, which moves a running lab to a step of the lesson.
 extension LiveSession {
   /// Throws if the lab does not match the lesson.
-  package func checkFit() throws(LabError) {
-    if let misfit { throw refusal(misfit) }
+  package func requireMatchingLab() throws(LabError) {
+    if let misfit = mismatch { throw refusal(misfit) }
   }
 
   /// Rewinds the lab to a step, or runs the lesson up to that step, fast-forwarding the clock during waits.
@@ -25,14 +25,14 @@ extension LiveSession {
     var failedCommands: [String] = []
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
-      case .command(let command): failedCommands += try hurry(command, by: runner, tell)
+      case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
       case .file(let file):
         tell("\(file.place.name): \(file.path)")
         if let trouble = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(trouble).") }
       case .check(let check): try solve(check, by: runner, tell)
       case .solution, .wrong: continue
       }
-      keep(item)
+      persist(item)
       try checkStored()
     }
     if failedCommands.isEmpty { return }
@@ -43,7 +43,7 @@ extension LiveSession {
 
   /// Rewinds the lab to before the first lesson item at or after the given line.
   package func goBack(toLine line: Int) throws(LabError) {
-    catchUp()
+    reloadProgress()
     _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
@@ -57,10 +57,10 @@ extension LiveSession {
     do { try backend.rewind(to: min(instant, backend.exactNow)) } catch {
       throw refusal("Lab \(backend.plan.name) cannot go back: \(error)")
     }
-    catchUp()
+    reloadProgress()
     progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
     progress.done = progress.done.filter { progress.instants[$0] != nil }
-    keep(progress)
+    persist(progress)
     try checkStored()
     return instant
   }
@@ -70,7 +70,7 @@ extension LiveSession {
   }
 
   /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
-  func nextCommand(typedAs script: String, at place: LabPlace) -> LabCommand? {
+  func nextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
     func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
     for case .command(let command) in items.dropFirst(position) {
       return command.place == place && words(bound.substituted(command.script)) == words(script) ? command : nil
@@ -94,10 +94,10 @@ extension LiveSession {
   }
 
   /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
-  private func hurry(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) -> [String]
+  private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) -> [String]
   {
     tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
-    let step = backend.hurrying(after: .zero) { runner.run(command) }
+    let step = backend.fastForwarding(after: .zero) { runner.run(command) }
     let (lines, status) = (step.actual, step.status)
     if let failure = backend.failure { throw failure }
     func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
@@ -114,13 +114,13 @@ extension LiveSession {
   }
 
   private func solve(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
-    var finding = runner.judge(check, hurryingAfter: .zero)
+    var finding = runner.evaluate(check, hurryingAfter: .zero)
     if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
-      for command in solution.commands { _ = try hurry(command, by: runner, tell) }
+      for command in solution.commands { _ = try runFastForwarded(command, by: runner, tell) }
       // This lab's history is not the author's, and may take longer to settle.
       for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
-        _ = backend.hurrying(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
-        finding = runner.judge(check, hurryingAfter: .zero)
+        _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
+        finding = runner.evaluate(check, hurryingAfter: .zero)
       }
       if !finding.isPassed {
         throw refusal("The solution is not enough after what was done in this lab.\n\(finding.text)")

@@ -6,28 +6,28 @@ import SimBase
 /// Maps the IDs and tokens in a lesson's text to those of the running lab.
 extension LiveSession {
   /// The ID bindings derived from the most recent output of the lesson's commands.
-  var bound: Unifier {
-    var unifier = Unifier()
+  var bound: OutputMatcher {
+    var unifier = OutputMatcher()
     for (index, command) in (lesson?.commands ?? []).enumerated() {
       guard let printed = progress.printed[index],
-        !unifier.agrees(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
+        !unifier.matches(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
       else { continue }
       // A running lab's output may differ from the lesson's. The lines that do match still provide bindings.
-      for line in command.expected { _ = unifier.agrees(expected: [line, "..."], actual: printed, isUnordered: true) }
+      for line in command.expected { _ = unifier.matches(expected: [line, "..."], actual: printed, isUnordered: true) }
     }
     return unifier
   }
 
   /// Returns the ID bindings, plus the join tokens that `text` needs. Those are fetched from the nodes, since the user
   /// may have created the swarm by hand.
-  package func unifier(for text: String) -> Unifier {
-    catchUp()
+  package func unifier(for text: String) -> OutputMatcher {
+    reloadProgress()
     var unifier = bound
-    for token in Unifier.variables(in: text) where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
+    for token in OutputMatcher.variables(in: text) where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
       guard let role = role(of: token) else { continue }
       for node in backend.nodeNames {
         guard let own = get("/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
-        _ = unifier.agrees(expected: [token], actual: [own])
+        _ = unifier.matches(expected: [token], actual: [own])
         break
       }
     }

@@ -14,7 +14,7 @@ import SimBase
 /// through the lab's `StoredProgress`.
 package final class LiveSession: ProgressStore {
   let backend: LiveBackend
-  let prompts: Prompts
+  let prompts: PromptSessions
   private(set) var lesson: Lesson?
   /// Runs the lesson's commands and checks.
   package private(set) var runner: LabRunner?
@@ -28,11 +28,11 @@ package final class LiveSession: ProgressStore {
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try LiveBackend(folder)
-    prompts = Prompts(on: backend, labName: folder.name)
+    prompts = PromptSessions(on: backend, labName: folder.name)
     if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
     // This file tells the server that lessons may have started containers, so it must exist before any command runs.
     if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
-    catchUp()
+    reloadProgress()
     try moveFilesToNodes()
     prompts.storedState = { [unowned self] in stored.prompts[$0] }
     if let lesson { open(lesson) }
@@ -50,7 +50,7 @@ package final class LiveSession: ProgressStore {
     for (place, state) in before.prompts where place != .laptop {
       guard let own = state.files, let present = backend.files(of: place.name) else { continue }
       var merged = present
-      let first = PlaceFiles.first(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
+      let first = MachineFiles.initialTree(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
       merged.adopt(own, beyond: first, fresh: Engine.freshMachineFiles)
       try backend.apply(FileChanges(from: present, to: merged), to: place.name)
       stored.prompts[place]?.files = nil
@@ -61,19 +61,19 @@ package final class LiveSession: ProgressStore {
   var items: [LabItem] { lesson?.document.items ?? [] }
   /// The stored progress of this lesson; empty if the stored progress belongs to another lesson.
   var progress: StoredProgress.Progress {
-    stored.progress.lesson == lesson?.mark ? stored.progress : .init(lesson: lesson?.mark ?? "")
+    stored.progress.lesson == lesson?.commandHash ? stored.progress : .init(lesson: lesson?.commandHash ?? "")
   }
   var done: Set<Int> { progress.done }
 
   /// The reason why the lab does not fit the lesson; nil if it does.
-  var misfit: String? {
+  var mismatch: String? {
     let isOthers = done.isEmpty && !stored.progress.done.isEmpty
-    return lesson?.misfit(with: backend.plan)
+    return lesson?.mismatch(with: backend.plan)
       ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
   }
 
   /// A reason why a check may fail even though the student has solved the exercise.
-  var hindrance: String? {
+  var checkObstacle: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
     }
@@ -81,12 +81,12 @@ package final class LiveSession: ProgressStore {
   }
 
   /// How the lab's nodes differ from those that the lesson is written for.
-  package var planMismatch: String? { lesson?.misfit(with: backend.plan) }
+  package var planMismatch: String? { lesson?.mismatch(with: backend.plan) }
 
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
-  func get(_ path: String, at place: LabPlace) -> JSON {
+  func get(_ path: String, at place: LabLocation) -> JSON {
     guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
     defer { exchange.close() }
     var body: [UInt8] = []
@@ -100,14 +100,14 @@ package final class LiveSession: ProgressStore {
 
   // MARK: Stored progress
 
-  package func note(_ item: LabItem, _ step: LabStep?) {
-    guard case .command(let command) = item, let step else { return keep(item) }
-    let binds = command.expected.contains { !Unifier.variables(in: $0).isEmpty }
-    keep(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+  package func record(_ item: LabItem, _ step: LabStep?) {
+    guard case .command(let command) = item, let step else { return persist(item) }
+    let binds = command.expected.contains { !OutputMatcher.variables(in: $0).isEmpty }
+    persist(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
   }
 
   /// Reloads the progress file if another session has changed it.
-  func catchUp() {
+  func reloadProgress() {
     let present = FileStamp(backend.folder.progressPath)
     if present == stamp { return }
     let read = StoredProgress(of: backend.folder)
@@ -116,8 +116,8 @@ package final class LiveSession: ProgressStore {
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
-  func keep(_ item: LabItem? = nil, printed: [String] = []) {
-    catchUp()
+  func persist(_ item: LabItem? = nil, printed: [String] = []) {
+    reloadProgress()
     var progress = progress
     var doneAt: Instant?
     if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
@@ -130,10 +130,10 @@ package final class LiveSession: ProgressStore {
     if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
       progress.printed[index] = printed
     }
-    keep(progress, at: doneAt)
+    persist(progress, at: doneAt)
   }
 
-  func keep(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
+  func persist(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (place, session) in prompts.sessions { next.prompts[place] = session.state }

@@ -22,7 +22,7 @@ package enum ProgressChecksum {
   }
 
   /// Returns whether a lab's progress file matches its checksum or, if it has none, can be parsed completely.
-  package static func isWhole(in folder: LabFolder) -> Bool {
+  package static func isIntact(in folder: LabFolder) -> Bool {
     guard let bytes = try? Files.read(folder.progressPath) else { return false }
     let head = head(of: bytes).json
     if !head[key].isNull { return added(to: bytes) == bytes }

@@ -22,7 +22,7 @@ struct StoredProgress: Equatable {
   }
 
   var progress = Progress()
-  var prompts: [LabPlace: PromptState] = [:]
+  var prompts: [LabLocation: PromptState] = [:]
 
   init() {}
 
@@ -44,7 +44,7 @@ struct StoredProgress: Equatable {
       var state = PromptState()
       (state.files, state.directory) = (files == FileTree() ? nil : files, prompt["directory"].string)
       (state.variables, state.functions) = (prompt["variables"].string ?? "", prompt["functions"].strings)
-      prompts[prompt["node"].string.map(LabPlace.node) ?? .laptop] = state
+      prompts[prompt["node"].string.map(LabLocation.node) ?? .laptop] = state
     }
   }
 

@@ -145,7 +145,7 @@ package struct StudentResults: Equatable, Sendable {
     for check in lesson.document.checks { change(exercise: check.name) { _ in } }
   }
 
-  mutating func note(_ finding: LabFinding) {
+  mutating func record(_ finding: CheckResult) {
     if !finding.isPassed {
       failingExercise = finding.name
     } else if failingExercise == finding.name {
@@ -158,7 +158,7 @@ package struct StudentResults: Equatable, Sendable {
     }
   }
 
-  mutating func noteSolution(of name: String) {
+  mutating func recordSolutionUse(of name: String) {
     change(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
   }
 
@@ -181,7 +181,7 @@ extension LiveSession {
   }
 
   /// Updates the student's results file. Does nothing unless the lab belongs to a student in a class.
-  func report(_ change: (inout StudentResults) -> Void) {
+  func updateStudentResults(_ change: (inout StudentResults) -> Void) {
     guard backend.plan.isConfined else { return }
     let next = nextItem
     do {

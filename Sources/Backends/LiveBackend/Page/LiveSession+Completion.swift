@@ -11,7 +11,7 @@ import World
 /// Tab completion in the dashboard's terminals.
 extension LiveSession {
   /// Returns the last word of a command line, and its possible completions.
-  func complete(_ line: String, at place: LabPlace) -> (word: String, choices: [String]) {
+  func complete(_ line: String, at place: LabLocation) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var words = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
     let word = words.removeLast()
@@ -21,10 +21,10 @@ extension LiveSession {
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func choices(for word: String, after words: [String], at place: LabPlace) -> [String] {
+  private func choices(for word: String, after words: [String], at place: LabLocation) -> [String] {
     let rest = Array(words.dropFirst())
     switch words.first {
-    case nil where !word.contains("/"): return place.programs + LabPlace.pagePrograms + ShellLanguage.ownCommands
+    case nil where !word.contains("/"): return place.programs + LabLocation.pagePrograms + ShellLanguage.ownCommands
     case "swarmlab" where rest.first != "chaos": return PromptVerbs.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
@@ -42,8 +42,8 @@ extension LiveSession {
   }
 
   /// Returns the names of an engine's objects of a kind, such as `SERVICE`, or nil for an unknown kind.
-  private func names(of kind: String, at place: LabPlace) -> [String]? {
-    let engine = place == .laptop ? backend.firstNodeNames.first.map(LabPlace.node) ?? place : place
+  private func names(of kind: String, at place: LabLocation) -> [String]? {
+    let engine = place == .laptop ? backend.firstNodeNames.first.map(LabLocation.node) ?? place : place
     func list(_ path: String) -> [JSON] {
       let answer = get(path, at: engine)
       return answer.array ?? answer["Volumes"].array ?? []
@@ -61,7 +61,7 @@ extension LiveSession {
   }
 
   /// Returns the entries of the folder that a partial path names. Folders end in a slash.
-  private func paths(_ word: String, at place: LabPlace) -> [String] {
+  private func paths(_ word: String, at place: LabLocation) -> [String] {
     let prompt = prompts.session(at: place)
     prompt.files.sync()
     let typed = word.lastIndex(of: "/").map { String(word[...$0]) } ?? ""

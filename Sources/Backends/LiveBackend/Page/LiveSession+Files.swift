@@ -10,8 +10,8 @@ extension LiveSession {
   private static let largestFile: Int = 4 << 20
 
   /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
-  func readFile(_ path: String, at place: LabPlace) -> JSON {
-    if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
+  func readFile(_ path: String, at place: LabLocation) -> JSON {
+    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     let tree = presentFiles(at: place).tree
     do {
       if tree.isDirectory(path) {
@@ -25,8 +25,8 @@ extension LiveSession {
   }
 
   /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
-  func writeFile(_ path: String, at place: LabPlace, _ request: JSON) -> JSON {
-    if let lack = place.lack(among: backend.nodeNames) { return ["error": .string(lack)] }
+  func writeFile(_ path: String, at place: LabLocation, _ request: JSON) -> JSON {
+    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     guard let bytes = request["bytes"].string.flatMap({ Base64.bytes($0) }) else {
       return ["error": "the file did not arrive whole"]
     }
@@ -36,13 +36,13 @@ extension LiveSession {
       return ["conflict": true]
     }
     if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
-    keep()
+    persist()
     if place == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
     return ["version": Self.version(of: path, in: files.tree)]
   }
 
-  private func presentFiles(at place: LabPlace) -> PlaceFiles {
-    catchUp()
+  private func presentFiles(at place: LabLocation) -> MachineFiles {
+    reloadProgress()
     let files = prompts.session(at: place).files
     files.sync()
     return files

@@ -6,30 +6,30 @@ import Shell
 import SimBase
 
 /// A terminal in the dashboard. It routes typed lines to the shell or a program, and buffers output for the browser.
-final class PageTerminal {
+final class DashboardTerminal {
   /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
   struct ID: Hashable {
-    var place: LabPlace
+    var place: LabLocation
     var pane: Int = 0
   }
 
   let promptSession: PromptSession
   private let pane: Int
   /// Whether the terminal has changes that the browser has not received.
-  private(set) var hasNews = true
+  private(set) var hasUpdate = true
   private let session: LiveSession
   private var output: [UInt8] = []
   /// Typed lines that are queued until the shell is idle.
   private var typed: [String] = []
   /// The lines of an incomplete multi-line command.
   private var begun: [String] = []
-  private var isTaken = false
-  private var isWorkingOff = false
+  private var isRunningCommand = false
+  private var isDrainingQueue = false
   /// How often Ctrl+C was pressed during the current command.
   private var interrupts = 0
 
   /// The limit on buffered output, in bytes. Beyond twice this amount, only the end is sent to the browser.
-  private static let mostUnsent = 128 << 10
+  private static let outputBufferLimit = 128 << 10
 
   init(_ id: ID, at session: LiveSession) {
     let first = session.prompts.session(at: id.place)
@@ -38,7 +38,7 @@ final class PageTerminal {
     promptSession.console.show = { [unowned self] in show($0) }
   }
 
-  private var scheduler: Scheduler { session.backend.scheduler }
+  private var scheduler: CooperativeScheduler { session.backend.scheduler }
 
   private var prompt: String {
     if !begun.isEmpty { return "> " }
@@ -51,25 +51,25 @@ final class PageTerminal {
   }
 
   /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs.
-  func takeNews() -> JSON {
-    defer { (output, hasNews) = ([], false) }
+  func takeUpdate() -> JSON {
+    defer { (output, hasUpdate) = ([], false) }
     return [
       "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.text(output)),
       "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
         ?? .null,
-      "prompt": isTaken || isWorkingOff ? .null : .string(prompt),
+      "prompt": isRunningCommand || isDrainingQueue ? .null : .string(prompt),
     ]
   }
 
   /// Resends the prompt to the browser, since another session may have changed the working directory.
-  func renewPrompt() { hasNews = true }
+  func renewPrompt() { hasUpdate = true }
 
   // MARK: Keys
 
   /// Sends a line to the program that is reading input, or otherwise to the shell as a command.
   func type(_ line: String) {
-    if promptSession.console.partner != nil { interrupts = 0 }
-    if let partner = promptSession.console.partner {
+    if promptSession.console.attachedStream != nil { interrupts = 0 }
+    if let partner = promptSession.console.attachedStream {
       return scheduler.start { partner.write(Array((line + "\r").utf8)) }
     }
     guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return enter(line) }
@@ -80,11 +80,11 @@ final class PageTerminal {
   /// Queues lines to run as commands when the shell is idle.
   func enter(_ lines: String) {
     typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-    if isWorkingOff { return }
-    isWorkingOff = true
+    if isDrainingQueue { return }
+    isDrainingQueue = true
     scheduler.start { [self] in
-      while scheduler.wait(for: { !self.isTaken }), !typed.isEmpty { take(typed.removeFirst()) }
-      (isWorkingOff, hasNews) = (false, true)
+      while scheduler.wait(for: { !self.isRunningCommand }), !typed.isEmpty { handleLine(typed.removeFirst()) }
+      (isDrainingQueue, hasUpdate) = (false, true)
     }
   }
 
@@ -97,14 +97,14 @@ final class PageTerminal {
       return begun = []
     }
     interrupts += 1
-    if let partner = promptSession.console.partner, interrupts < 3 { return scheduler.start { partner.write([3]) } }
+    if let partner = promptSession.console.attachedStream, interrupts < 3 { return scheduler.start { partner.write([3]) } }
     show("^C\n")
     if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
   }
 
   /// Handles Ctrl+D, which ends the running program's input.
   func endInput() {
-    if let partner = promptSession.console.partner { return scheduler.start { partner.write([4]) } }
+    if let partner = promptSession.console.attachedStream { return scheduler.start { partner.write([4]) } }
     if promptSession.isBusy { promptSession.endInput() }
   }
 
@@ -112,49 +112,49 @@ final class PageTerminal {
 
   /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
   func run(_ command: LabCommand, as script: String) -> Bool {
-    scheduler.wait { [self] in !isTaken && !isWorkingOff }
+    scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     show(prompt + script.printable + "\n")
-    occupy(script, isScripted: true) {
+    runExclusively(script, isScripted: true) {
       _ = session.runner?.run(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
     return interrupts == 0 || command.isEndless
   }
 
-  private func take(_ line: String) {
-    session.catchUp()
+  private func handleLine(_ line: String) {
+    session.reloadProgress()
     show(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
     if !ShellLanguage.isComplete(script) { return }
     begun = []
-    occupy(script, isScripted: false) {
+    runExclusively(script, isScripted: false) {
       let command = session.nextCommand(typedAs: script, at: promptSession.place)
       if let command, pane == 0 {
         _ = session.runner?.run(command, as: script, limit: nil)
       } else {
         let status = promptSession.run(script, limit: nil).status
-        session.keep(command.flatMap { $0.ends(with: status) ? .command($0) : nil })
+        session.persist(command.flatMap { $0.ends(with: status) ? .command($0) : nil })
       }
     }
   }
 
-  private func occupy(_ script: String, isScripted: Bool, by work: () -> Void) {
-    (isTaken, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
-    if !script.isEmpty { session.report { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable } }
+  private func runExclusively(_ script: String, isScripted: Bool, by work: () -> Void) {
+    (isRunningCommand, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
+    if !script.isEmpty { session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable } }
     work()
     // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
     show([0x1E])
-    (isTaken, hasNews) = (false, true)
+    (isRunningCommand, hasUpdate) = (false, true)
   }
 
   private func show(_ text: String) { show(Array(text.utf8)) }
 
   private func show(_ bytes: [UInt8]) {
     output += bytes
-    if output.count > 2 * PageTerminal.mostUnsent {
-      output = Array("\n[output left out]\n".utf8) + output.suffix(PageTerminal.mostUnsent)
+    if output.count > 2 * DashboardTerminal.outputBufferLimit {
+      output = Array("\n[output left out]\n".utf8) + output.suffix(DashboardTerminal.outputBufferLimit)
     }
-    hasNews = true
+    hasUpdate = true
   }
 }

@@ -25,7 +25,7 @@ import SimBase
 package final class TerminalServer {
   private let session: LiveSession
   private let write: ([UInt8]) -> Void
-  private var terminals: [PageTerminal.ID: PageTerminal] = [:]
+  private var terminals: [DashboardTerminal.ID: DashboardTerminal] = [:]
   private var wantsMore = true
   /// The line numbers of the clicked lesson parts that have not finished, in order.
   private var clicks: [Int] = []
@@ -38,25 +38,25 @@ package final class TerminalServer {
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
     (session, self.write) = (try LiveSession(folder, lesson: nil), write)
     StudentLimits.limitProcess(for: session.backend.plan)
-    session.warn = { [unowned self] in complain($0) }
+    session.warn = { [unowned self] in sendError($0) }
   }
 
-  private var scheduler: Scheduler { session.backend.scheduler }
+  private var scheduler: CooperativeScheduler { session.backend.scheduler }
 
   /// Handles the page's requests until it disconnects.
   package func serve(hearing read: @escaping () -> String?) {
-    followFolder()
+    sendLessonChanges()
     scheduler.start(sendOutput)
     scheduler.start { [self] in
-      while !scheduler.wait(atMost: .seconds(1)) { followFolder() }
+      while !scheduler.wait(atMost: .seconds(1)) { sendLessonChanges() }
     }
-    while let line = scheduler.offload(read) { obey((try? JSON.parse(Array(line.utf8))) ?? .null) }
+    while let line = scheduler.offload(read) { handleRequest((try? JSON.parse(Array(line.utf8))) ?? .null) }
   }
 
-  private func obey(_ wish: JSON) {
+  private func handleRequest(_ wish: JSON) {
     let (name, text) = (wish["place"].string ?? "laptop", wish["text"].string ?? "")
-    let place = name == "laptop" ? LabPlace.laptop : .node(name)
-    let id = PageTerminal.ID(place: place, pane: wish["pane"] == 1 ? 1 : 0)
+    let place = name == "laptop" ? LabLocation.laptop : .node(name)
+    let id = DashboardTerminal.ID(place: place, pane: wish["pane"] == 1 ? 1 : 0)
     switch wish["do"].string {
     case "look":
       func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
@@ -69,7 +69,7 @@ package final class TerminalServer {
     case "complete":
       scheduler.start { [self] in
         let (word, choices) = session.complete(text, at: place)
-        say([
+        send([
           "is": "choices", "place": .string(name), "pane": .int(Int64(id.pane)), "text": .string(text),
           "word": .string(word),
           "choices": .strings(choices),
@@ -81,38 +81,38 @@ package final class TerminalServer {
     case "read", "write":
       let path = FileTree.absolute(wish["path"].string ?? ".", from: terminal(id).promptSession.directory)
       let result = wish["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, wish)
-      say(["is": "reply", "id": wish["id"], "result": result])
+      send(["is": "reply", "id": wish["id"], "result": result])
     case "close": terminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
-    default: complain("The lab does not understand this page. Load the page again.")
+    default: sendError("The lab does not understand this page. Load the page again.")
     }
   }
 
-  private func say(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
-  private func complain(_ text: String) { say(["is": "trouble", "text": .string(text)]) }
+  private func send(_ news: JSON) { write(Array((news.text + "\n").utf8)) }
+  private func sendError(_ text: String) { send(["is": "trouble", "text": .string(text)]) }
 
   // MARK: Terminals
 
-  private func terminal(_ id: PageTerminal.ID) -> PageTerminal {
-    let terminal = terminals[id] ?? PageTerminal(id, at: session)
+  private func terminal(_ id: DashboardTerminal.ID) -> DashboardTerminal {
+    let terminal = terminals[id] ?? DashboardTerminal(id, at: session)
     terminals[id] = terminal
     return terminal
   }
 
   private func sendOutput() {
     while scheduler.wait(for: { [self] in
-      wantsMore && (shownPause != isPaused || terminals.values.contains(where: \.hasNews))
+      wantsMore && (shownPause != isPaused || terminals.values.contains(where: \.hasUpdate))
     }) {
       (wantsMore, shownPause, isPaused) = (false, session.backend.isPaused, session.backend.isPaused)
-      let news = terminals.values.filter(\.hasNews).map { $0.takeNews() }
-      say(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
+      let news = terminals.values.filter(\.hasUpdate).map { $0.takeUpdate() }
+      send(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
     }
   }
 
   // MARK: The lesson
 
   /// Sends the page any change that `lab goto`, another page or an edit of the lesson file has made.
-  private func followFolder() {
+  private func sendLessonChanges() {
     if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
     let stamps = [FileStamp(session.backend.folder.lessonPath), session.lesson.flatMap { FileStamp($0.path) }]
     if stamps != lessonStamps, clicks.isEmpty {
@@ -120,7 +120,7 @@ package final class TerminalServer {
       if let lesson = Lesson(of: session.backend.folder), lesson != session.lesson {
         session.open(lesson)
         shownProgress = nil
-        say([
+        send([
           "is": "book", "id": .string(lesson.id), "parts": lesson.parts,
           "hasTranslation": .bool(lesson.translation != nil),
           // The page uses this stamp to detect that the lab was recreated.
@@ -128,14 +128,14 @@ package final class TerminalServer {
         ])
       }
     }
-    session.catchUp()
+    session.reloadProgress()
     guard let lesson = session.lesson, shownProgress != session.progress else { return }
-    if shownProgress != nil { session.report { _ in } }
+    if shownProgress != nil { session.updateStudentResults { _ in } }
     shownProgress = session.progress
     for terminal in terminals.values { terminal.renewPrompt() }
     let bound = session.bound
-    say([
-      "is": "progress", "misfit": session.misfit.map(JSON.string) ?? .null,
+    send([
+      "is": "progress", "misfit": session.mismatch.map(JSON.string) ?? .null,
       "done": .array(
         session.items.indices.filter(session.done.contains).map { .int(Int64(session.items[$0].firstLine)) }),
       "scripts": .array(
@@ -146,20 +146,20 @@ package final class TerminalServer {
   }
 
   private func open(_ bytes: [UInt8], named name: String) {
-    if session.backend.plan.isConfined { return complain("In a class, choose among the lessons under Lessons.") }
+    if session.backend.plan.isConfined { return sendError("In a class, choose among the lessons under Lessons.") }
     let document: LabDocument
     do { document = try LabDocument(SavedText(bytes)) } catch {
-      return complain("\(name):\(error.line): \(error.message)")
+      return sendError("\(name):\(error.line): \(error.message)")
     }
-    if document.commands.isEmpty { return complain("\(name) is no lab: it has no block that begins with ```console.") }
+    if document.commands.isEmpty { return sendError("\(name) is no lab: it has no block that begins with ```console.") }
     // Keep only a name, never a path: the lab would read the host's file at that path.
     show(Lesson(document, at: name.filter { $0 != "/" }))
   }
 
   private func show(_ lesson: Lesson) {
-    do { try lesson.remember(in: session.backend.folder) } catch { complain("\(error)") }
-    session.report { $0.lessonID = lesson.id }
-    followFolder()
+    do { try lesson.save(in: session.backend.folder) } catch { sendError("\(error)") }
+    session.updateStudentResults { $0.lessonID = lesson.id }
+    sendLessonChanges()
   }
 
   /// Queues a clicked lesson part, which runs after the earlier ones. Ctrl+C drops the rest of the queue.
@@ -170,10 +170,10 @@ package final class TerminalServer {
       var goesOn = true
       while let line = clicks.first {
         var sentences: [String] = []
-        if let name = session.lesson?.exercise(solvedAt: line) { session.report { $0.noteSolution(of: name) } }
+        if let name = session.lesson?.exercise(solvedAt: line) { session.updateStudentResults { $0.recordSolutionUse(of: name) } }
         for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &sentences) }
-        followFolder()
-        say(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(sentences)])
+        sendLessonChanges()
+        send(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(sentences)])
         clicks.removeFirst()
       }
     }
@@ -185,14 +185,14 @@ package final class TerminalServer {
     switch item {
     case .command(let command):
       let script = LabCommand.withoutRemark(runner.script(of: command))
-      say(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
-      return terminal(PageTerminal.ID(place: command.place)).run(command, as: script)
+      send(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
+      return terminal(DashboardTerminal.ID(place: command.place)).run(command, as: script)
     case .file(let file): sentences += [runner.write(file)].compactMap { $0 }
     case .check(let check):
-      let finding = runner.judge(check)
-      session.report { $0.note(finding) }
+      let finding = runner.evaluate(check)
+      session.updateStudentResults { $0.record(finding) }
       let missing = finding.failures.map(\.sentence)
-      if missing.isEmpty { session.keep(item) } else { sentences += missing + [session.hindrance].compactMap { $0 } }
+      if missing.isEmpty { session.persist(item) } else { sentences += missing + [session.checkObstacle].compactMap { $0 } }
     case .solution, .wrong: break
     }
     return true

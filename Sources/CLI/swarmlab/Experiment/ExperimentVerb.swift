@@ -56,7 +56,7 @@ struct ExperimentVerb: ParsableCommand {
         return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(
           open, seed: UInt64(command.seed))
       }
-      let code = try command.conduct(in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand)
+      let code = try command.runAndReport(in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand)
       {
         try run($0, seeds: $1, input.recorded)
       }
@@ -75,7 +75,7 @@ struct ExperimentVerb: ParsableCommand {
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
     defer { Terminal.showProgress("") }
     if let on {
-      let order = ShardVerb.JobInput(words: command.options.words, files: files, seeds: seeds)
+      let order = ShardVerb.JobInput(words: command.options.arguments, files: files, seeds: seeds)
       return try ShardVerb.run(order, on: ShardJob(context: on), image: image, shards: command.jobs) {
         bar.advance(by: runsPerSeed)
       }
@@ -97,7 +97,7 @@ struct ExperimentVerb: ParsableCommand {
 
   private func openingCommand(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
-    let words = command.options.words + ["--open", scenario, "--seed", String(seed)]
+    let words = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
     return ([Terminal.program, "experiment"] + words.map(\.shellWord)).joined(separator: " ")
   }
 }

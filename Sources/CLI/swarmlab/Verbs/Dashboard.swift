@@ -19,7 +19,7 @@ struct Dashboard: ParsableCommand {
 
   func run() throws {
     let address = try Dashboard.address(of: lab.existing())
-    try file.map(LabSources.lesson)?.remember(in: lab.existing())
+    try file.map(LabSources.lesson)?.save(in: lab.existing())
     Terminal.printLine(address)
     if !noOpen, Terminal.isInteractive, let opener = Dashboard.opener.flatMap(Terminal.path) {
       _ = try ChildProcess.start(opener, [opener, address], files: [nil, nil, nil])

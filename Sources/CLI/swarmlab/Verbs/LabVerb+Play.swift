@@ -40,7 +40,7 @@ extension LabVerb {
       for (file, document) in zip(options.files, documents) {
         let (performance, session) = try performance(of: document, in: file)
         defer { withExtendedLifetime(session) {} }
-        if let prompter { performance.prompter = prompter }
+        if let prompter { performance.showNotes = prompter }
         guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
           Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
           var player = LabPlayer(performance, show: Terminal.printLine) { readLine() }
@@ -57,9 +57,9 @@ extension LabVerb {
     }
 
     /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
-    private func performance(of document: LabDocument, in file: String) throws -> (LabPerformance, LiveSession?) {
+    private func performance(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveSession?) {
       var start: LabSection?
-      do throws(UnknownStep) { if let from { start = try document.section(from) } } catch {
+      do throws(UnknownStepError) { if let from { start = try document.section(from) } } catch {
         throw LabError.malformed("\(file): \(error.message)")
       }
       let (shelf, settings) = (try options.images.shelf(of: document, in: file), try options.settings)
@@ -67,7 +67,7 @@ extension LabVerb {
       let session = try name.map { try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file)) }
       if let start { try session?.go(to: start) { _ in } }
       if let name { PausedClockNotice.printIfPaused(try RunningLabOption.folder(name)) }
-      let performance = try LabPerformance(live: session?.runner) {
+      let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
           document, file: file, on: try LabSources.simulation(document, seed: seed, shelf: shelf), options: settings)
       }
@@ -76,8 +76,8 @@ extension LabVerb {
       return (performance, session)
     }
 
-    private static var stage: LabStage {
-      LabStage(
+    private static var stage: PresenterTerminal {
+      PresenterTerminal(
         hasStyles: (Terminal.environment("NO_COLOR") ?? "").isEmpty,
         columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.readByte,
         write: Terminal.write)

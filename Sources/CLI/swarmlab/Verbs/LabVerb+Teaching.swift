@@ -69,9 +69,9 @@ extension LabVerb {
     }
 
     private static func runChecks(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
-      var findings: [LabFinding] = []
+      var findings: [CheckResult] = []
       for check in checks {
-        let finding = runner.judge(check)
+        let finding = runner.evaluate(check)
         if Interrupt.isRaised { return ExitCode(130) }
         Terminal.printLine(finding.text.printable)
         findings.append(finding)
@@ -147,8 +147,8 @@ struct RunningLabOption: ParsableArguments {
   static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
     let session = try LiveSession(folder, lesson: lesson)
     session.observeWaits(with: PausedClockNotice.observer(of: folder))
-    try session.checkFit()
-    try lesson.remember(in: folder)
+    try session.requireMatchingLab()
+    try lesson.save(in: folder)
     return session
   }
 }

@@ -24,7 +24,7 @@ struct StormVerb: ParsableCommand {
 
   func run() throws {
     QuickBuild.suggestOptimising()
-    let code = try command.conduct(say: Terminal.printLine) { report in
+    let code = try command.runStorms(say: Terminal.printLine) { report in
       let path = "storm-\(report.plan.seed).lab.md"
       if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }
       do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {

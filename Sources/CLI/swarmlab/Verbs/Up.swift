@@ -138,7 +138,7 @@ struct Up: ParsableCommand {
     if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
     do {
       do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
-      try lessonFile?.remember(in: folder)
+      try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(

@@ -41,7 +41,7 @@ package struct PromptVerbs: ParsableCommand {
       guard (names + [LabName.standard]).contains(verb.lab.name) else {
         throw LabError.malformed("--name \(verb.lab.name): this prompt reaches only its own lab; leave the option out.")
       }
-      if onlyLooking, !verb.command.onlyLooks {
+      if onlyLooking, !verb.command.isReadOnly {
         throw LabError.malformed(
           "\(words.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }

@@ -2,7 +2,7 @@ import SimBase
 import World
 
 /// An experiment as flags or a file describe it, before any stack is read. A file with variants has one for each.
-package struct Design: Sendable {
+package struct ExperimentSpec: Sendable {
   package struct Stack: Sendable {
     package var name: String
     package var files: [String]
@@ -53,7 +53,7 @@ package struct Design: Sendable {
   package static let workerCounts: ClosedRange<Int> = 0...140
   package static let seedCounts: ClosedRange<Int> = 1...100_000
   package static let rates: ClosedRange<Int> = 1...200
-  package static let longestSpan: Duration = .hours(1)
+  package static let maxDuration: Duration = .hours(1)
 
   package init() {}
 

@@ -5,7 +5,7 @@ import YAML
 /// Reads an experiment's YAML file. docs/EXPERIMENTS.md has the format.
 package struct ExperimentFile {
   private let folder: String
-  private var design: Design = Design()
+  private var design: ExperimentSpec = ExperimentSpec()
 
   private static let keys: [String] = [
     "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout", "probes", "thresholds",
@@ -16,7 +16,7 @@ package struct ExperimentFile {
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.
-  package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [Design] {
+  package static func designs(in path: String, _ input: InputReader) throws(ExperimentError) -> [ExperimentSpec] {
     let text = try input.text(path)
     do throws(YAMLFileError) {
       let documents = try YAMLField.documents(of: text, file: path)
@@ -28,7 +28,7 @@ package struct ExperimentFile {
       }
       var base = ExperimentFile(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
       try base.read(root, keys: keys)
-      var designs: [Design] = []
+      var designs: [ExperimentSpec] = []
       for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
         var variant = base
         try variant.read(field, keys: keys.filter { !["variants", "seeds"].contains($0) })
@@ -52,9 +52,9 @@ package struct ExperimentFile {
       case "personas": design.personas = path(try value.text())
       case "startup" where value.isText: design.startups[""] = try span(value)
       case "startup": for (image, time) in try value.pairs() { design.startups[image] = try span(time) }
-      case "seeds": design.seeds = try value.number(in: Design.seedCounts)
+      case "seeds": design.seeds = try value.number(in: ExperimentSpec.seedCounts)
       case "for": design.window = try span(value, least: .seconds(1))
-      case "rate": design.rate = try value.number(in: Design.rates)
+      case "rate": design.rate = try value.number(in: ExperimentSpec.rates)
       case "timeout": design.timeout = try span(value, least: .milliseconds(1))
       case "probes": design.probes = try value.elements().map(probe)
       case "thresholds": try readThresholds(value)
@@ -69,7 +69,7 @@ package struct ExperimentFile {
 
   private func span(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
     let span = try field.span()
-    guard (least...Design.longestSpan).contains(span) else { throw field.validationError("write a span from \(least) to 1h.") }
+    guard (least...ExperimentSpec.maxDuration).contains(span) else { throw field.validationError("write a span from \(least) to 1h.") }
     return span
   }
 
@@ -77,17 +77,17 @@ package struct ExperimentFile {
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
-      case "managers": design.managers = try value.number(in: Design.managerCounts)
-      case "workers": design.workers = try value.number(in: Design.workerCounts)
+      case "managers": design.managers = try value.number(in: ExperimentSpec.managerCounts)
+      case "workers": design.workers = try value.number(in: ExperimentSpec.workerCounts)
       case "cpus": design.cpus = try value.number(in: 1...1_024)
       case "memory":
-        design.memoryBytes = Design.bytes(ofMemory: try value.text())
+        design.memoryBytes = ExperimentSpec.bytes(ofMemory: try value.text())
         if design.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
       case "labels":
         design.labels = []
         for (nodes, labels) in try value.pairs() {
           design.labels += try labels.assignments().map {
-            Design.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
+            ExperimentSpec.Label(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
       default: throw value.unknownKeyError(["managers", "workers", "cpus", "memory", "labels"])
@@ -96,13 +96,13 @@ package struct ExperimentFile {
   }
 
   /// Parses a mapping from stack names to files, or a plain list of files for a stack named `s`.
-  private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [Design.Stack] {
+  private func stacks(_ field: YAMLField) throws(YAMLFileError) -> [ExperimentSpec.Stack] {
     guard case .mapping = field.node.content else {
-      return [Design.Stack(name: "s", files: try field.texts().map(path))]
+      return [ExperimentSpec.Stack(name: "s", files: try field.texts().map(path))]
     }
-    var stacks: [Design.Stack] = []
+    var stacks: [ExperimentSpec.Stack] = []
     for (name, files) in try field.pairs() {
-      stacks.append(Design.Stack(name: name, files: try files.texts().map(path)))
+      stacks.append(ExperimentSpec.Stack(name: name, files: try files.texts().map(path)))
     }
     return stacks
   }
@@ -131,7 +131,7 @@ package struct ExperimentFile {
         if key == "path" { probe.path = text } else { probe.hostHeader = text }
         probe.onlyConnects = probe.onlyConnects ?? false
       case "protocol": probe.onlyConnects = try value.choice([("http", false), ("tcp", true)])
-      case "rate": probe.rate = try value.number(in: Design.rates)
+      case "rate": probe.rate = try value.number(in: ExperimentSpec.rates)
       case "timeout": probe.timeout = try span(value, least: .milliseconds(1))
       default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
       }

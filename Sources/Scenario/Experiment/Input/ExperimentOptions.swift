@@ -62,7 +62,7 @@ package struct ExperimentOptions: ParsableArguments {
   package var describesSimulation: Bool { cpus != nil || memory != nil || personas != nil || !startup.isEmpty }
 
   /// The options as command-line arguments, to pass to another process or to show to the user.
-  package var words: [String] {
+  package var arguments: [String] {
     let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
       ($0, $1.map { String($0) })
     }
@@ -82,7 +82,7 @@ package struct ExperimentOptions: ParsableArguments {
   package func plans(_ input: InputReader, isReal: Bool = false) throws(ExperimentError) -> [ExperimentPlan] {
     var plans: [ExperimentPlan] = []
     for var design in try file.map({ path throws(ExperimentError) in try ExperimentFile.designs(in: path, input) }) ?? [
-      Design()
+      ExperimentSpec()
     ] {
       try applyCluster(to: &design)
       try applyStack(to: &design)
@@ -92,12 +92,12 @@ package struct ExperimentOptions: ParsableArguments {
     return plans
   }
 
-  private func applyCluster(to design: inout Design) throws(ExperimentError) {
-    design.managers = try Self.checked(managers, "--managers", in: Design.managerCounts) ?? design.managers
-    design.workers = try Self.checked(workers, "--workers", in: Design.workerCounts) ?? design.workers
+  private func applyCluster(to design: inout ExperimentSpec) throws(ExperimentError) {
+    design.managers = try Self.checked(managers, "--managers", in: ExperimentSpec.managerCounts) ?? design.managers
+    design.workers = try Self.checked(workers, "--workers", in: ExperimentSpec.workerCounts) ?? design.workers
     design.cpus = try Self.checked(cpus, "--cpus", in: 1...1_024) ?? design.cpus
     if let memory {
-      guard let bytes = Design.bytes(ofMemory: memory) else {
+      guard let bytes = ExperimentSpec.bytes(ofMemory: memory) else {
         throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
       }
       design.memoryBytes = bytes
@@ -107,13 +107,13 @@ package struct ExperimentOptions: ParsableArguments {
         throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
       }
       design.labels.append(
-        Design.Label(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
+        ExperimentSpec.Label(nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
     }
   }
 
-  private func applyStack(to design: inout Design) throws(ExperimentError) {
+  private func applyStack(to design: inout ExperimentSpec) throws(ExperimentError) {
     if !composeFiles.isEmpty {
-      design.stacks = [Design.Stack(name: design.stacks.first?.name ?? "s", files: composeFiles)]
+      design.stacks = [ExperimentSpec.Stack(name: design.stacks.first?.name ?? "s", files: composeFiles)]
     }
     if let stack, !design.stacks.isEmpty { design.stacks[0].name = stack }
     design.personas = personas ?? design.personas
@@ -129,7 +129,7 @@ package struct ExperimentOptions: ParsableArguments {
     }
   }
 
-  private func applyScenarios(to design: inout Design) throws(ExperimentError) {
+  private func applyScenarios(to design: inout ExperimentSpec) throws(ExperimentError) {
     if !updateTo.isEmpty { design.updateFiles = updateTo }
     if !fault.isEmpty { design.scenarios = [] }
     for line in fault where !design.scenarios.contains(where: { $0.name == line.trimmed() }) {
@@ -137,7 +137,7 @@ package struct ExperimentOptions: ParsableArguments {
     }
     design.window = try Self.span(window, "--for", least: .seconds(1)) ?? design.window
     design.timeout = try Self.span(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
-    design.rate = try Self.checked(rate, "--rate", in: Design.rates) ?? design.rate
+    design.rate = try Self.checked(rate, "--rate", in: ExperimentSpec.rates) ?? design.rate
     for index in design.probes.indices {
       if rate != nil { design.probes[index].rate = design.rate }
       if timeout != nil { design.probes[index].timeout = design.timeout }
@@ -155,7 +155,7 @@ package struct ExperimentOptions: ParsableArguments {
 
   private static func span(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
     guard let text else { return nil }
-    guard let span = Duration(span: text), (least...Design.longestSpan).contains(span) else {
+    guard let span = Duration(span: text), (least...ExperimentSpec.maxDuration).contains(span) else {
       throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")
     }
     return span

@@ -11,7 +11,7 @@ package struct FaultScenario: Sendable {
     /// Drains the nodes that the selector matches, or if it is nil, the node with the most tasks.
     case drain(String?)
     /// Deploys the given stack files, or if nil, forces an update of every service.
-    case update(Design.Stack?)
+    case update(ExperimentSpec.Stack?)
     case command(String)
   }
 

@@ -9,21 +9,21 @@ struct StackDiagnosis {
 
   var message: String {
     if let variable = complaint.firstMatch(of: /required variable (\w+)/)?.1 {
-      return "\(place(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
+      return "\(location(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
         + "Export it, or add --env \(variable)=VALUE."
     }
     for (path, text) in files {
       do { _ = try YAMLField.documents(of: text, file: path) } catch { return error.description }
     }
-    let unset = unsetVariables.filter { place(ofVariable: $0) != nil }
+    let unset = unsetVariables.filter { location(ofVariable: $0) != nil }
     let remedy =
       unset.isEmpty
       ? "`docker stack deploy` refuses it too; correct that entry."
       : "These variables are not set: \(unset.joined(separator: ", ")). Export them, or add --env NAME=VALUE."
-    return "\(placeOfKeys): \(complaint.trimmed()). \(remedy)"
+    return "\(locationOfBestMatch): \(complaint.trimmed()). \(remedy)"
   }
 
-  func place(ofVariable name: String) -> String? {
+  func location(ofVariable name: String) -> String? {
     for (path, text) in files {
       let index = text.split(separator: "\n", omittingEmptySubsequences: false).firstIndex { line in
         line.matches(of: /\$\{?(\w+)/).contains { $0.1 == name }
@@ -34,7 +34,7 @@ struct StackDiagnosis {
   }
 
   /// The file and line of the YAML entry whose key path shares the most words with the error, and ends in one of them.
-  private var placeOfKeys: String {
+  private var locationOfBestMatch: String {
     let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, place: files[0].path)
     func visit(_ field: YAMLField, score: Int) {

@@ -50,7 +50,7 @@ package struct ClusterPlan: Sendable {
   /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
   private(set) var assumptions: [String] = []
 
-  init(_ design: Design, services: [JSON], supplies: Bool) throws(ExperimentError) {
+  init(_ design: ExperimentSpec, services: [JSON], supplies: Bool) throws(ExperimentError) {
     managers = design.managers
     nodes =
       (0..<design.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }

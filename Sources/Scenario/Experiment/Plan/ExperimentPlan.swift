@@ -5,13 +5,13 @@ import SimBase
 /// An experiment that is ready to run: its stacks are parsed and their prerequisites are planned. A run depends only on
 /// this plan and its seed.
 package struct ExperimentPlan: Sendable {
-  package let design: Design
+  package let design: ExperimentSpec
   package let cluster: ClusterPlan
   package let images: ImagePlan
   package private(set) var scenarios: [FaultScenario] = []
   /// Whether the experiment runs on real engines, with real images.
   let isReal: Bool
-  let supplies: Supplies
+  let supplies: StackPrerequisites
   /// The names of the long-running services. Jobs and services with zero replicas are excluded.
   let services: [String]
   private(set) var probes: [Probe] = []
@@ -21,13 +21,13 @@ package struct ExperimentPlan: Sendable {
   private let files: InputFiles
   private let substitutes: Table<String, [UInt8]>
 
-  package init(_ design: Design, _ input: InputReader, isReal: Bool = false) throws(ExperimentError) {
+  package init(_ design: ExperimentSpec, _ input: InputReader, isReal: Bool = false) throws(ExperimentError) {
     if design.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
     (self.design, self.isReal) = (design, isReal)
     let host = StackHost(input, variables: design.variables)
-    let update = design.updateFiles.isEmpty ? nil : Design.Stack(name: design.stacks[0].name, files: design.updateFiles)
+    let update = design.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: design.stacks[0].name, files: design.updateFiles)
     let later = design.scenarios.flatMap(\.steps).compactMap {
       if case .update(let stack) = $0.action { stack } else { nil }
     }
@@ -39,7 +39,7 @@ package struct ExperimentPlan: Sendable {
     let all = stacks.flatMap(\.description.services.values)
     let first = Table(stacks.prefix(design.stacks.count).flatMap(\.description.services))
     cluster = try ClusterPlan(design, services: all, supplies: !isReal)
-    supplies = Supplies(for: stacks, input, reachesNodes: !isReal)
+    supplies = StackPrerequisites(for: stacks, input, reachesNodes: !isReal)
     let names = isReal ? [] : all.compactMap { $0["image"].string }
     images = try ImagePlan(design, images: names, outsideServers: supplies.servers, input)
     services = first.filter {
@@ -73,7 +73,7 @@ package struct ExperimentPlan: Sendable {
   }
 
   private static func read(
-    _ stack: Design.Stack, in host: StackHost, _ input: InputReader, unset: inout [String]
+    _ stack: ExperimentSpec.Stack, in host: StackHost, _ input: InputReader, unset: inout [String]
   ) throws(ExperimentError) -> StackDescription {
     var texts: [(path: String, text: String)] = []
     for path in stack.files { texts.append((path, try input.text(path))) }
@@ -85,7 +85,7 @@ package struct ExperimentPlan: Sendable {
         if let path = object["file"].string { _ = try host.contents(of: path) }
       }
       let places = StackDiagnosis(complaint: "", files: texts, unsetVariables: [])
-      unset += host.unsetVariables.filter { places.place(ofVariable: $0) != nil }
+      unset += host.unsetVariables.filter { places.location(ofVariable: $0) != nil }
       return description
     } catch {
       throw .badInput(
@@ -124,7 +124,7 @@ package struct ExperimentPlan: Sendable {
     }
   }
 
-  private func standardScenarios(update: Design.Stack?) -> [FaultScenario] {
+  private func standardScenarios(update: ExperimentSpec.Stack?) -> [FaultScenario] {
     func scenario(_ name: String, _ action: FaultScenario.Action) -> FaultScenario {
       FaultScenario(name: name, steps: [.init(action: action)])
     }

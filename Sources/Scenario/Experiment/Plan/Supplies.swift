@@ -6,7 +6,7 @@ import SimBase
 import SimServers
 
 /// The networks, secrets, configs, files and servers that must exist before the stack files are deployed.
-struct Supplies: Sendable {
+struct StackPrerequisites: Sendable {
   private(set) var networks: [String] = []
   private(set) var secrets: [String] = []
   private(set) var configs: [String] = []

@@ -87,14 +87,14 @@ extension ExperimentReport.Section {
       [
         "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
         "requestsLost": row.lost.json,
-        "requests": Spread(row.samples.map { Double($0.measure.requests) }).json,
+        "requests": Percentiles(row.samples.map { Double($0.measure.requests) }).json,
         "endlessOutages": .int(Int64(row.endless)),
       ]
     }
     let counts = services.map { row -> JSON in
       [
         "name": .string(row.name), "outageSeconds": row.outage.json, "endlessOutages": .int(Int64(row.endless)),
-        "fullStrengthSeconds": fullStrength(of: row.name)?.json ?? .null,
+        "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
       ]
     }
     return [
@@ -105,7 +105,7 @@ extension ExperimentReport.Section {
   }
 }
 
-extension Spread {
+extension Percentiles {
   fileprivate var json: JSON {
     ["min": .double(min), "median": .double(median), "p95": .double(p95), "max": .double(max)]
   }

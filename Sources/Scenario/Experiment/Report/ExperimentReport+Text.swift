@@ -9,9 +9,9 @@ extension ExperimentReport {
     var lines = [["SCENARIO", "SERVICE", "OUTAGE MEDIAN", "P95", "MAX", "REQUESTS LOST", "FULL STRENGTH"]]
     for section in sections where !section.runs.isEmpty {
       func strength(_ service: String?) -> String {
-        section.fullStrength(of: service).map { $0.max == 0 ? "always" : "\($0.max.tenths) s" } ?? "never"
+        section.recoveryTime(of: service).map { $0.max == 0 ? "always" : "\($0.max.tenths) s" } ?? "never"
       }
-      let rows = section.troubledRows
+      let rows = section.affectedRows
       if rows.isEmpty {
         lines.append([
           section.title, "all", "0.0 s", "0.0 s", "0.0 s", section.ports.isEmpty ? "-" : "0", strength(nil),

@@ -25,8 +25,8 @@ package struct ExperimentReport {
     /// A measurement for each seed that gave a result.
     let samples: [(seed: UInt64, measure: RunResult.Measure)]
 
-    var outage: Spread { Spread(samples.map { $0.measure.outages.length.inSeconds }) }
-    var lost: Spread { Spread(samples.map { Double($0.measure.lost) }) }
+    var outage: Percentiles { Percentiles(samples.map { $0.measure.outages.length.inSeconds }) }
+    var lost: Percentiles { Percentiles(samples.map { Double($0.measure.lost) }) }
     /// The number of runs in which the outage lasted until the end.
     var endless: Int { samples.count(where: \.measure.endsInOutage) }
   }
@@ -60,10 +60,10 @@ package struct ExperimentReport {
     }
 
     /// Returns the seconds from the first missing replica to full recovery, or nil if any run never recovered.
-    func fullStrength(of service: String? = nil) -> Spread? {
+    func recoveryTime(of service: String? = nil) -> Percentiles? {
       let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
       if measures.joined().contains(where: \.endsShort) { return nil }
-      return Spread(
+      return Percentiles(
         measures.map { all in
           let times = all.flatMap(\.shortages)
           return ((times.map(\.end).max() ?? .zero) - (times.map(\.start).min() ?? .zero)).inSeconds
@@ -215,21 +215,21 @@ extension ExperimentReport.Section {
 
   fileprivate var severity: [Double] {
     let outages = (ports + services).map(\.outage)
-    return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, fullStrength()?.max ?? .infinity]
+    return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, recoveryTime()?.max ?? .infinity]
   }
 
   /// The rows to show, worst first: ports that lost requests, and other services that were down or did not recover.
-  var troubledRows: [ExperimentReport.Row] {
+  var affectedRows: [ExperimentReport.Row] {
     let shown = ports.filter { $0.lost.max > 0 }
     let others = services.filter { row in
-      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || fullStrength(of: row.name) == nil)
+      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || recoveryTime(of: row.name) == nil)
     }
     return (shown + others).sorted { ($1.outage.p95, $0.name) < ($0.outage.p95, $1.name) }
   }
 }
 
 /// The minimum, median, 95th percentile and maximum of a sample. The nearest-rank method yields only measured values.
-struct Spread {
+struct Percentiles {
   let min: Double
   let median: Double
   let p95: Double

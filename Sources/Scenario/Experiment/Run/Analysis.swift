@@ -42,14 +42,14 @@ struct Finding: Sendable, Archivable {
 }
 
 /// The effects of a run's steps that `Analysis` needs to derive findings.
-struct Causes {
+struct StepEffects {
   var lostNodes: Set<String> = []
   /// The label by which nodes were chosen: `zone=a`.
   var zone: String?
   var hungServices: Set<String> = []
   var isUpdate: Bool = false
 
-  mutating func note(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
+  mutating func record(_ fault: Fault, selectors: [String], in cluster: any FaultContext) {
     switch fault {
     case .kill, .powerCut, .stop, .wipe, .cut, .freeze:
       lostNodes.formUnion(fault.hosts.map(cluster.hostname))
@@ -67,13 +67,13 @@ struct Analysis {
   /// The swarm's state at the end of the run; nil if it had no leader.
   let after: SwarmView?
   let result: RunResult
-  let observation: Observation
-  let causes: Causes
+  let observation: ScenarioMonitor
+  let causes: StepEffects
   /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
   let explain: (_ service: String) -> [String]
 
   var findings: [Finding] {
-    let rules = [singleReplica, sharedFate, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update]
+    let rules = [singleReplica, replicasTogether, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update]
     return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
   }
 
@@ -113,7 +113,7 @@ struct Analysis {
   }
 
   /// Reports a service whose replicas were all on the failed nodes.
-  private func sharedFate(_ service: RunResult.Measure) -> Finding? {
+  private func replicasTogether(_ service: RunResult.Measure) -> Finding? {
     let nodes = steady.view.nodes(of: service.name)
     guard steady.replicas[service.name] ?? 0 > 1, !service.outages.isEmpty, !service.endsInOutage,
       causes.lostNodes.isSuperset(of: nodes)
@@ -218,7 +218,7 @@ struct Analysis {
     return nil
   }
 
-  private func lostEarly(at service: RunResult.Measure) -> Int {
+  private func requestsLostBeforeListening(at service: RunResult.Measure) -> Int {
     let times = result.services.firstIndex { $0.name == service.name }.map { observation.notListeningTimes[$0] } ?? []
     return zip(steady.probes, observation.losses).reduce(0) { count, pair in
       count
@@ -231,7 +231,7 @@ struct Analysis {
   }
 
   private func earlyTraffic(_ service: RunResult.Measure) -> Finding? {
-    let count = lostEarly(at: service)
+    let count = requestsLostBeforeListening(at: service)
     if count == 0 { return nil }
     return Finding(
       kind: .earlyTraffic, service: service.name,

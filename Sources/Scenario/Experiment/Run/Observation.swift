@@ -4,7 +4,7 @@ import SimKernel
 import World
 
 /// Watches a scenario: keeps the probes on a surviving node, and records lost requests and missing replicas.
-final class Observation {
+final class ScenarioMonitor {
   struct Loss {
     let time: Duration
     let outcome: ProbeOutcome
@@ -24,7 +24,7 @@ final class Observation {
   /// For each service, the times in which a task got traffic before it listened.
   private(set) var notListeningTimes: [[Outage]]
   /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
-  private(set) var lastTrouble: Duration = .zero
+  private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
   private let testbed: any Testbed
   private let steady: SteadyState
@@ -72,12 +72,12 @@ final class Observation {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
       services[index].endsInOutage = count.serving == 0 && desired[index] > 0
-      if services[index].endsShort { services[index].shortages.cover(previous, now) }
-      if services[index].endsInOutage { services[index].outages.cover(previous, now) }
-      if count.notListening > 0 { notListeningTimes[index].cover(previous, now) }
+      if services[index].endsShort { services[index].shortages.addInterval(previous, now) }
+      if services[index].endsInOutage { services[index].outages.addInterval(previous, now) }
+      if count.notListening > 0 { notListeningTimes[index].addInterval(previous, now) }
     }
     collectLosses()
-    if !isAtFullStrength || isProgressing || census.leader == nil { lastTrouble = now }
+    if !isAtFullStrength || isProgressing || census.leader == nil { lastDisruption = now }
   }
 
   private func collectLosses() {
@@ -85,7 +85,7 @@ final class Observation {
       guard let sender else { continue }
       for (number, outcome) in sender.running.takeLosses() {
         losses[index].append(Loss(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
-        (lastTrouble, lastLoss) = (elapsed, elapsed)
+        (lastDisruption, lastLoss) = (elapsed, elapsed)
       }
     }
   }
@@ -96,7 +96,7 @@ final class Observation {
   func finish() throws(ExperimentError) -> RunResult {
     var result = RunResult()
     (result.window, result.services, result.gaps) = (lastSample, services, steady.gaps)
-    try testbed.pass(until: testbed.now + (steady.probes.map(\.timeout).max() ?? .zero))
+    try testbed.advanceTime(until: testbed.now + (steady.probes.map(\.timeout).max() ?? .zero))
     collectLosses()
     for (probe, all) in zip(steady.probes, losses) {
       let times = all.map(\.time).filter { $0 < lastSample }
@@ -113,7 +113,7 @@ final class Observation {
 }
 
 extension [Outage] {
-  fileprivate mutating func cover(_ start: Duration, _ end: Duration) {
+  fileprivate mutating func addInterval(_ start: Duration, _ end: Duration) {
     if last?.end == start { self[count - 1].end = end } else { append(Outage(start: start, end: end)) }
   }
 }

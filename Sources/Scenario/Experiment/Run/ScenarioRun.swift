@@ -15,11 +15,11 @@ final class ScenarioRun {
   private let steady: SteadyState
   private let testbed: any Testbed
   private let seed: UInt64
-  private let observation: Observation
-  private lazy var prompts: Prompts = Prompts(on: testbed)
+  private let observation: ScenarioMonitor
+  private lazy var prompts: PromptSessions = PromptSessions(on: testbed)
   private var performedSteps: [RunResult.PerformedStep] = []
   private var skippedSteps: [String] = []
-  private var causes: Causes = Causes()
+  private var causes: StepEffects = StepEffects()
   private var drained: Set<HostID> = []
   /// The nodes that the probes keep away from.
   private var victims: Set<HostID> = []
@@ -34,13 +34,13 @@ final class ScenarioRun {
   /// How long a scenario is watched after its last step, unless it has settled before or is still recovering.
   private static let usualWindow: Duration = .minutes(2)
   private static let longestRecovery: Duration = .minutes(15)
-  private static let calm: Duration = .seconds(15)
+  private static let stablePeriod: Duration = .seconds(15)
 
   init(
     _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any Testbed, seed: UInt64
   ) {
     (self.scenario, self.plan, self.steady, self.testbed, self.seed) = (scenario, plan, steady, testbed, seed)
-    observation = Observation(of: steady, on: testbed)
+    observation = ScenarioMonitor(of: steady, on: testbed)
     firstLeader = observation.census.leader
   }
 
@@ -77,7 +77,7 @@ final class ScenarioRun {
   private var isOver: Bool {
     if let window { return observation.elapsed >= window }
     let since = observation.elapsed - busyUntil
-    if hasOnlyImmediateEffects, since >= Self.calm, observation.elapsed - observation.lastTrouble >= Self.calm {
+    if hasOnlyImmediateEffects, since >= Self.stablePeriod, observation.elapsed - observation.lastDisruption >= Self.stablePeriod {
       return true
     }
     return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
@@ -86,7 +86,7 @@ final class ScenarioRun {
   private func watch(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
       observation.avoid(victims)
-      try testbed.pass(until: testbed.now + testbed.samplingInterval)
+      try testbed.advanceTime(until: testbed.now + testbed.samplingInterval)
       observation.sample()
     }
   }
@@ -112,7 +112,7 @@ final class ScenarioRun {
     case .noLeader: observation.census.leader == nil
     case .newLeader: observation.census.leader != nil && observation.census.leader != firstLeader
     case .updating: observation.census.isUpdating
-    case .recovered: observation.elapsed - max(since, observation.lastTrouble) >= .seconds(2)
+    case .recovered: observation.elapsed - max(since, observation.lastDisruption) >= .seconds(2)
     case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
     case .below(let service, let count): observation.serving(service) < count
     }
@@ -140,7 +140,7 @@ final class ScenarioRun {
     }
   }
 
-  private func note(_ command: String) {
+  private func recordStep(_ command: String) {
     performedSteps.append(RunResult.PerformedStep(time: observation.elapsed, command: command))
   }
 
@@ -155,14 +155,14 @@ final class ScenarioRun {
     if let reason = FaultOutcome(of: orders, in: testbed.faultContext).reason {
       throw .cannotTell("`\(words.joined(separator: " "))` changes nothing: \(reason)")
     }
-    spare(from: orders.map(\.fault))
+    moveProbesAway(from: orders.map(\.fault))
     for order in orders {
       let line =
         FaultParser.commandText(for: order.fault, in: testbed.faultContext) + (order.span.map { " --for \($0)" } ?? "")
-      note("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
+      recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
       do { try testbed.inject(order) } catch { throw .cannotTell("\(error)") }
       busyUntil = max(busyUntil, observation.elapsed + (order.span ?? .zero))
-      causes.note(order.fault, selectors: order.selectors, in: testbed.faultContext)
+      causes.record(order.fault, selectors: order.selectors, in: testbed.faultContext)
       switch order.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
@@ -172,7 +172,7 @@ final class ScenarioRun {
   }
 
   /// Moves the probes away from the nodes that active faults affect, and those that the `coming` faults will affect.
-  private func spare(from coming: [Fault]) {
+  private func moveProbesAway(from coming: [Fault]) {
     victims = drained
     for fault in testbed.faultContext.activeFaults.map(\.fault) + coming {
       switch fault {
@@ -209,43 +209,43 @@ final class ScenarioRun {
     let busiest = testbed.firstNodeNames.reversed().max { load($0) < load($1) } ?? ""
     let hosts = try orders(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
-    spare(from: [])
+    moveProbesAway(from: [])
     for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
       let id = steady.nodeNames.first { $0.value == name }?.key ?? name
-      note("swarmlab docker node update --availability drain \(name)")
+      recordStep("swarmlab docker node update --availability drain \(name)")
       try plan.host(on: testbed.client(at: manager)).docker(["node", "update", "--availability", "drain", id])
       causes.lostNodes.insert(name)
     }
     hadEffect = true
   }
 
-  private func update(to stack: Design.Stack?) throws(ExperimentError) {
-    spare(from: [])
+  private func update(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
+    moveProbesAway(from: [])
     let host = plan.host(on: testbed.client(at: manager))
     (hadEffect, causes.isUpdate) = (true, true)
     if let stack {
       // A new version may begin to fail well after its update has completed.
       hasOnlyImmediateEffects = false
-      note(
+      recordStep(
         "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
       return try host.deploy(stack)
     }
     for name in steady.replicas.keys {
-      note("swarmlab docker service update --detach --force \(name)")
+      recordStep("swarmlab docker service update --detach --force \(name)")
       try host.docker(["service", "update", "--detach", "--force", name])
     }
   }
 
   /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
   private func runCommand(_ line: String) throws(ExperimentError) {
-    spare(from: [])
-    note(line)
+    moveProbesAway(from: [])
+    recordStep(line)
     let session = prompts.session(at: .node(testbed.firstNodeNames[manager.index]))
     var outcome: (output: [UInt8], status: Int?)?
     testbed.scheduler.start { outcome = session.run(line, limit: Self.longestRecovery) }
     try watch { outcome != nil }
     (hadEffect, hasOnlyImmediateEffects) = (true, false)
-    spare(from: [])
+    moveProbesAway(from: [])
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
     throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")

@@ -64,7 +64,7 @@ extension SteadyState {
       strict.needsSuccess = true
       let running = testbed.startProbe(strict, at: entry(of: probe, sparing: [], on: testbed))
       defer { running.stop() }
-      try testbed.pass(
+      try testbed.advanceTime(
         until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
       loss = running.takeLosses().first?.outcome
       if loss == nil || loss?.status != nil { break }

@@ -18,7 +18,7 @@ struct SteadyState {
   let view: SwarmView
 
   private static let patience: Duration = .minutes(10)
-  private static let calm: Duration = .seconds(10)
+  private static let stablePeriod: Duration = .seconds(10)
   private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
 
@@ -29,7 +29,7 @@ struct SteadyState {
     // A random delay makes faults meet every phase of the swarm's timers.
     var rng = Dice(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
-    try testbed.pass(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
+    try testbed.advanceTime(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)
     (probes, gaps) = try usable(plan.probes, on: testbed)
     // The report has a section of its own on images.
@@ -85,11 +85,11 @@ struct SteadyState {
   ) throws(ExperimentError) -> Table<String, Int> {
     var (services, began, calmSince, nextLook) = (services, testbed.now, testbed.now, testbed.now + .seconds(20))
     while true {
-      try testbed.pass(until: testbed.now + .milliseconds(500))
+      try testbed.advanceTime(until: testbed.now + .milliseconds(500))
       let counts = zip(services, testbed.census(of: services, from: manager).services)
       let short = counts.filter { $0.1.serving != $0.1.desired || $0.1.serving == 0 }
       if !short.isEmpty { calmSince = testbed.now }
-      if testbed.now - calmSince >= calm { return Table(counts.map { ($0, $1.serving) }) }
+      if testbed.now - calmSince >= stablePeriod { return Table(counts.map { ($0, $1.serving) }) }
       if testbed.now < nextLook { continue }
       nextLook = testbed.now + .seconds(20)
       let view = try SwarmView(on: testbed, at: manager, nodeNames: nodeNames)
@@ -132,7 +132,7 @@ struct SteadyState {
 }
 
 extension StackHost {
-  func deploy(_ stack: Design.Stack) throws(ExperimentError) {
+  func deploy(_ stack: ExperimentSpec.Stack) throws(ExperimentError) {
     try docker(["stack", "deploy", "--detach"] + stack.files.flatMap { ["-c", $0] } + [stack.name])
   }
 }

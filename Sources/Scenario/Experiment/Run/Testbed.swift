@@ -73,7 +73,7 @@ final class TestbedWaiter: Waiter {
 
 extension Testbed {
   func client(at host: HostID) -> BlockingClient {
-    let place = LabPlace.node(firstNodeNames[host.index])
+    let place = LabLocation.node(firstNodeNames[host.index])
     return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in try self.open(request, at: place)
     }
   }
@@ -93,7 +93,7 @@ extension Testbed {
   }
 
   /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
-  func pass(until instant: Instant) throws(ExperimentError) {
+  func advanceTime(until instant: Instant) throws(ExperimentError) {
     scheduler.wait(until: instant)
     if let failure { throw .cannotTell("\(failure)") }
   }

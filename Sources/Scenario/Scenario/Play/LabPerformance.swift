@@ -6,7 +6,7 @@ import SimBase
 ///
 /// The same cues on the same seed give the same history. So stepping back replays a fresh cluster up to an earlier cue,
 /// and so does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
-public final class LabPerformance {
+public final class LabPlayback {
   /// The result of playing a cue.
   struct Outcome {
     /// The output to show.
@@ -23,7 +23,7 @@ public final class LabPerformance {
   /// Whether the cues are played on a running lab.
   var isLive: Bool { live != nil }
   /// Called with the presenter notes of each section when the section begins.
-  public var prompter: ([String]) -> Void = { _ in }
+  public var showNotes: ([String]) -> Void = { _ in }
   /// Rewinds the running lab to before the given line of the lab file.
   public var rewindLive: ((_ line: Int) throws -> Void)?
   private let live: LabRunner?
@@ -55,7 +55,7 @@ public final class LabPerformance {
   /// Returns the next cue, or nil at the end. Calls `showNotes` if the cue begins a new section.
   func nextCue() -> LabCue? {
     guard position < cues.count else { return nil }
-    if notes != prompted { prompter(notes) }
+    if notes != prompted { showNotes(notes) }
     prompted = notes
     return cues[position]
   }
@@ -97,11 +97,11 @@ public final class LabPerformance {
   }
 
   /// Runs a presenter's ad hoc command on a machine, or on the one that its prompt names: `worker1# docker ps`.
-  func improvise(_ line: String, at place: LabPlace) -> [String] {
+  func runAdHocCommand(_ line: String, at place: LabLocation) -> [String] {
     var own = LabCommand(
       line: 0, place: place, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
     let first = line.prefix { $0 != " " }
-    if first == LabPlace.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
+    if first == LabLocation.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
       own.place = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
       own.script = line.dropFirst(first.count).trimmed()
     }
@@ -110,10 +110,10 @@ public final class LabPerformance {
   }
 
   /// Evaluates the current exercise's check, and skips its solution if the check passes.
-  func attempt(_ check: LabCheck) -> LabFinding {
+  func attempt(_ check: LabCheck) -> CheckResult {
     // Even read-only commands take virtual time, and so change the history.
     hasStrayed = true
-    let finding = (live ?? runner).judge(check)
+    let finding = (live ?? runner).evaluate(check)
     while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
     return finding
   }
@@ -121,8 +121,8 @@ public final class LabPerformance {
   private func isAsRehearsed(_ outcome: Outcome) -> Bool {
     // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
     if case .command = cues[position].kind, outcome.difference == nil { return true }
-    var unifier = Unifier()
-    return unifier.agrees(expected: rehearsed[position].lines, actual: outcome.lines)
+    var unifier = OutputMatcher()
+    return unifier.matches(expected: rehearsed[position].lines, actual: outcome.lines)
   }
 
   private func rewind(to index: Int) throws {
@@ -146,11 +146,11 @@ public final class LabPerformance {
       return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
     case .exercise(let check):
       // `lab test` also evaluates the check here, so playback has exactly the history that was tested.
-      if !isLive { _ = runner.judge(check) }
+      if !isLive { _ = runner.evaluate(check) }
       return Outcome()
     case .solution(let command): return Outcome(lines: runner.run(command).actual)
     case .verdict(let check):
-      let finding = runner.judge(check)
+      let finding = runner.evaluate(check)
       let difference = "\(runner.report.file):\(check.line): not done after its solution: \(finding.text)"
       return Outcome(lines: [finding.text], difference: finding.isPassed ? nil : difference)
     }

@@ -7,13 +7,13 @@ import SimBase
 /// Any other input line runs as a command on the same machine. At an exercise, an empty line evaluates the check, and
 /// `solve` runs the solution. Output is shown but not compared. When the input ends, the rest plays without pauses.
 public struct LabPlayer {
-  private let performance: LabPerformance
+  private let performance: LabPlayback
   private let show: (String) -> Void
   private let listen: () -> String?
   private var hasQuit = false
 
   /// Creates a player that prints with `show` and reads input with `listen`, which returns nil at the end of input.
-  public init(_ performance: LabPerformance, show: @escaping (String) -> Void, listen: @escaping () -> String?) {
+  public init(_ performance: LabPlayback, show: @escaping (String) -> Void, listen: @escaping () -> String?) {
     (self.performance, self.show, self.listen) = (performance, show, listen)
   }
 
@@ -38,17 +38,17 @@ public struct LabPlayer {
   private mutating func offer(_ command: LabCommand) {
     while true {
       showTyped(command)
-      guard let line = hear(), !line.isEmpty else { return }
-      performance.improvise(line, at: command.place).forEach(show)
+      guard let line = readInputLine(), !line.isEmpty else { return }
+      performance.runAdHocCommand(line, at: command.place).forEach(show)
     }
   }
 
   private mutating func offer(_ check: LabCheck) {
     let place = check.goals[0].command.place
     show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the way.")
-    while let line = hear(), line != "solve" {
+    while let line = readInputLine(), line != "solve" {
       guard line.isEmpty else {
-        performance.improvise(line, at: place).forEach(show)
+        performance.runAdHocCommand(line, at: place).forEach(show)
         continue
       }
       let finding = performance.attempt(check)
@@ -58,7 +58,7 @@ public struct LabPlayer {
   }
 
   /// Reads the next input line. Returns nil at the end of input and for `quit`.
-  private mutating func hear() -> String? {
+  private mutating func readInputLine() -> String? {
     let line = listen()?.trimmed()
     hasQuit = line == "quit"
     return hasQuit ? nil : line

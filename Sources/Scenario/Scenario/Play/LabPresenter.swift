@@ -25,15 +25,15 @@ public struct LabPresenter {
   private static let wayBack = "`swarmlab lab goto --fresh STEP` makes the lab anew."
   private static let lettersPerKey = 3
 
-  private let performance: LabPerformance
-  private var stage: LabStage
+  private let performance: LabPlayback
+  private var stage: PresenterTerminal
   private var ending: Ending?
   /// The machine whose prompt was shown last.
-  private var place = LabPlace.laptop
+  private var place = LabLocation.laptop
   private var ownLines: [String] = []
 
   /// Creates a presenter that starts at the playback's current cue.
-  public init(_ performance: LabPerformance, on stage: LabStage) {
+  public init(_ performance: LabPlayback, on stage: PresenterTerminal) {
     (self.performance, self.stage) = (performance, stage)
   }
 
@@ -59,14 +59,14 @@ public struct LabPresenter {
   private mutating func present(_ cue: LabCue) throws {
     switch cue.kind {
     case .passage(let passage):
-      let lines = StageProse(stage: stage).lines(of: passage)
+      let lines = MarkdownRenderer(stage: stage).lines(of: passage)
       if !lines.isEmpty {
         guard try pause("…", endsAtAnyKey: true) else { return }
         stage.show((stage.endsWithGap ? [] : [""]) + lines + [""])
       }
       try advance()
     case .command(let command), .solution(let command): if try type(command) { try advance() }
-    case .exercise(let check): try set(check)
+    case .exercise(let check): try runExercise(check)
     case .file, .verdict: try advance()
     }
   }
@@ -88,7 +88,7 @@ public struct LabPresenter {
       case .enter, .forward: return true
       case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
       case .tab where endsAtAnyKey: return true
-      case let key: if try leaves(by: key) { return false }
+      case let key: if try handleGlobalKey(by: key) { return false }
       }
     }
   }
@@ -109,13 +109,13 @@ public struct LabPresenter {
         stage.type(script, after: place.prompt.printable)
         stage.enter()
         return true
-      case let key: if try leaves(by: key) { return false }
+      case let key: if try handleGlobalKey(by: key) { return false }
       }
     }
   }
 
   /// Runs an exercise interactively, until it is solved or the presenter asks for the solution.
-  private mutating func set(_ check: LabCheck) throws {
+  private mutating func runExercise(_ check: LabCheck) throws {
     let start = performance.position
     try advance()
     place = check.goals[0].command.place
@@ -127,19 +127,19 @@ public struct LabPresenter {
         let finding = performance.attempt(check)
         stage.show([finding.text.printable])
         if finding.isPassed { return }
-      case (let line, .enter): improvise(line)
-      case (_, let key): if try leaves(by: key, from: start) { return }
+      case (let line, .enter): runAdHocCommand(line)
+      case (_, let key): if try handleGlobalKey(by: key, from: start) { return }
       }
     }
   }
 
   /// Handles the keys that work at every cue. Returns true if the key leaves the current cue.
-  private mutating func leaves(by key: StageKey, from cue: Int? = nil) throws -> Bool {
+  private mutating func handleGlobalKey(by key: PresenterKey, from cue: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit
     case .interrupt: ending = .interrupted
     case .notes: stage.show(performance.notes, .remark)
-    case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { improvise(line) }
+    case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { runAdHocCommand(line) }
     case .back:
       do {
         let hasMoved = try performance.goBack(before: cue ?? performance.position)
@@ -154,7 +154,7 @@ public struct LabPresenter {
   }
 
   /// Reads an ad hoc command up to Enter. While the line is empty, any non-editing key also ends the read.
-  private mutating func readLine() -> (line: String, last: StageKey) {
+  private mutating func readLine() -> (line: String, last: PresenterKey) {
     var (line, earlier) = ("", ownLines)
     while true {
       stage.type(line, after: "!" + place.prompt.printable, .remark)
@@ -172,10 +172,10 @@ public struct LabPresenter {
     }
   }
 
-  private mutating func improvise(_ line: String) {
+  private mutating func runAdHocCommand(_ line: String) {
     stage.enter()
     ownLines.append(line)
-    if line == "quit" { ending = .quit } else { show(output: performance.improvise(line, at: place)) }
+    if line == "quit" { ending = .quit } else { show(output: performance.runAdHocCommand(line, at: place)) }
   }
 
   /// Shows a command's output without the intermediate progress lines, which a terminal would have overwritten.

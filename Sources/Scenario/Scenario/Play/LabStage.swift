@@ -1,13 +1,13 @@
 import DockerCLI
 
 /// The terminal on which a lab is presented: finished lines, and below them the line that is being typed.
-public struct LabStage {
+public struct PresenterTerminal {
   /// A text style. The raw values are ANSI SGR codes.
   enum Style: Int {
     case plain = 0, strong = 1, faint = 2, stressed = 3, prompt = 32, remark = 33, code = 36
   }
 
-  var keys: StageKeys
+  var keys: PresenterKeyReader
   private let write: (String) -> Void
   private let measure: () -> Int
   private let hasStyles: Bool
@@ -22,7 +22,7 @@ public struct LabStage {
     hasStyles: Bool, columns: @escaping () -> Int, read: @escaping (_ waits: Bool) -> UInt8?,
     write: @escaping (String) -> Void
   ) {
-    (self.hasStyles, measure, keys, self.write) = (hasStyles, columns, StageKeys(read: read), write)
+    (self.hasStyles, measure, keys, self.write) = (hasStyles, columns, PresenterKeyReader(read: read), write)
   }
 
   var columns: Int { max(measure(), 1) }

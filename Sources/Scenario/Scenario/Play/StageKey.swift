@@ -1,7 +1,7 @@
 import OSSupport
 
 /// A key press during a presentation.
-enum StageKey: Equatable {
+enum PresenterKey: Equatable {
   case letter(Character)
   case enter, tab, backspace
   /// Right Arrow or Page Down, which presentation remotes send.
@@ -25,14 +25,14 @@ enum StageKey: Equatable {
 }
 
 /// Decodes a terminal's input bytes into key presses, one at a time.
-struct StageKeys {
+struct PresenterKeyReader {
   private let read: (_ waits: Bool) -> UInt8?
   /// A byte that was read after Escape but began no escape sequence. It is the next key.
   private var held: UInt8?
 
   init(read: @escaping (_ waits: Bool) -> UInt8?) { self.read = read }
 
-  mutating func next() -> StageKey {
+  mutating func next() -> PresenterKey {
     guard let byte = held.take() ?? read(true) else { return .quit }
     switch byte {
     case 0x03: return .interrupt
@@ -47,11 +47,11 @@ struct StageKeys {
     default:
       // In UTF-8 the first byte has as many leading ones as the character has bytes.
       let rest = (1..<max(1, (~byte).leadingZeroBitCount)).compactMap { _ in read(false) }
-      return String(decoding: [byte] + rest, as: UTF8.self).printable.first.map(StageKey.letter) ?? .other
+      return String(decoding: [byte] + rest, as: UTF8.self).printable.first.map(PresenterKey.letter) ?? .other
     }
   }
 
-  private mutating func escaped() -> StageKey {
+  private mutating func escaped() -> PresenterKey {
     let second = read(false)
     guard second == UInt8(ascii: "[") || second == UInt8(ascii: "O") else {
       held = second

@@ -2,10 +2,10 @@ import DockerCLI
 import SimBase
 
 /// Renders a lab's Markdown for a terminal: wraps paragraphs, aligns tables, and turns markup into styles.
-struct StageProse {
-  private typealias Letter = (character: Character, style: LabStage.Style)
+struct MarkdownRenderer {
+  private typealias Letter = (character: Character, style: PresenterTerminal.Style)
 
-  let stage: LabStage
+  let stage: PresenterTerminal
   /// Longer lines are hard to read, however wide the screen.
   private var width: Int { min(stage.columns, 100) }
 
@@ -29,13 +29,13 @@ struct StageProse {
         _ = rest.popFirst()
       } else if Self.isHeading(line) {
         let title = letters(line.drop { $0 == "#" }.trimmed(), .strong)
-        shown += filled(title) + [String(repeating: "─", count: min(width, size(title)))]
+        shown += wrapped(title) + [String(repeating: "─", count: min(width, size(title)))]
       } else if line.hasPrefix("|") {
         shown += table([line] + take { $0.hasPrefix("|") })
       } else {
         let bullet = Self.bullet(of: line)
-        let paragraph = [String(line.dropFirst(bullet.count))] + take(while: Self.goesOn)
-        shown += filled(letters(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
+        let paragraph = [String(line.dropFirst(bullet.count))] + take(while: Self.continuesParagraph)
+        shown += wrapped(letters(paragraph.map { $0.trimmed() }.joined(separator: " ")), after: bullet)
       }
     }
     return shown.last == "" ? shown.dropLast() : shown
@@ -51,12 +51,12 @@ struct StageProse {
     return isBullet ? "\(indent)\(mark) " : ""
   }
 
-  private static func goesOn(_ line: String) -> Bool {
+  private static func continuesParagraph(_ line: String) -> Bool {
     !(line.trimmed().isEmpty || line.hasPrefix("```") || line.hasPrefix("|") || isHeading(line))
       && bullet(of: line).isEmpty
   }
 
-  private func filled(_ letters: [Letter], after bullet: String = "") -> [String] {
+  private func wrapped(_ letters: [Letter], after bullet: String = "") -> [String] {
     var rows: [[Letter]] = []
     for word in letters.split(whereSeparator: { $0.character == " " }).map(Array.init) {
       if let row = rows.last, bullet.count + size(row) + 1 + size(word) <= width {
@@ -85,7 +85,7 @@ struct StageProse {
   }
 
   /// Parses inline Markdown into styled characters. Unclosed markup stays literal, and a link becomes its text.
-  private func letters(_ text: String, _ style: LabStage.Style = .plain) -> [Letter] {
+  private func letters(_ text: String, _ style: PresenterTerminal.Style = .plain) -> [Letter] {
     var found: [Letter] = []
     var rest = text[...]
     func enclosed(_ opening: String, _ closing: String) -> String? {

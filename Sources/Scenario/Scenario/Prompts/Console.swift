@@ -10,11 +10,11 @@ package final class Console {
   /// Whether the current command comes from a lab file, so that its programs read end-of-file from the terminal.
   package var isScripted: Bool = false
   /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
-  package internal(set) var partner: (any EngineStream)?
+  package internal(set) var attachedStream: (any EngineStream)?
   /// The file that `vi` or `nano` has open. The program waits until this is nil again.
-  package var editedFile: (place: LabPlace, path: String)? { didSet { show([]) } }
+  package var editedFile: (place: LabLocation, path: String)? { didSet { show([]) } }
   /// Whether the session runs a check's commands, which must not inject faults or change the clock.
-  var onlyLooks: Bool = false
+  var isReadOnly: Bool = false
   /// Whether a program has written terminal output, which may contain cursor movements.
   var wasDrawnOn: Bool = false
 

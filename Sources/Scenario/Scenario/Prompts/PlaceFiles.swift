@@ -7,24 +7,24 @@ import SimBase
 ///
 /// For a node it is a local copy, which `sync` refreshes and `push` writes back. The laptop's files exist only here, so
 /// a lab file cannot reach the user's real files.
-package final class PlaceFiles {
+package final class MachineFiles {
   package var tree: FileTree
   /// Why the last change could not be stored.
   var error: LabError?
-  private let place: LabPlace
+  private let place: LabLocation
   private let backend: any ClusterBackend
   /// Whether `tree` is a view of a node's files.
   private var isView: Bool = false
   private let sizeLimit: Int
 
-  init(at place: LabPlace, among prompts: Prompts, _ tree: FileTree?) {
+  init(at place: LabLocation, among prompts: PromptSessions, _ tree: FileTree?) {
     (self.place, backend, sizeLimit) = (place, prompts.backend, prompts.fileSpace)
-    self.tree = tree ?? Self.first(at: place, backend.now)
+    self.tree = tree ?? Self.initialTree(at: place, backend.now)
     self.tree.freeSpace = sizeLimit - self.tree.size()
   }
 
   /// Returns the initial files of a machine whose files the backend does not provide.
-  package static func first(at place: LabPlace, _ now: Instant) -> FileTree {
+  package static func initialTree(at place: LabLocation, _ now: Instant) -> FileTree {
     var files = FileTree()
     for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
     try? files.write("/etc/hostname", Array("\(place.name)\n".utf8), at: now)

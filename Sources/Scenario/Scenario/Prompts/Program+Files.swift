@@ -4,7 +4,7 @@ import Shell
 import SimBase
 
 extension Program {
-  private var files: PlaceFiles { shell.files }
+  private var files: MachineFiles { shell.files }
 
   var workingDirectory: String { command.directory }
   func environment(_ name: String) -> String? { command.environment[name] }

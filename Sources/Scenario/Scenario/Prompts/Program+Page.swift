@@ -3,18 +3,18 @@ import NetTools
 import Shell
 import SimBase
 
-extension LabPlace {
+extension LabLocation {
   /// The programs that exist only in the dashboard's terminals.
   package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
 }
 
 extension Program {
   func runPageProgram(_ name: String, _ arguments: [String]) -> Int {
-    name == "help" ? say(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
+    name == "help" ? printMessage(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
   }
 
   private func edit(_ paths: [String], as name: String) -> Int {
-    if paths.isEmpty { return say("\(name): name the file to edit: \(name) FILE\n", status: 1) }
+    if paths.isEmpty { return printMessage("\(name): name the file to edit: \(name) FILE\n", status: 1) }
     let console = shell.console
     defer { console.editedFile = nil }
     for path in paths where !isInterrupted {
@@ -26,7 +26,7 @@ extension Program {
   }
 
   private var helpText: String {
-    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(LabPlace.pagePrograms + ["swarmlab"])
+    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(LabLocation.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
     func list(_ names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """

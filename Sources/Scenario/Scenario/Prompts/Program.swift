@@ -32,14 +32,14 @@ final class Program {
     (self.id, self.command, self.shell) = (id, command, shell)
     if shell.console.size == nil { return }
     if shell.isKeyboard(of: id) { terminals.append(.input) }
-    if shell.isOwn(.output, of: self) { terminals.append(.output) }
-    if shell.isOwn(.error, of: self) { terminals.append(.error) }
+    if shell.goesToTerminal(.output, of: self) { terminals.append(.output) }
+    if shell.goesToTerminal(.error, of: self) { terminals.append(.error) }
   }
 
   var backend: any ClusterBackend { shell.prompts.backend }
   var isVerb: Bool { words.first == "swarmlab" }
-  private var scheduler: Scheduler { backend.scheduler }
-  private var place: LabPlace { shell.place }
+  private var scheduler: CooperativeScheduler { backend.scheduler }
+  private var place: LabLocation { shell.place }
   private var words: [String] { command.arguments }
 
   /// Runs the program, and returns its exit status, or nil if there is no such program.
@@ -47,25 +47,25 @@ final class Program {
     let (name, rest, prompts) = (words.first ?? "", Array(words.dropFirst()), shell.prompts)
     if isVerb {
       return PromptVerbs.run(
-        rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.onlyLooks)
+        rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
     }
     if place == .laptop, let exec = NodeExec(words), backend.firstNodeNames.contains(exec.node) { return run(exec) }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
     prompts.startedPrograms += 1
-    if prompts.startedPrograms > 1 { scheduler.wait(atMost: Prompts.startTime) { self.isInterrupted } }
+    if prompts.startedPrograms > 1 { scheduler.wait(atMost: PromptSessions.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
     shell.files.sync()
-    if shell.console.size != nil, LabPlace.pagePrograms.contains(name) { return runPageProgram(name, rest) }
+    if shell.console.size != nil, LabLocation.pagePrograms.contains(name) { return runPageProgram(name, rest) }
     if !place.programs.contains(name), !isOnNode(name) { return nil }
     defer { shell.files.push() }
-    if backend.runsItself(words) { return runTool() }
+    if backend.runsInCluster(words) { return runTool() }
     switch name {
     case "docker": return docker(rest)
     case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
     case "curl": return Int(CurlCommandLine.run(rest, in: self))
-    case "clear": return say("\u{1B}[H\u{1B}[2J")
-    case "hostname" where rest.isEmpty: return say(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
+    case "clear": return printMessage("\u{1B}[H\u{1B}[2J")
+    case "hostname" where rest.isEmpty: return printMessage(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
     default:
       // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]
@@ -84,7 +84,7 @@ final class Program {
 
   private func runTool() -> Int {
     do { return try backend.perform(.tool(words, at: place), for: self).exitStatus ?? 1 } catch {
-      return say("swarmlab: \(error)\n", status: Int(error.exitCode))
+      return printMessage("swarmlab: \(error)\n", status: Int(error.exitCode))
     }
   }
 
@@ -94,7 +94,7 @@ final class Program {
     var settings = node.place.shellSettings(on: backend, for: shell.console)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : Console()
-    console.onlyLooks = shell.console.onlyLooks
+    console.isReadOnly = shell.console.isReadOnly
     let inner = ShellDriver(
       exec.process(like: settings), at: node.place, files: node.files, console: console, among: shell.prompts
     ) { [self] in write($1, to: $0 == .error ? .error : .output) }
@@ -109,7 +109,7 @@ final class Program {
     return inner.status ?? 130
   }
 
-  func say(_ text: String, status: Int = 0) -> Int {
+  func printMessage(_ text: String, status: Int = 0) -> Int {
     write(Array(text.utf8), to: status == 0 ? .output : .error)
     return status
   }
@@ -118,11 +118,11 @@ final class Program {
 
   /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does to stop its containers. Other
   /// programs get one second for final read-only requests and output.
-  private var tidiesUp: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
+  private var cleansUpAfterInterrupt: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
 
   func interrupt() {
     isInterrupted = true
-    if tidiesUp { return }
+    if cleansUpAfterInterrupt { return }
     scheduler.start { [self] in
       scheduler.wait(atMost: .seconds(1)) { self.isAbandoned }
       abandon()
@@ -156,9 +156,9 @@ final class Program {
     return client(of: .node(node))
   }
 
-  private func client(of place: LabPlace) -> any EngineClient {
+  private func client(of place: LabLocation) -> any EngineClient {
     BlockingClient(self) { [self] request throws(EngineUnreachableError) in
-      let mayAsk = !isInterrupted || tidiesUp || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT")
+      let mayAsk = !isInterrupted || cleansUpAfterInterrupt || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT")
       if isAbandoned || !mayAsk { throw EngineUnreachableError(reason: "context canceled") }
       let exchange = try backend.open(request, at: place)
       exchanges = exchanges.filter { $0.end == nil } + [exchange]
@@ -171,7 +171,7 @@ extension Program: Waiter {
   var date: Timestamp { backend.date }
 
   func wait(until condition: @escaping () -> Bool) -> Bool {
-    let endsWithInterrupt = !isInterrupted && !tidiesUp
+    let endsWithInterrupt = !isInterrupted && !cleansUpAfterInterrupt
     scheduler.wait { [self] in condition() || isAbandoned || isInterrupted && endsWithInterrupt }
     return condition()
   }
@@ -204,7 +204,7 @@ extension Program: CLIHost {
   func write(_ bytes: [UInt8], to stream: CLIStream) {
     if isInterrupted {
       // After Ctrl+C, show the program's final output, but not its errors about the closed connection.
-      if !isAbandoned, stream == .output || tidiesUp, terminals.contains(stream) { shell.console.write(bytes) }
+      if !isAbandoned, stream == .output || cleansUpAfterInterrupt, terminals.contains(stream) { shell.console.write(bytes) }
       return
     }
     var bytes = bytes
@@ -249,13 +249,13 @@ extension Program: CLIHost {
   }
 
   func relayTerminal(with stream: any EngineStream) {
-    if terminals.contains(.input) { shell.console.partner = stream } else { sendInput(to: stream) }
+    if terminals.contains(.input) { shell.console.attachedStream = stream } else { sendInput(to: stream) }
     while !isInterrupted, let more = stream.read() { write(more, to: .output) }
-    if shell.console.partner === stream { shell.console.partner = nil }
+    if shell.console.attachedStream === stream { shell.console.attachedStream = nil }
   }
 }
 
-extension LabPlace {
+extension LabLocation {
   /// The programs available on this machine, besides the shell's built-in commands.
   package var programs: [String] { self == .laptop ? Self.laptopPrograms : Self.nodePrograms }
 

@@ -18,19 +18,19 @@ package struct PromptState: Equatable {
 
 /// An interactive shell session on one machine, which keeps its state between commands.
 package final class PromptSession {
-  package let place: LabPlace
+  package let place: LabLocation
   package let console: Console = Console()
-  package private(set) var files: PlaceFiles
+  package private(set) var files: MachineFiles
   /// The session's shell. Nil before the first command, and after Ctrl+D, because a shell's input can end only once.
   package private(set) var shell: ShellDriver?
   package private(set) var isBusy: Bool = false
-  private let prompts: Prompts
+  private let prompts: PromptSessions
   private var stored: PromptState
   private var hasInputEnded: Bool = false
 
-  init(at place: LabPlace, _ state: PromptState?, among prompts: Prompts) {
+  init(at place: LabLocation, _ state: PromptState?, among prompts: PromptSessions) {
     (self.place, self.prompts, stored) = (place, prompts, state ?? PromptState())
-    files = PlaceFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
+    files = MachineFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
   }
 
   package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }
@@ -60,7 +60,7 @@ package final class PromptSession {
   /// Returns a read-only copy of this session for a check, so that the check's variables do not persist.
   func copyForCheck() -> PromptSession {
     let copy = PromptSession(at: place, state, among: prompts)
-    copy.console.onlyLooks = true
+    copy.console.isReadOnly = true
     if place != .laptop { copy.files = files }
     if let process = shell?.process, process.isFinished, console.size == nil { copy.shell = copy.driver(of: process) }
     return copy
@@ -81,7 +81,7 @@ package final class PromptSession {
   /// Runs a command. Returns the session's output since the previous command, and the exit status, which is nil if the
   /// command was interrupted at its time limit.
   package func run(_ script: String, limit: Duration?) -> (output: [UInt8], status: Int?) {
-    if let lack = place.lack(among: prompts.backend.nodeNames) {
+    if let lack = place.unknownNodeMessage(among: prompts.backend.nodeNames) {
       console.write(Array((lack + "\n").utf8))
       return (console.takeOutput(), 1)
     }
@@ -116,7 +116,7 @@ package final class PromptSession {
   }
 }
 
-extension LabPlace {
+extension LabLocation {
   package var home: String { self == .laptop ? "/home/you" : "/root" }
 
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }

@@ -2,15 +2,15 @@ import Control
 import SimBase
 
 /// The shell sessions of a cluster, one for the laptop and one for each node, and the state that they share.
-package final class Prompts {
+package final class PromptSessions {
   package let backend: any ClusterBackend
   /// The lab's name, which `--name` may give at a prompt.
   let labName: String?
   /// Returns the persisted state with which a machine's session starts, if there is one.
-  package var storedState: (LabPlace) -> PromptState? = { _ in nil }
+  package var storedState: (LabLocation) -> PromptState? = { _ in nil }
   /// The maximum total size of one machine's files, in bytes.
   package var fileSpace: Int = 256 << 20
-  package private(set) var sessions: [LabPlace: PromptSession] = [:]
+  package private(set) var sessions: [LabLocation: PromptSession] = [:]
   /// The number of programs that are running, and the number that the current command has started.
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
@@ -22,9 +22,9 @@ package final class Prompts {
     (self.backend, self.labName) = (backend, labName)
   }
 
-  package var scheduler: Scheduler { backend.scheduler }
+  package var scheduler: CooperativeScheduler { backend.scheduler }
 
-  package func session(at place: LabPlace) -> PromptSession {
+  package func session(at place: LabLocation) -> PromptSession {
     let session = sessions[place] ?? PromptSession(at: place, storedState(place), among: self)
     sessions[place] = session
     return session

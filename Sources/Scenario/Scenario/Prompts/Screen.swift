@@ -11,11 +11,11 @@ package struct Screen {
     guard bytes.contains(0x1B) || bytes.contains(0x0D) else { return bytes }
     var screen = Screen()
     var rest = bytes[...]
-    while let byte = rest.popFirst() { screen.take(byte, &rest) }
+    while let byte = rest.popFirst() { screen.process(byte, &rest) }
     return Array(screen.lines.joined(separator: [0x0A]))
   }
 
-  private mutating func take(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
+  private mutating func process(_ byte: UInt8, _ rest: inout ArraySlice<UInt8>) {
     switch byte {
     case 0x0D: column = 0
     case 0x0A:
@@ -25,7 +25,7 @@ package struct Screen {
       rest.removeFirst()
       let parameter = rest.prefix { (0x20..<0x40).contains($0) }
       rest = rest.dropFirst(parameter.count)
-      obey(rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
+      applyEscapeSequence(rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
     default:
       while lines[row].count < column { lines[row].append(0x20) }
       if column < lines[row].count { lines[row][column] = byte } else { lines[row].append(byte) }
@@ -33,7 +33,7 @@ package struct Screen {
     }
   }
 
-  private mutating func obey(_ order: UInt8, _ number: Int?) {
+  private mutating func applyEscapeSequence(_ order: UInt8, _ number: Int?) {
     switch order {
     case UInt8(ascii: "A"): row = max(0, row - (number ?? 1))
     case UInt8(ascii: "B"): move(by: number ?? 1)

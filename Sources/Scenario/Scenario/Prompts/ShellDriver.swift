@@ -4,10 +4,10 @@ import SimBase
 
 /// Runs a shell on a backend. Each program is a scheduler task, so that jobs and pipelines run concurrently.
 package final class ShellDriver {
-  let place: LabPlace
-  let files: PlaceFiles
+  let place: LabLocation
+  let files: MachineFiles
   let console: Console
-  let prompts: Prompts
+  let prompts: PromptSessions
   private(set) var process: ShellProcess
   private let write: (ShellStream, [UInt8]) -> Void
   private var programs: [ExternalID: Program] = [:]
@@ -26,7 +26,7 @@ package final class ShellDriver {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at place: LabPlace, files: PlaceFiles, console: Console, among prompts: Prompts,
+    _ process: ShellProcess, at place: LabLocation, files: MachineFiles, console: Console, among prompts: PromptSessions,
     write: @escaping (ShellStream, [UInt8]) -> Void
   ) {
     (self.process, self.place, self.files) = (process, place, files)
@@ -34,7 +34,7 @@ package final class ShellDriver {
   }
 
   private var backend: any ClusterBackend { prompts.backend }
-  private var scheduler: Scheduler { prompts.scheduler }
+  private var scheduler: CooperativeScheduler { prompts.scheduler }
   /// The shell's time, which never goes backwards, even when the lab is rewound.
   private var now: Instant {
     let clusterTime = backend.now
@@ -145,7 +145,7 @@ package final class ShellDriver {
   package var isReading: Bool { orders(after: .endOfInput) != orders(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
-  func isOwn(_ stream: ShellStream, of program: Program) -> Bool {
+  func goesToTerminal(_ stream: ShellStream, of program: Program) -> Bool {
     // A pipeline stage's output may also reach the terminal unchanged, so stages are excluded first.
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
