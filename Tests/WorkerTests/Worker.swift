@@ -150,7 +150,7 @@ struct Worker {
   }
 
   private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
-    var orders = Outbox<AgentSession.Order>()
+    var orders = Outbox<AgentSession.Action>()
     agent.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
     var out = Outbox<AgentOrder>()
     agent.perform(&orders, at: now, engine: &engine, into: &out)

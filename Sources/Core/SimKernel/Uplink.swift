@@ -5,7 +5,7 @@ import SimBase
 /// A host never mutates the shared network directly. It posts actions here, and they are performed in order at the time
 /// of the event that posted them.
 public struct Uplink<Message: Sendable>: Sendable {
-  enum Order: Sendable {
+  enum Action: Sendable {
     case listen(NetAddress)
     case unlisten(NetAddress)
     case dial(NetAddress)
@@ -15,7 +15,7 @@ public struct Uplink<Message: Sendable>: Sendable {
     case powerOn
   }
 
-  fileprivate var orders: [Order] = []
+  fileprivate var orders: [Action] = []
   /// The most recent connection number. Numbers are unique across the simulation.
   fileprivate var lastConnection: UInt64 = 0
 

@@ -19,7 +19,7 @@ struct CertificateRequest: Sendable {
     case renew(NodeID)
   }
 
-  enum Order: Sendable {
+  enum Action: Sendable {
     /// Connect to a manager. A join uses its one address; a renewal picks a known manager.
     case connect
     /// Send this call to the CA on the connection.
@@ -68,13 +68,13 @@ struct CertificateRequest: Sendable {
 
   private var isJoin: Bool { if case .join = purpose { true } else { false } }
 
-  mutating func start(at now: Instant, into out: inout Outbox<Order>) {
+  mutating func start(at now: Instant, into out: inout Outbox<Action>) {
     phase = .connecting
     nextDeadline = now + CertificateRequest.callTimeout
     out.post(.connect)
   }
 
-  mutating func connected(at now: Instant, into out: inout Outbox<Order>) {
+  mutating func connected(at now: Instant, into out: inout Outbox<Action>) {
     guard case .connecting = phase else { return }
     nextDeadline = now + CertificateRequest.callTimeout
     if isJoin && !hasRoot {
@@ -86,7 +86,7 @@ struct CertificateRequest: Sendable {
   }
 
   /// Handles a connection that failed or broke.
-  mutating func disconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Order>) {
+  mutating func disconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     switch phase {
     case .pausing, .done: break
     case .status, .betweenStatus:
@@ -98,7 +98,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  mutating func handleReply(_ reply: CAReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  mutating func handleReply(_ reply: CAReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
       fail(APIError(error), at: now, into: &out)
@@ -127,7 +127,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
     guard let due = nextDeadline, due <= now else { return }
     nextDeadline = nil
     switch phase {
@@ -140,7 +140,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  private mutating func issue(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func issue(at now: Instant, into out: inout Outbox<Action>) {
     if node != nil {
       requestStatus(at: now, into: &out)
       return
@@ -154,7 +154,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  private mutating func requestStatus(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func requestStatus(at now: Instant, into out: inout Outbox<Action>) {
     guard let node else { return }
     phase = .status
     nextDeadline = now + CertificateRequest.callTimeout
@@ -170,7 +170,7 @@ struct CertificateRequest: Sendable {
     nextDeadline = now + dice.duration(in: .zero..<bound)
   }
 
-  private mutating func fail(_ error: APIError, at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func fail(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     out.post(.disconnect)
     if round == CertificateRequest.attempts {
       phase = .done

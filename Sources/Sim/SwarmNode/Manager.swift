@@ -293,7 +293,7 @@ public struct Manager: Sendable {
     for order in components?.value.roles.drainOrders() ?? [] { obey(order, at: now, dice: &dice) }
   }
 
-  private mutating func obey(_ order: RoleManager.Order, at now: Instant, dice: inout Dice) {
+  private mutating func obey(_ order: RoleManager.Action, at now: Instant, dice: inout Dice) {
     switch order {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }

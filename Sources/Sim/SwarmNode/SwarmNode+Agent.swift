@@ -139,7 +139,7 @@ extension SwarmNode {
   mutating func deliverAgentReply(_ reply: ManagerReply, _ number: UInt64, at now: Instant) {
     guard let activity = swarm?.agentCalls[number] else { return deliverRequestReply(reply, number) }
     if reply.isLast { swarm?.agentCalls[number] = nil }
-    var news = Outbox<AgentSession.Order>()
+    var news = Outbox<AgentSession.Action>()
     switch reply {
     case .dispatcher(let answer):
       swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
@@ -222,7 +222,7 @@ extension SwarmNode {
       obey(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
-      var orders = Outbox<CertificateRequest.Order>()
+      var orders = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.wake(at: now, dice: &dice, into: &orders)
       obey(&orders, at: now)
     }

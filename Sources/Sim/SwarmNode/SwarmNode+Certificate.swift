@@ -24,13 +24,13 @@ extension SwarmNode {
     swarm?.renewAt = nil
     guard let node = nodeID, swarm?.certificate == nil else { return }
     swarm?.certificate = CertificateRequest(.renew(node), dice: &dice)
-    var orders = Outbox<CertificateRequest.Order>()
+    var orders = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &orders)
     obey(&orders, at: now)
   }
 
   mutating func obey(
-    _ orders: inout Outbox<CertificateRequest.Order>, at now: Instant
+    _ orders: inout Outbox<CertificateRequest.Action>, at now: Instant
   ) {
     while !orders.isEmpty {
       for order in orders.drain() { obey(order, at: now, into: &orders) }
@@ -38,8 +38,8 @@ extension SwarmNode {
   }
 
   private mutating func obey(
-    _ order: CertificateRequest.Order, at now: Instant,
-    into orders: inout Outbox<CertificateRequest.Order>
+    _ order: CertificateRequest.Action, at now: Instant,
+    into orders: inout Outbox<CertificateRequest.Action>
   ) {
     switch order {
     case .connect: connectCertificate(at: now, into: &orders)
@@ -65,7 +65,7 @@ extension SwarmNode {
   }
 
   private mutating func connectCertificate(
-    at now: Instant, into orders: inout Outbox<CertificateRequest.Order>
+    at now: Instant, into orders: inout Outbox<CertificateRequest.Action>
   ) {
     disconnectCertificate(at: now)
     // If this manager's agent had to connect to another manager, the certificate request goes there too.
@@ -95,7 +95,7 @@ extension SwarmNode {
   }
 
   mutating func deliverCertificateReply(_ reply: ManagerReply, at now: Instant) {
-    var orders = Outbox<CertificateRequest.Order>()
+    var orders = Outbox<CertificateRequest.Action>()
     switch reply {
     case .ca(.root) where isRootInvalid(at: now):
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"

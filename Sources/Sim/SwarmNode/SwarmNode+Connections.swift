@@ -49,7 +49,7 @@ extension SwarmNode {
       swarm?.agent?.handleConnected(at: now, into: &orders)
       obey(&orders, at: now)
     case .certificate:
-      var orders = Outbox<CertificateRequest.Order>()
+      var orders = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.connected(at: now, into: &orders)
       obey(&orders, at: now)
     case .raftJoin: askToJoinRaft(on: connection, at: now)
@@ -79,7 +79,7 @@ extension SwarmNode {
       obey(&orders, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
-      var orders = Outbox<CertificateRequest.Order>()
+      var orders = Outbox<CertificateRequest.Action>()
       let refusal = dialError(addr, failure)
       swarm?.certificate?.disconnected(refusal, at: now, into: &orders)
       obey(&orders, at: now)

@@ -97,7 +97,7 @@ extension SwarmNode {
     member.certificate = CertificateRequest(
       .join(token, text: request.token, availability: request.availability), dice: &dice)
     swarm = member
-    var orders = Outbox<CertificateRequest.Order>()
+    var orders = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &orders)
     obey(&orders, at: now)
   }

@@ -162,7 +162,7 @@ extension SwarmNode {
     }
     if swarm?.certificateChannel == .local {
       swarm?.certificateChannel = nil
-      var orders = Outbox<CertificateRequest.Order>()
+      var orders = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.disconnected(.managerGone, at: now, into: &orders)
       obey(&orders, at: now)
     }

@@ -113,14 +113,14 @@ public struct Agent: Sendable {
   /// caller does not need to borrow the engine.
   public mutating func handleReply(
     _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice,
-    into orders: inout Outbox<AgentSession.Order>
+    into orders: inout Outbox<AgentSession.Action>
   ) {
     session.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
   public mutating func perform(
-    _ orders: inout Outbox<AgentSession.Order>, at now: Instant, engine: inout Engine,
+    _ orders: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentOrder>
   ) {
     for order in orders.drain() {
@@ -198,14 +198,14 @@ public struct Agent: Sendable {
   }
 
   private mutating func withSession(
-    into out: inout Outbox<AgentOrder>, _ body: (inout AgentSession, inout Outbox<AgentSession.Order>) -> Void
+    into out: inout Outbox<AgentOrder>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
   ) {
-    var orders = Outbox<AgentSession.Order>()
+    var orders = Outbox<AgentSession.Action>()
     body(&session, &orders)
     for order in orders.drain() { forward(order, into: &out) }
   }
 
-  private func forward(_ order: AgentSession.Order, into out: inout Outbox<AgentOrder>) {
+  private func forward(_ order: AgentSession.Action, into out: inout Outbox<AgentOrder>) {
     switch order {
     case .connect: out.post(.connect)
     case .call(let activity, let call): out.post(.call(activity, call))

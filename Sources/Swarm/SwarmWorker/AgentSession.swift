@@ -33,7 +33,7 @@ public struct AgentSession: Sendable {
   }
 
   /// An action that the session asks the agent to perform.
-  public enum Order: Sendable {
+  public enum Action: Sendable {
     /// Pick a manager and connect to it.
     case connect
     /// Make this call on the connection.
@@ -90,12 +90,12 @@ public struct AgentSession: Sendable {
   }
 
   /// Starts the session by connecting immediately.
-  public mutating func start(at now: Instant, into out: inout Outbox<Order>) {
+  public mutating func start(at now: Instant, into out: inout Outbox<Action>) {
     if phase == .idle { connect(at: now, into: &out) }
   }
 
   /// Ends the session permanently, when the node leaves the swarm or stops.
-  public mutating func stop(into out: inout Outbox<Order>) {
+  public mutating func stop(into out: inout Outbox<Action>) {
     if phase != .idle { out.post(.disconnect) }
     reset()
     phase = .idle
@@ -103,7 +103,7 @@ public struct AgentSession: Sendable {
 
   /// Updates the node's description, and reopens the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
+    _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>
   ) {
     if description == self.description { return }
     self.description = description
@@ -111,7 +111,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Registers with the dispatcher once the connection is established.
-  public mutating func handleConnected(at now: Instant, into out: inout Outbox<Order>) {
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<Action>) {
     guard phase == .connecting else { return }
     phase = .registering
     phaseDeadline = now + AgentSession.callTimeout
@@ -119,14 +119,14 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles a connection that failed or broke, by backing off and retrying.
-  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
     if phase == .idle || phase == .waiting { return }
     fail(at: now, dice: &dice, into: &out)
   }
 
   /// Handles the reply to one of the session's calls.
   public mutating func handleReply(
-    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Order>
+    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>
   ) {
     if phase != .registering && phase != .active { return }
     switch reply {
@@ -157,7 +157,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Queues a task's new status for reporting. A state older than the last known state is ignored.
-  public mutating func enqueueStatus(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Order>) {
+  public mutating func enqueueStatus(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Action>) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status
     unreported[task] = true
@@ -166,7 +166,7 @@ public struct AgentSession: Sendable {
 
   /// Sends log lines immediately. They are dropped if the session is not active.
   public mutating func publish(
-    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<Order>
+    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<Action>
   ) {
     guard phase == .active, let session, isDone || !lines.isEmpty else { return }
     out.post(.call(.publication, .publish(session, subscription: subscription, lines, isDone: isDone)))
@@ -179,7 +179,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles the session's expired deadlines: backoff, timeouts and heartbeats.
-  public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
       if phase == .waiting { connect(at: now, into: &out) } else { fail(at: now, dice: &dice, into: &out) }
@@ -191,13 +191,13 @@ public struct AgentSession: Sendable {
     }
   }
 
-  private mutating func connect(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func connect(at now: Instant, into out: inout Outbox<Action>) {
     phase = .connecting
     phaseDeadline = now + AgentSession.callTimeout
     out.post(.connect)
   }
 
-  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Action>) {
     let isFirst = phase == .registering
     session = message.session
     if isFirst {
@@ -215,7 +215,7 @@ public struct AgentSession: Sendable {
     sendNextStatus(at: now, into: &out)
   }
 
-  private mutating func sendHeartbeat(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func sendHeartbeat(at now: Instant, into out: inout Outbox<Action>) {
     guard let session, phase == .active else { return }
     nextHeartbeat = nil
     heartbeatTimeout = now + AgentSession.callTimeout
@@ -223,7 +223,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Sends the next unreported task status. Each call carries one status, and only one call is in flight.
-  private mutating func sendNextStatus(at now: Instant, into out: inout Outbox<Order>) {
+  private mutating func sendNextStatus(at now: Instant, into out: inout Outbox<Action>) {
     guard phase == .active, reporting == nil, let session, let (task, _) = unreported.first, let status = known[task]
     else { return }
     unreported[task] = nil
@@ -233,7 +233,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Closes the session and waits before the next one.
-  private mutating func fail(at now: Instant, dice: inout Dice, into out: inout Outbox<Order>) {
+  private mutating func fail(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
     reset()
     phase = .waiting
     backoff = min(AgentSession.initialBackoff + backoff * 2, AgentSession.maxBackoff)

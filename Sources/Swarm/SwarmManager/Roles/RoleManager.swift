@@ -12,7 +12,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/role_manager.go`.
 public struct RoleManager: LeaderComponent {
   /// A Raft operation that the driver must perform.
-  public enum Order: Sendable, Equatable {
+  public enum Action: Sendable, Equatable {
     /// Propose the removal of this node's member.
     case removeMember(NodeID)
     /// Hand leadership to another member.
@@ -29,7 +29,7 @@ public struct RoleManager: LeaderComponent {
   /// Raft's membership. The driver refreshes it before `start`, `wake` and each node event.
   public var view = RaftView()
   /// The pending Raft operations, which the driver drains.
-  public private(set) var orders: [Order] = []
+  public private(set) var orders: [Action] = []
 
   private let leader: NodeID
 
@@ -37,7 +37,7 @@ public struct RoleManager: LeaderComponent {
   public init(leader: NodeID) { self.leader = leader }
 
   /// Removes and returns the pending Raft operations.
-  public mutating func drainOrders() -> [Order] {
+  public mutating func drainOrders() -> [Action] {
     defer { orders = [] }
     return orders
   }
