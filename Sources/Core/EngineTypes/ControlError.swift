@@ -52,7 +52,7 @@ public struct ControlError: Error, Sendable, Equatable {
 }
 
 extension ControlError {
-  /// A plain Go error, which gRPC shows as `Unknown`.
+  /// A plain Go error, which gRPC shows as `UnknownAccountError`.
   public static func plain(_ text: String) -> ControlError { ControlError(.unknown, text) }
   /// A required part of the request is missing.
   public static let invalidArgument = ControlError(.invalidArgument, "invalid argument")
