@@ -137,18 +137,18 @@ import Testing
 
   @Test("the lowest free subnet matches the result of a brute-force search", arguments: 0..<24 as Range<UInt64>)
   func twin(seed: UInt64) throws {
-    var dice = Dice(seed: seed, label: "subnets")
+    var rng = SeededRNG(seed: seed, label: "subnets")
     let blocks = try [("10.0.0.0/21", 24), ("10.1.0.0/24", 26)].map {
       PredefinedPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
     }
     var space = AddressSpace(blocks)
     var held: [PoolID] = []
     for _ in 0..<80 {
-      switch dice.below(3) {
-      case 0 where !held.isEmpty: space.releasePool(held.remove(at: dice.int(in: 0..<held.count)))
+      switch rng.below(3) {
+      case 0 where !held.isEmpty: space.releasePool(held.remove(at: rng.int(in: 0..<held.count)))
       case 1:
-        let base = IPv4Address(raw: 10 << 24 | UInt32(dice.below(4)) << 15 | UInt32(dice.below(16)) << 7)
-        let wanted = IPv4Subnet(containing: base, prefixLength: 20 + Int(dice.below(8)))
+        let base = IPv4Address(raw: 10 << 24 | UInt32(rng.below(4)) << 15 | UInt32(rng.below(16)) << 7)
+        let wanted = IPv4Subnet(containing: base, prefixLength: 20 + Int(rng.below(8)))
         let fits = !held.contains { $0.subnet.overlaps(wanted) }
         let got = base.raw == 10 << 24 ? nil : try? space.requestPool(subnet: wanted.description)
         if base.raw != 10 << 24 { #expect((got != nil) == fits) }

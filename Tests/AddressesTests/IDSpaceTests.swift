@@ -67,16 +67,16 @@ import Testing
 
   @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
   func twin(seed: UInt64) throws {
-    var dice = Dice(seed: seed, label: "ids")
-    let lower = UInt32(dice.below(70))
-    let range = lower...lower + UInt32(dice.below(200))
+    var rng = SeededRNG(seed: seed, label: "ids")
+    let lower = UInt32(rng.below(70))
+    let range = lower...lower + UInt32(rng.below(200))
     var space = IDSpace(range)
     var twin = NaiveIDSpace(range: range)
     for _ in 0..<600 {
-      let number = lower + UInt32(dice.below(210))
-      switch dice.below(8) {
+      let number = lower + UInt32(rng.below(210))
+      switch rng.below(8) {
       case 0, 1, 2:
-        let isSerial = dice.chance(3, in: 4)
+        let isSerial = rng.chance(3, in: 4)
         #expect((try? space.allocate(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
       case 3:
         let part = range.clamped(to: number...number + 20)

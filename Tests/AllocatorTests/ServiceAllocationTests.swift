@@ -249,32 +249,32 @@ extension Rig<Allocator> {
   /// its object still shows them.
   @Test("no address, port or VXLAN ID is ever allocated twice", arguments: 0..<12 as Range<UInt64>)
   func unique(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "allocator")
+    var rng = SeededRNG(seed: seed, label: "allocator")
     var rig = Rig.fresh()
     rig.also([
       .put(network(1, subnet: "10.1.0.0/27")), .put(network(2)), .put(network(3)), .put(node(1)), .put(node(2)),
     ])
     for round in 1...60 {
-      let n = 1 + dice.int(in: 0..<6)
-      switch dice.below(9) {
+      let n = 1 + rng.int(in: 0..<6)
+      switch rng.below(9) {
       case 0 where rig.service(n) == nil:
-        rig.also([.put(service(n, on: [n % 3 + 1], ports: dice.chance(1, in: 2) ? [port(80)] : []))])
+        rig.also([.put(service(n, on: [n % 3 + 1], ports: rng.chance(1, in: 2) ? [port(80)] : []))])
       case 1:
         // A new leader does not restore tasks whose service is gone, neither here nor in the original.
         let tasks = rig.store.tasks(of: serviceID(n)).map(\.value.id)
         rig.also([.removeService(serviceID(n))] + tasks.map { .removeTask($0) })
       case 2 where n % 3 != 0:
-        let ports = dice.chance(1, in: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
-        rig.update(n, on: dice.chance(1, in: 2) ? [2, 3] : [2], ports: ports)
+        let ports = rng.chance(1, in: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
+        rig.update(n, on: rng.chance(1, in: 2) ? [2, 3] : [2], ports: ports)
       case 3, 4:
         guard let service = rig.service(n) else { continue }
         rig.also((0..<4).map { .put(task(100 * round + $0, of: service)) })
       case 5: rig.elect()
       case 6: if rig.store.nodes.count < 4 { rig.also([.put(node(rig.store.nodes.count + 1))]) }
-      case 7: if let id = dice.pick(rig.store.tasks.keys) { rig.also([.removeTask(id)]) }
+      case 7: if let id = rng.pick(rig.store.tasks.keys) { rig.also([.removeTask(id)]) }
       default:
-        for (id, box) in rig.store.tasks where dice.chance(1, in: 3) {
-          let ended = dice.chance(1, in: 3)
+        for (id, box) in rig.store.tasks where rng.chance(1, in: 3) {
+          let ended = rng.chance(1, in: 3)
           if box.value.status.state == .new || box.value.status.state > .running { continue }
           rig.move(Int(id.raw), to: ended ? .failed : .running, node: box.value.nodeID == nil ? 1 + n % 2 : nil)
         }

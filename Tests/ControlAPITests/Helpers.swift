@@ -8,7 +8,7 @@ import SwarmStore
 final class Leader {
   var store = Store()
   var api = ControlAPI()
-  var dice = Dice(seed: 1, label: "control")
+  var rng = SeededRNG(seed: 1, label: "control")
   var raft = RaftView()
   var now = Instant.zero
   var index: UInt64 = 100
@@ -42,7 +42,7 @@ final class Leader {
   func ask(_ request: ControlRequest) -> Result<ControlReply, APIError> {
     calls += 1
     let id = ControlCallID(calls)
-    api.submit(id, request, raft: raft, in: store, dice: &dice)
+    api.submit(id, request, raft: raft, in: store, rng: &rng)
     settle()
     let answers = api.takeAnswers()
     precondition(answers.count == 1 && answers[0].id == id, "one call, one answer")
@@ -53,7 +53,7 @@ final class Leader {
   func settle() {
     while api.wantsToWrite {
       var tx = Transaction(store, version: index, at: now)
-      api.transact(&tx, dice: &dice)
+      api.transact(&tx, rng: &rng)
       if tx.changes.isEmpty { continue }
       apply(tx)
       api.didCommitWrite(in: store, at: now)
@@ -84,7 +84,7 @@ final class Leader {
     _ hostname: String, role: NodeRole = .worker, state: NodeState = .ready, _ change: (inout Node) -> Void = { _ in }
   ) -> Node {
     var node = Node()
-    node.id = NodeID(drawnFrom: &dice)
+    node.id = NodeID(drawnFrom: &rng)
     node.spec.desiredRole = role
     node.role = role
     node.status.state = state
@@ -103,7 +103,7 @@ final class Leader {
     desired: TaskState = .running, _ change: (inout SwarmTask) -> Void = { _ in }
   ) -> SwarmTask {
     var task = SwarmTask()
-    task.id = TaskID(drawnFrom: &dice)
+    task.id = TaskID(drawnFrom: &rng)
     task.serviceID = service?.id
     if let service { task.serviceSpec = service.spec }
     task.specVersion = service?.specVersion

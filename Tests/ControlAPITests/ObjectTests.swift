@@ -402,13 +402,13 @@ import Testing
   func order() {
     let leader = Leader()
     let store = leader.store
-    leader.api.submit(ControlCallID(1), creation("a"), raft: RaftView(), in: store, dice: &leader.dice)
-    leader.api.submit(ControlCallID(2), creation("b"), raft: RaftView(), in: store, dice: &leader.dice)
+    leader.api.submit(ControlCallID(1), creation("a"), raft: RaftView(), in: store, rng: &leader.rng)
+    leader.api.submit(ControlCallID(2), creation("b"), raft: RaftView(), in: store, rng: &leader.rng)
     leader.api.submit(
-      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftView(), in: store, dice: &leader.dice)
+      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftView(), in: store, rng: &leader.rng)
     #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
-    leader.api.transact(&tx, dice: &leader.dice)
+    leader.api.transact(&tx, rng: &leader.rng)
     #expect(tx.changes.count == 1)
     #expect(!leader.api.wantsToWrite, "one proposal is under way")
     #expect(leader.api.takeAnswers().isEmpty)
@@ -424,7 +424,7 @@ import Testing
     let leader = Leader()
     for id in 1...2 {
       leader.api.submit(
-        ControlCallID(UInt64(id)), creation("web"), raft: RaftView(), in: leader.store, dice: &leader.dice)
+        ControlCallID(UInt64(id)), creation("web"), raft: RaftView(), in: leader.store, rng: &leader.rng)
     }
     leader.settle()
     let answers = leader.api.takeAnswers()

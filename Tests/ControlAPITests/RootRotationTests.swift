@@ -12,8 +12,8 @@ import Testing
     let leader = Leader()
     leader.write { tx in
       guard var cluster = tx.store.cluster?.value else { return }
-      var dice = Dice(seed: 4, label: "root")
-      cluster.rootCA = RootCA(at: .zero, dice: &dice)
+      var rng = SeededRNG(seed: 4, label: "root")
+      cluster.rootCA = RootCA(at: .zero, rng: &rng)
       tx.put(cluster)
     }
     return leader
@@ -28,8 +28,8 @@ import Testing
 
   /// Returns a new CA certificate and its key, in PEM format.
   private static func authority(_ label: String) -> (certificate: String, key: String) {
-    var dice = Dice(seed: 9, label: label)
-    let key = P256.PrivateKey(dice: &dice)
+    var rng = SeededRNG(seed: 9, label: label)
+    let key = P256.PrivateKey(rng: &rng)
     let der = DER.sequence(DER.integer([1]), DER.octets(key.bytes))
     return (
       AuthorityCertificate.root(key: key, serial: [7], at: .zero), PEM.text("EC PRIVATE KEY", der)
@@ -37,9 +37,9 @@ import Testing
   }
 
   @Test("a seed's root CA is byte-identical in every build, because join tokens contain its digest") func bytes() {
-    var dice = Dice(seed: 4, label: "root")
+    var rng = SeededRNG(seed: 4, label: "root")
     #expect(
-      RootCA(at: .zero, dice: &dice).digest == "cd30c8cbcc37702ecfbef661fb5db023d2909cf9fa838b636c12a427e1d9af34")
+      RootCA(at: .zero, rng: &rng).digest == "cd30c8cbcc37702ecfbef661fb5db023d2909cf9fa838b636c12a427e1d9af34")
   }
 
   @Test("a forced rotation creates a cross-signed new root CA, and keeps the current root and join tokens")

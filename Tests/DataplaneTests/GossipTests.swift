@@ -12,7 +12,7 @@ struct GossipTests {
   /// Returns the milliseconds from the fault until `observer` drops `owner`, or nil if that takes over a minute.
   private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> Gossip.Reach) -> Int64?
   {
-    var gossip = Gossip(dice: Dice(seed: seed, label: "gossip"))
+    var gossip = Gossip(rng: SeededRNG(seed: seed, label: "gossip"))
     gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
       !gossip.knows(HostID(observer), HostID(owner), at: .zero + .milliseconds(time))
@@ -51,7 +51,7 @@ struct GossipTests {
 
   @Test("after a partition heals, a dropped node is known again within a second, and any other immediately")
   func repair() {
-    var gossip = Gossip(dice: Dice(seed: 1, label: "gossip"))
+    var gossip = Gossip(rng: SeededRNG(seed: 1, label: "gossip"))
     func cut(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
     gossip.updateConnectivity(hosts, at: .zero, reach: cut)
     gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .whole }

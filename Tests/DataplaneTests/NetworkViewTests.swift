@@ -8,7 +8,7 @@ import Testing
 @Suite("What a node knows of a network, and whom it picks")
 struct NetworkViewTests {
   private let network = EngineNetworkID.swarm(ID(raw: 1))
-  private let gossip = Gossip(dice: Dice(seed: 1, label: "gossip"))
+  private let gossip = Gossip(rng: SeededRNG(seed: 1, label: "gossip"))
 
   private func container(_ number: UInt8) -> ContainerID { ContainerID(bytes: Array(repeating: number, count: 32)) }
 

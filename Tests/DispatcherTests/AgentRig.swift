@@ -36,7 +36,7 @@ struct AgentRig {
     lastCall += 1
     let ref = CallRef(lastCall)
     rig.component.serve(
-      call, from: nodeID(node), addr: "10.0.0.\(node)", ref: ref, in: rig.store, at: rig.now, dice: &rig.dice)
+      call, from: nodeID(node), addr: "10.0.0.\(node)", ref: ref, in: rig.store, at: rig.now, rng: &rig.rng)
     return ref
   }
 

@@ -43,7 +43,7 @@ import Testing
 
   @Test("every request from an unregistered node fails as not registered") func unregistered() {
     var swarm = AgentRig(nodes: [.unknown])
-    let nobody = SessionID(drawnFrom: &swarm.rig.dice)
+    let nobody = SessionID(drawnFrom: &swarm.rig.rng)
     for call in [DispatcherCall.heartbeat(nobody), .assignments(nobody), .updateStatus(nobody, [])] {
       #expect(swarm.refusal(of: swarm.call(call, from: 1)) == "node not registered")
     }

@@ -57,11 +57,11 @@ import Testing
   private func ask(_ request: ControlRequest) -> Result<ControlReply, APIError> {
     var api = ControlAPI()
     api.showsDefaultPool = false
-    var dice = Dice(seed: 1, label: "conformance")
+    var rng = SeededRNG(seed: 1, label: "conformance")
     let swarm = RecordedSwarm.whole
-    api.submit(ControlCallID(1), request, raft: swarm.raft, in: swarm.store, dice: &dice)
+    api.submit(ControlCallID(1), request, raft: swarm.raft, in: swarm.store, rng: &rng)
     var tx = Transaction(swarm.store, version: 200, at: .zero)
-    if api.wantsToWrite { api.transact(&tx, dice: &dice) }
+    if api.wantsToWrite { api.transact(&tx, rng: &rng) }
     guard let answer = api.takeAnswers().first else { preconditionFailure("\(request) would have changed the swarm") }
     return answer.result
   }

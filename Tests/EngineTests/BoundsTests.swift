@@ -85,7 +85,7 @@ import Workloads
     rig.run(for: .seconds(1))
     #expect(rig.lines(other).last == "ok")
     let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))
-    rig.engine = Engine(hostname: "node1", dice: Dice(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
+    rig.engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
     let again = try rig.start("alpine", ["sh", "-c", "cat /dev/zero > /big; wc -c < /big"])
     rig.run(for: .seconds(1))
     #expect((Int(rig.lines(again).last ?? "") ?? 0) < 1 << 20)

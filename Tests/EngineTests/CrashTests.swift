@@ -75,9 +75,9 @@ import Workloads
     #expect(disk.archived() == bytes)
     var other = rig
     other.engine = Engine(
-      hostname: "node1", dice: Dice(seed: 9, label: "x"), config: rig.engine.config, disk: disk)
+      hostname: "node1", rng: SeededRNG(seed: 9, label: "x"), config: rig.engine.config, disk: disk)
     rig.engine = Engine(
-      hostname: "node1", dice: Dice(seed: 9, label: "x"), config: rig.engine.config, disk: rig.engine.onDisk)
+      hostname: "node1", rng: SeededRNG(seed: 9, label: "x"), config: rig.engine.config, disk: rig.engine.onDisk)
     for step in 0..<2 {
       if step == 0 {
         rig.engine.boot(at: rig.now, into: &rig.out)
@@ -93,7 +93,7 @@ import Workloads
   @Test("an engine restarted from an old disk never generates a duplicate ID") func freshIDs() throws {
     var rig = Rig()
     let first = try rig.create("nginx")
-    rig.engine = Engine(hostname: "node1", dice: Dice(seed: 1, label: "engine"), disk: rig.engine.onDisk)
+    rig.engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "engine"), disk: rig.engine.onDisk)
     let second = try rig.create("nginx")
     #expect(first != second && rig.engine.containerCount == 2)
   }

@@ -14,7 +14,7 @@ struct Rig {
   init(seed: UInt64 = 1, costs: EngineCosts = .none) {
     var config = EngineConfig()
     config.costs = costs
-    engine = Engine(hostname: "node1", dice: Dice(seed: seed, label: "engine"), config: config)
+    engine = Engine(hostname: "node1", rng: SeededRNG(seed: seed, label: "engine"), config: config)
   }
 
   mutating func collect() { for notice in out.drain() { notices.append((now, notice)) } }

@@ -135,7 +135,7 @@ import Workloads
     }
     rig.run(for: .seconds(1))
     let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))
-    rig.engine = Engine(hostname: "node1", dice: Dice(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
+    rig.engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
     try rig.start(try container(&rig, "nginx:alpine", name: "a4") { _, host in host.binds = ["data:/data"] })
     #expect(try exec(&rig, in: "a4", "cat /data/d/g").output == "two\n")
   }

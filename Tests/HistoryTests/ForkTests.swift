@@ -12,11 +12,11 @@ import World
 
   @Test("a world copied at a random instant of a storm evolves identically to its copy") func fork() throws {
     for seed in Self.seeds {
-      var dice = Dice(seed: seed, label: "test/fork")
+      var rng = SeededRNG(seed: seed, label: "test/fork")
       var storm = try Storm(StormPlan(seed: seed))
-      for _ in 0..<dice.int(in: 1..<12) { _ = storm.step() }
+      for _ in 0..<rng.int(in: 1..<12) { _ = storm.step() }
       var copies = [storm.lab.world, storm.lab.world]
-      let spans = (0..<20).map { _ in dice.duration(in: .zero ..< .seconds(4)) }
+      let spans = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
       for place in copies.indices {
         for span in spans { copies[place].run(until: copies[place].now + span) }
       }

@@ -85,8 +85,8 @@ import Testing
         for key in storm.lab.world.traffic.cachedViews.keys {
           storm.lab.world.traffic.cachedViews.update(key) { ($0.endpoints, $0.gossip) = (endpoints, gossip) }
         }
-        var dice = Dice(seed: seed, label: "visit \(storm.lab.now)")
-        for _ in 0..<4 { storm.sendClientRequest(&dice) }
+        var rng = SeededRNG(seed: seed, label: "visit \(storm.lab.now)")
+        for _ in 0..<4 { storm.sendClientRequest(&rng) }
       }
       if report.violations.contains(where: { $0.invariant == .rotation }) { return }
     }

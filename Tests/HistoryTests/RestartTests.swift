@@ -17,12 +17,12 @@ import World
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))
       var kept = KeptWorld(nodes: storm.lab.world.hosts.count)
-      var dice = Dice(seed: seed, label: "restarts")
+      var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0
       let report = storm.run { storm in
-        if restarts > 6 || !dice.chance(1, in: 4) { return }
+        if restarts > 6 || !rng.chance(1, in: 4) { return }
         restarts += 1
-        storm.lab.restart(from: &kept, inGoodOrder: dice.chance(1, in: 2))
+        storm.lab.restart(from: &kept, inGoodOrder: rng.chance(1, in: 2))
       }
       #expect(report.isClean, "\(report)\n\(Seeds.replay(seed, "RestartTests"))")
       #expect(restarts > 0)

@@ -12,8 +12,8 @@ import Testing
   private static let (present, next) = (root("present"), root("next"))
 
   private static func root(_ label: String) -> RootCA {
-    var dice = Dice(seed: 3, label: label)
-    return RootCA(at: .zero, dice: &dice)
+    var rng = SeededRNG(seed: 3, label: label)
+    return RootCA(at: .zero, rng: &rng)
   }
 
   private static func cluster(_ change: (inout Cluster) -> Void = { _ in }) -> Cluster {

@@ -15,8 +15,8 @@ struct DirtyTestTests {
     spec.setImage("v1")
     var service = Service()
     service.spec = Shared(spec)
-    var dice = Dice(seed: 1, label: "dirty")
-    var task = newTask(for: service, slot: 1, cluster: nil, at: .zero, dice: &dice)
+    var rng = SeededRNG(seed: 1, label: "dirty")
+    var task = newTask(for: service, slot: 1, cluster: nil, at: .zero, rng: &rng)
     task.status.state = state
     change(&spec)
     service.spec = Shared(spec)

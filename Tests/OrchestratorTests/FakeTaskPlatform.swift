@@ -36,14 +36,14 @@ struct FakeTaskPlatform: LeaderComponent {
   var nextDeadline: Instant? { steps.first?.instant }
   var wantsToWrite: Bool { !ready.isEmpty }
 
-  mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     let kept = (behaviours, isIdle, silent)
     self = FakeTaskPlatform()
     (behaviours, isIdle, silent) = kept
     for (_, task) in store.tasks { plan(task.value, at: now) }
   }
 
-  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(_, let new?): plan(new.value, at: now)
     case .task(let old?, nil):
@@ -57,11 +57,11 @@ struct FakeTaskPlatform: LeaderComponent {
     }
   }
 
-  mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     while let (_, task) = steps.popFirst(upTo: now) { ready.append(task) }
   }
 
-  mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     for id in ready {
       guard let task = tx.store.tasks[id]?.value, let next = planned[id] else { continue }
       if let node = task.nodeID, task.status.state >= .assigned, silent.contains(node) { continue }

@@ -11,7 +11,7 @@ struct Rig {
 
   var now = Instant.zero
   var store = Store()
-  var dice = Dice(seed: 1, label: "rig")
+  var rng = SeededRNG(seed: 1, label: "rig")
   var platform = FakeTaskPlatform()
   /// The delay between a proposal and its commit.
   var latency = Duration.milliseconds(1)
@@ -41,8 +41,8 @@ struct Rig {
     leaders = [
       ReplicatedOrchestrator(), GlobalOrchestrator(), JobsOrchestrator(), TaskReaper(), ConstraintEnforcer(),
     ]
-    for index in leaders.indices { leaders[index].start(store, at: now, dice: &dice) }
-    platform.start(store, at: now, dice: &dice)
+    for index in leaders.indices { leaders[index].start(store, at: now, rng: &rng) }
+    platform.start(store, at: now, rng: &rng)
   }
 
   // MARK: Time
@@ -60,10 +60,10 @@ struct Rig {
         proposal = nil
         commit(changes, by: author)
       }
-      if let deadline = platform.nextDeadline, deadline <= now { platform.wake(in: store, at: now, dice: &dice) }
+      if let deadline = platform.nextDeadline, deadline <= now { platform.wake(in: store, at: now, rng: &rng) }
       for index in leaders.indices {
         if let deadline = leaders[index].nextDeadline, deadline <= now {
-          leaders[index].wake(in: store, at: now, dice: &dice)
+          leaders[index].wake(in: store, at: now, rng: &rng)
         }
       }
     }
@@ -85,9 +85,9 @@ struct Rig {
       version += 1
       var tx = Transaction(store, version: version, at: now)
       if writer == leaders.count {
-        platform.transact(&tx, dice: &dice)
+        platform.transact(&tx, rng: &rng)
       } else {
-        leaders[writer].transact(&tx, dice: &dice)
+        leaders[writer].transact(&tx, rng: &rng)
       }
       precondition(tx.refused.isEmpty, "refused: \(tx.refused)")
       if !tx.changes.isEmpty { proposal = (writer, tx.changes, now + latency) }
@@ -106,11 +106,11 @@ struct Rig {
     let events = changes.compactMap { store.apply($0) }
     for event in events {
       if case .task(let old, let new) = event { taskEvents.append((now, old?.value, new?.value)) }
-      platform.observe(event, in: store, at: now, dice: &dice)
-      for index in leaders.indices { leaders[index].observe(event, in: store, at: now, dice: &dice) }
+      platform.observe(event, in: store, at: now, rng: &rng)
+      for index in leaders.indices { leaders[index].observe(event, in: store, at: now, rng: &rng) }
     }
-    platform.commit(in: store, at: now, dice: &dice)
-    for index in leaders.indices { leaders[index].commit(in: store, at: now, dice: &dice) }
+    platform.commit(in: store, at: now, rng: &rng)
+    for index in leaders.indices { leaders[index].commit(in: store, at: now, rng: &rng) }
     law?(store, now)
   }
 

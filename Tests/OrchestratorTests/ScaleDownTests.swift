@@ -42,13 +42,13 @@ struct ScaleDownTests {
 
   @Test("the choice of slots to remove agrees with a simple reference model", arguments: 0..<200)
   func agreesWithTwin(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "slots")
+    var rng = SeededRNG(seed: seed, label: "slots")
     var slots: [[SwarmTask]] = []
-    for number in 1...UInt64(dice.int(in: 1..<30)) {
-      let node: UInt128? = dice.chance(1, in: 6) ? nil : UInt128(dice.below(5) + 1)
-      let state: TaskState = dice.pick([.running, .running, .pending, .failed]) ?? .running
+    for number in 1...UInt64(rng.int(in: 1..<30)) {
+      let node: UInt128? = rng.chance(1, in: 6) ? nil : UInt128(rng.below(5) + 1)
+      let state: TaskState = rng.pick([.running, .running, .pending, .failed]) ?? .running
       var tasks = [slot(number, on: node, state)]
-      if dice.chance(1, in: 8) { tasks.append(slot(number, on: UInt128(dice.below(5) + 1))) }
+      if rng.chance(1, in: 8) { tasks.append(slot(number, on: UInt128(rng.below(5) + 1))) }
       slots.append(tasks)
     }
     #expect(order(slots) == twin(slots))

@@ -12,17 +12,17 @@ struct StormTests {
 
   @Test("no invariant is violated during a storm, and the orchestrator converges afterwards", arguments: 0..<16)
   func storm(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "storm")
-    var rig = Rig(latency: .milliseconds(Int64(dice.below(30) + 1)))
-    rig.dice = dice.forked("rig")
+    var rng = SeededRNG(seed: seed, label: "storm")
+    var rig = Rig(latency: .milliseconds(Int64(rng.below(30) + 1)))
+    rig.rng = rng.forked("rig")
     var broken: [String] = []
     rig.law = { store, now in broken += violations(store).map { "\(now): \($0)" } }
     var nodes = rig.addNodes(4)
-    var services = (0..<2).map { _ in addService(&rig, &dice) }
+    var services = (0..<2).map { _ in addService(&rig, &rng) }
     for _ in 0..<60 {
-      disturb(&rig, &nodes, &services, &dice)
-      let pause = dice.pick([Duration.milliseconds(300), .seconds(3), .seconds(20)]) ?? .zero
-      rig.run(for: dice.duration(in: .zero..<pause))
+      disturb(&rig, &nodes, &services, &rng)
+      let pause = rng.pick([Duration.milliseconds(300), .seconds(3), .seconds(20)]) ?? .zero
+      rig.run(for: rng.duration(in: .zero..<pause))
     }
     #expect(broken.isEmpty, "seed \(seed): \(broken.prefix(3))")
     #expect(rig.taskEvents.count > 50, "seed \(seed) was no storm")
@@ -40,12 +40,12 @@ struct StormTests {
   @Test("the same seed gives the same history")
   func repeats() {
     func history() -> [String] {
-      var dice = Dice(seed: 7, label: "storm")
+      var rng = SeededRNG(seed: 7, label: "storm")
       var rig = Rig()
       var nodes = rig.addNodes(4)
       var services: [ServiceID] = []
       for _ in 0..<40 {
-        disturb(&rig, &nodes, &services, &dice)
+        disturb(&rig, &nodes, &services, &rng)
         rig.run(for: .seconds(2))
       }
       return rig.taskEvents.map { "\($0.at) \($0.new?.id.description ?? "-") \($0.new?.status.state.word ?? "gone")" }
@@ -56,28 +56,28 @@ struct StormTests {
   }
 
   private func disturb(
-    _ rig: inout Rig, _ nodes: inout [NodeID], _ services: inout [ServiceID], _ dice: inout Dice
+    _ rig: inout Rig, _ nodes: inout [NodeID], _ services: inout [ServiceID], _ rng: inout SeededRNG
   ) {
-    let service = dice.pick(services)
-    let node = dice.pick(nodes)
-    switch (dice.below(16), service, node) {
-    case (0...1, _, _) where services.count < 5: services.append(addService(&rig, &dice))
-    case (2...4, let service?, _): change(service, &rig, &dice)
+    let service = rng.pick(services)
+    let node = rng.pick(nodes)
+    switch (rng.below(16), service, node) {
+    case (0...1, _, _) where services.count < 5: services.append(addService(&rig, &rng))
+    case (2...4, let service?, _): change(service, &rig, &rng)
     case (5, let service?, _): rig.rollBack(service)
-    case (6, let service?, _) where dice.chance(1, in: 3):
+    case (6, let service?, _) where rng.chance(1, in: 3):
       rig.remove(service)
       services.removeAll { $0 == service }
     case (7...8, _, let node?):
-      let availability = dice.pick([Availability.active, .active, .drain, .pause]) ?? .active
+      let availability = rng.pick([Availability.active, .active, .drain, .pause]) ?? .active
       rig.update(node) { $0.spec.availability = availability }
     case (9...10, _, let node?):
-      let state = dice.pick([NodeState.ready, .ready, .down, .unknown]) ?? .ready
+      let state = rng.pick([NodeState.ready, .ready, .down, .unknown]) ?? .ready
       if state == .down { rig.platform.silent.insert(node) } else { rig.platform.silent.remove(node) }
       rig.update(node) { $0.status.state = state }
     case (11, _, let node?):
-      let value = dice.pick(["ssd", "hdd"]) ?? ""
+      let value = rng.pick(["ssd", "hdd"]) ?? ""
       rig.update(node) { $0.spec.annotations.labels["disk"] = value }
-    case (12, _, _) where nodes.count > 2 && dice.chance(1, in: 3):
+    case (12, _, _) where nodes.count > 2 && rng.chance(1, in: 3):
       let gone = nodes.removeLast()
       rig.write { tx in
         for task in tx.store.tasks(on: gone) where task.value.status.state < .complete {
@@ -89,20 +89,20 @@ struct StormTests {
     case (13, _, _): rig.lead()
     case (14...15, let service?, _):
       let alive = rig.tasks(service).filter { $0.status.state >= .assigned && $0.status.state <= .running }
-      if let task = dice.pick(alive) { rig.report(task.id, dice.chance(1, in: 2) ? .failed : .complete) }
+      if let task = rng.pick(alive) { rig.report(task.id, rng.chance(1, in: 2) ? .failed : .complete) }
     default: break
     }
   }
 
-  private func addService(_ rig: inout Rig, _ dice: inout Dice) -> ServiceID {
+  private func addService(_ rig: inout Rig, _ rng: inout SeededRNG) -> ServiceID {
     let mode =
-      dice.pick([
-        ServiceMode.replicated(replicas: dice.below(7)), .global, .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
+      rng.pick([
+        ServiceMode.replicated(replicas: rng.below(7)), .global, .replicatedJob(maxConcurrent: 2, totalCompletions: 4),
         .globalJob,
       ]) ?? .global
-    let condition = dice.pick([RestartCondition.any, .onFailure, .none]) ?? .any
-    let attempts = mode.isJob ? 0 : dice.below(4)
-    let image = dice.pick(images) ?? "runs"
+    let condition = rng.pick([RestartCondition.any, .onFailure, .none]) ?? .any
+    let attempts = mode.isJob ? 0 : rng.below(4)
+    let image = rng.pick(images) ?? "runs"
     return rig.addService(mode, image: image) {
       $0.setRestart {
         $0.condition = condition
@@ -112,21 +112,21 @@ struct StormTests {
     }
   }
 
-  private func change(_ id: ServiceID, _ rig: inout Rig, _ dice: inout Dice) {
-    var dice = dice.forked("change \(rig.now)")
-    let image = dice.pick(images) ?? "runs"
+  private func change(_ id: ServiceID, _ rig: inout Rig, _ rng: inout SeededRNG) {
+    var rng = rng.forked("change \(rig.now)")
+    let image = rng.pick(images) ?? "runs"
     rig.update(id) { spec in
-      switch dice.below(4) {
-      case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: dice.below(8)) }
-      case 1: if dice.chance(1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
+      switch rng.below(4) {
+      case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.below(8)) }
+      case 1: if rng.chance(1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
       default: spec.setImage(image)
       }
       if spec.mode.isJob { return }
       spec.setUpdate {
-        $0.parallelism = dice.below(3)
+        $0.parallelism = rng.below(3)
         $0.order = startsFirst(id) ? .startFirst : .stopFirst
-        $0.failureAction = dice.pick([.pause, .continue, .rollback]) ?? .pause
-        $0.delay = .seconds(Int64(dice.below(3)))
+        $0.failureAction = rng.pick([.pause, .continue, .rollback]) ?? .pause
+        $0.delay = .seconds(Int64(rng.below(3)))
       }
     }
   }

@@ -24,34 +24,34 @@ import Testing
     "the Raft log's append, truncate, commit, compact and restore agree with a simple array model",
     arguments: UInt64(1)...30)
   func againstArray(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "log")
+    var rng = SeededRNG(seed: seed, label: "log")
     var twin = ReferenceLog()
     var log = log(of: twin)
     var term: UInt64 = 1
     for _ in 0..<60 {
-      switch dice.below(6) {
+      switch rng.below(6) {
       case 0, 1:
-        term += dice.below(2)
-        let from = UInt64(dice.int(in: twin.committed..<twin.terms.count + 1)) + 1
-        let new = Array(repeating: term, count: dice.int(in: 1..<300))
+        term += rng.below(2)
+        let from = UInt64(rng.int(in: twin.committed..<twin.terms.count + 1)) + 1
+        let new = Array(repeating: term, count: rng.int(in: 1..<300))
         twin.terms = Array(twin.terms.prefix(Int(from) - 1)) + new
         log.append(entries(from, new))
       case 2:
-        twin.committed = dice.int(in: twin.committed..<twin.terms.count + 1)
+        twin.committed = rng.int(in: twin.committed..<twin.terms.count + 1)
         log.commitUp(to: UInt64(twin.committed))
-        log.applyUp(to: UInt64(dice.int(in: Int(log.applied)..<twin.committed + 1)))
+        log.applyUp(to: UInt64(rng.int(in: Int(log.applied)..<twin.committed + 1)))
       case 3:
         if log.applied == 0 { continue }
-        let at = UInt64(dice.int(in: 1..<Int(log.applied) + 1))
-        let kept = UInt64(dice.below(300))
+        let at = UInt64(rng.int(in: 1..<Int(log.applied) + 1))
+        let kept = UInt64(rng.below(300))
         guard let atTerm = log.term(at: at) else { continue }
         let isNew = at > log.snapshot?.index ?? 0
         let snapshot = Snapshot(index: at, term: atTerm, voters: [1], membership: RaftMembership())
         let isAdopted = log.compact(to: snapshot, keeping: kept)
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
-      case 4 where dice.chance(1, in: 4):
-        let index = twin.last + UInt64(dice.below(50)) + 1
+      case 4 where rng.chance(1, in: 4):
+        let index = twin.last + UInt64(rng.below(50)) + 1
         log.restore(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
         log.snapshotApplied(at: index)
         twin.terms += Array(repeating: term, count: Int(index - twin.last))
@@ -60,7 +60,7 @@ import Testing
       }
       #expect(log.firstIndex == twin.first && log.lastIndex == twin.last && log.committed == UInt64(twin.committed))
       for _ in 0..<10 {
-        let index = dice.below(twin.last + 5)
+        let index = rng.below(twin.last + 5)
         #expect(log.term(at: index) == twin.term(index), "seed \(seed), index \(index)")
       }
     }
@@ -68,12 +68,12 @@ import Testing
 
   @Test("a size-limited slice of log entries is the longest that fits, and never empty") func cuts() {
     let sizes = [10, 200, 1, 1, 500, 3]
-    var dice = Dice(seed: 2, label: "cut")
+    var rng = SeededRNG(seed: 2, label: "cut")
     let all = sizes.enumerated().map { Entry(UInt64($0) + 1, 1, String(repeating: "x", count: $1)) }
     let log = RaftLog(snapshot: nil, entries: all)
     for _ in 0..<500 {
-      let start = dice.int(in: 1..<7)
-      let limit = dice.int(in: 0..<900)
+      let start = rng.int(in: 1..<7)
+      let limit = rng.int(in: 0..<900)
       let found = log.entries(from: UInt64(start), through: 6, maxBytes: limit)?.count ?? 0
       let fits = (1...7 - start).filter { n in all[start - 1..<start - 1 + n].reduce(0) { $0 + $1.encodedSize } <= limit
       }
@@ -91,9 +91,9 @@ import Testing
 
   @Test("the conflict hint is the last index whose term is not above the given term", arguments: UInt64(1)...20)
   func hints(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "hint")
+    var rng = SeededRNG(seed: seed, label: "hint")
     var terms: [UInt64] = []
-    for _ in 0..<dice.int(in: 1..<20) { terms.append((terms.last ?? 1) + dice.below(3)) }
+    for _ in 0..<rng.int(in: 1..<20) { terms.append((terms.last ?? 1) + rng.below(3)) }
     let log = log(of: ReferenceLog(terms: terms))
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {

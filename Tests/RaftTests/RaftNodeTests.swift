@@ -16,9 +16,9 @@ import Testing
       let first = try #require(member.node.nextDeadline)
       phases.insert(first)
       #expect(first > .zero && first <= Self.seconds(1))
-      member.node.step(.wake, at: first - .nanoseconds(1), dice: &member.dice)
+      member.node.step(.wake, at: first - .nanoseconds(1), rng: &member.rng)
       #expect(member.node.nextDeadline == first && member.node.electionElapsedTicks == 0)
-      member.node.step(.wake, at: first, dice: &member.dice)
+      member.node.step(.wake, at: first, rng: &member.rng)
       #expect(member.node.nextDeadline == first + .seconds(1) && member.node.electionElapsedTicks == 1)
     }
     #expect(phases.count == 20)
@@ -29,7 +29,7 @@ import Testing
   {
     var member = SingleMemberRig(of: 3)
     let first = try #require(member.node.nextDeadline)
-    member.node.step(.wake, at: first + .milliseconds(7_300), dice: &member.dice)
+    member.node.step(.wake, at: first + .milliseconds(7_300), rng: &member.rng)
     #expect(member.node.electionElapsedTicks == 1 && member.node.nextDeadline == first + .seconds(8))
   }
 
@@ -160,8 +160,8 @@ import Testing
   }
 
   @Test("random Raft member IDs are nonzero and distinct") func identities() {
-    var dice = Dice(seed: 1, label: "ids")
-    let ids = (0..<1_000).map { _ in RaftID(drawnFrom: &dice) }
+    var rng = SeededRNG(seed: 1, label: "ids")
+    let ids = (0..<1_000).map { _ in RaftID(drawnFrom: &rng) }
     #expect(Set(ids).count == 1_000 && ids.allSatisfy { $0.raw >= 1 && $0.raw <= 1 << 63 })
   }
 
@@ -174,10 +174,10 @@ import Testing
     let (first, second) = (member.node.takeReady(), member.node.takeReady())
     #expect(first != nil && second == nil && !member.node.hasReady)
     member.node.step(
-      .message(Message(from: 2, to: 1, term: 2, kind: .voteReply(isGranted: true))), at: .zero, dice: &member.dice)
+      .message(Message(from: 2, to: 1, term: 2, kind: .voteReply(isGranted: true))), at: .zero, rng: &member.rng)
     // Its own vote is not durable yet, so that one more is not enough.
     #expect(member.node.status.role == .candidate && !member.node.hasReady)
-    member.node.advance(dice: &member.dice)
+    member.node.advance(rng: &member.rng)
     #expect(member.node.status.role == .leader && member.node.hasReady)
   }
 
@@ -187,11 +187,11 @@ import Testing
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: append)))
     let appended = member.node.takeReady()
     #expect(appended?.mustSync == true)
-    member.node.advance(dice: &member.dice)
+    member.node.advance(rng: &member.rng)
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: .heartbeat(commit: 1))))
     let ready = member.node.takeReady()
     #expect(ready?.mustSync == false && ready?.hardState?.commit == 1 && ready?.committed.count == 1)
-    member.node.advance(dice: &member.dice)
+    member.node.advance(rng: &member.rng)
     member.step(.message(Message(from: 3, to: 1, term: 7, kind: .voteReply(isGranted: false))))
     let newTerm = member.node.takeReady()
     #expect(newTerm?.mustSync == true)
@@ -205,7 +205,7 @@ import Testing
     var pieces: [Int] = []
     while let ready = member.node.takeReady() {
       pieces.append(ready.committed.count)
-      member.node.advance(dice: &member.dice)
+      member.node.advance(rng: &member.rng)
     }
     #expect(pieces == [16, 16, 16, 2])
   }

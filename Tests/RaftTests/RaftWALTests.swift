@@ -109,8 +109,8 @@ import Testing
   @Test("a commit index beyond the end of a torn log is not trusted") func commitBeyondTheEnd() {
     let durable = sum([.hardState(RaftHardState(term: 1, vote: nil, commit: 5)), .entry(Entry(1, 1))])
     #expect(durable.commit == 1)
-    var dice = Dice(seed: 1, label: "x")
-    #expect(Node(restarting: durable, at: .zero, dice: &dice).status.committed == 1)
+    var rng = SeededRNG(seed: 1, label: "x")
+    #expect(Node(restarting: durable, at: .zero, rng: &rng).status.committed == 1)
   }
 
   @Test("forcing a new cluster removes the other members and adds the local one if it is missing")
@@ -129,10 +129,10 @@ import Testing
     let read = try RaftWAL.read(file, of: TextPayload.self).durable
     #expect(describe(read) == describe(durable) && read.commit == 7)
     #expect(read.entries.dropFirst(4).map(\.text) == ["5/2 add m9", "6/2 remove m3", "7/2 remove m5"])
-    var dice = Dice(seed: 1, label: "x")
-    var node = Node(restarting: read, at: .zero, dice: &dice)
+    var rng = SeededRNG(seed: 1, label: "x")
+    var node = Node(restarting: read, at: .zero, rng: &rng)
     #expect(node.members.removed == [2, 3, 5])
-    while node.takeReady() != nil { node.advance(dice: &dice) }
+    while node.takeReady() != nil { node.advance(rng: &rng) }
     #expect(node.voters == [9] && node.isReadyForProposals && node.members.members.map(\.id) == [9])
   }
 }

@@ -9,7 +9,7 @@ import Workloads
 
 /// An engine of the lab whose one container has been ordered to start; the tests play the real engine.
 @Suite struct RealEngineReportTests {
-  private var engine = Engine(hostname: "node", dice: Dice(seed: 1, label: "test"))
+  private var engine = Engine(hostname: "node", rng: SeededRNG(seed: 1, label: "test"))
   private var out = Outbox<EngineNotice>()
   private var run = RealProcessID()
   private var state: ContainerState? { engine.containers.first?.state }

@@ -78,15 +78,15 @@ import Testing
 
   @Test("bytes wait in a ring as in a list, and never more than may", arguments: Array(UInt64(1)...20))
   func ring(seed: UInt64) throws {
-    var dice = Dice(seed: seed, label: "ring")
+    var rng = SeededRNG(seed: seed, label: "ring")
     let waiting = try SpillFile(in: "/tmp", limit: 100)
     var list: [UInt8] = []
     for _ in 0..<300 {
-      let bytes = (0..<dice.int(in: 0..<61)).map { _ in UInt8(truncatingIfNeeded: dice.int(in: 0..<256)) }
+      let bytes = (0..<rng.int(in: 0..<61)).map { _ in UInt8(truncatingIfNeeded: rng.int(in: 0..<256)) }
       if try waiting.append(bytes[...]) { list += bytes } else { #expect(list.count + bytes.count > 100) }
       #expect(waiting.count == list.count)
       if list.isEmpty { continue }
-      let next = Array(try waiting.next(dice.int(in: 1..<61)).readableBytesView)
+      let next = Array(try waiting.next(rng.int(in: 1..<61)).readableBytesView)
       #expect(!next.isEmpty && next[...] == list.prefix(next.count))
       list.removeFirst(next.count)
     }

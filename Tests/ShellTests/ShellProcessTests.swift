@@ -215,16 +215,16 @@ import Testing
   func externalSignal() {
     var shell = ShellProcess(script: "ping host | cat")
     var files = FileTree()
-    var dice = Dice(seed: 1, label: "x")
+    var rng = SeededRNG(seed: 1, label: "x")
     var out = Outbox<ShellOrder>()
-    shell.step(.start, at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.start, at: .zero, files: &files, rng: &rng, into: &out)
     guard case .run(let id, let command)? = out.drain().first else { Issue.record("nothing runs"); return }
     #expect(command.arguments == ["ping", "host"])
-    shell.step(.wrote(id, .output, Array("PING\n".utf8)), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.wrote(id, .output, Array("PING\n".utf8)), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.drain() == [.write(.output, Array("PING\n".utf8))])
-    shell.step(.signal(15), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.signal(15), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.drain() == [.exit(143), .signal(id, 15)])
-    shell.step(.ended(id, status: 143), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.ended(id, status: 143), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.isEmpty)
   }
 
@@ -232,15 +232,15 @@ import Testing
   func externalBrokenPipe() {
     var shell = ShellProcess(script: "docker events | head -1; echo end")
     var files = FileTree()
-    var dice = Dice(seed: 1, label: "x")
+    var rng = SeededRNG(seed: 1, label: "x")
     var out = Outbox<ShellOrder>()
-    shell.step(.start, at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.start, at: .zero, files: &files, rng: &rng, into: &out)
     guard case .run(let id, _)? = out.drain().first else { Issue.record("nothing runs"); return }
-    shell.step(.wrote(id, .output, Array("one\ntwo\n".utf8)), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.wrote(id, .output, Array("one\ntwo\n".utf8)), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.drain() == [.write(.output, Array("one\n".utf8))])
-    shell.step(.wrote(id, .output, Array("three\n".utf8)), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.wrote(id, .output, Array("three\n".utf8)), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.drain() == [.signal(id, 13)])
-    shell.step(.ended(id, status: 141), at: .zero, files: &files, dice: &dice, into: &out)
+    shell.step(.ended(id, status: 141), at: .zero, files: &files, rng: &rng, into: &out)
     #expect(out.drain() == [.write(.output, Array("end\n".utf8)), .exit(0)])
   }
 

@@ -22,7 +22,7 @@ final class ShellRunner {
   /// Standard output and standard error in the order of writing.
   var both = ""
   var program: Program
-  private var dice = Dice(seed: 7, label: "shell")
+  private var rng = SeededRNG(seed: 7, label: "shell")
   private var queue: [ShellOrder] = []
   private var fed: [ExternalID: [UInt8]] = [:]
   private var fullyFed: Set<ExternalID> = []
@@ -57,7 +57,7 @@ final class ShellRunner {
 
   func send(_ input: ShellInput) {
     var out = Outbox<ShellOrder>()
-    shell.step(input, at: now, files: &files, dice: &dice, into: &out)
+    shell.step(input, at: now, files: &files, rng: &rng, into: &out)
     queue += out.drain()
     while !queue.isEmpty { obey(queue.removeFirst()) }
   }

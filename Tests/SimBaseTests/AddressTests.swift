@@ -24,9 +24,9 @@ import Testing
   }
 
   @Test("hexadecimal IDs sort like their strings, and can be looked up by prefix") func hexIDs() throws {
-    var dice = Dice(seed: 7, label: "ids")
+    var rng = SeededRNG(seed: 7, label: "ids")
     var ids: [HexID<Thing>] = []
-    for _ in 0..<50 { ids.append(HexID(drawnFrom: &dice)) }
+    for _ in 0..<50 { ids.append(HexID(drawnFrom: &rng)) }
     #expect(ids.sorted().map(\.description) == ids.map(\.description).sorted())
     for id in ids {
       #expect(HexID<Thing>(id.description) == id)

@@ -37,9 +37,9 @@ import Testing
   }
 
   @Test("what any key signs can be verified with its public key, and not with another's") func anyKey() {
-    var dice = Dice(seed: 256, label: "keys")
-    let (key, other) = (P256.PrivateKey(dice: &dice), P256.PrivateKey(dice: &dice))
-    let digest = dice.bytes(32)
+    var rng = SeededRNG(seed: 256, label: "keys")
+    let (key, other) = (P256.PrivateKey(rng: &rng), P256.PrivateKey(rng: &rng))
+    let digest = rng.bytes(32)
     let (r, s) = key.signature(ofDigest: digest)
     #expect(P256.isValid(r: r, s: s, ofDigest: digest, by: key.publicKey))
     #expect(!P256.isValid(r: r, s: s, ofDigest: digest, by: other.publicKey))

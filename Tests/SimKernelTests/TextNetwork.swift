@@ -12,7 +12,7 @@ struct TextNetwork {
   }
 
   private var network = SimNetwork<String>(
-    link: .init(latency: .milliseconds(1), jitter: .zero), dice: Dice(seed: 1, label: "transcript"))
+    link: .init(latency: .milliseconds(1), jitter: .zero), rng: SeededRNG(seed: 1, label: "transcript"))
   private var queue = EventQueue<Event>()
   private var now = Instant.zero
   private var lines: [String] = []

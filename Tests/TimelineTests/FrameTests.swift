@@ -15,15 +15,15 @@ import World
     arguments: 1...4)
   func frames(seed: Int) throws {
     var lab = try ObservedSwarm(seed: UInt64(seed))
-    var dice = Dice(seed: UInt64(seed), label: "faults")
+    var rng = SeededRNG(seed: UInt64(seed), label: "faults")
     try lab.deploy(replicas: 7)
     // So that the leader's election is part of the chronicle.
     try lab.chaos("kill leader --for 30s")
     lab.wait(seconds: 40)
     for _ in 0..<6 {
-      let verb = ["kill", "power-cut", "freeze", "cut"][dice.int(in: 0..<4)]
-      try lab.chaos("\(verb) one(all) --for \(dice.int(in: 5..<50))s")
-      lab.wait(seconds: Int64(dice.int(in: 25..<40)))
+      let verb = ["kill", "power-cut", "freeze", "cut"][rng.int(in: 0..<4)]
+      try lab.chaos("\(verb) one(all) --for \(rng.int(in: 5..<50))s")
+      lab.wait(seconds: Int64(rng.int(in: 25..<40)))
       let fresh = [TimelineRecorder(lab.world).fullFrame(at: lab.world.now)]
       for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
     }

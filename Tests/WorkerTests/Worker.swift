@@ -18,21 +18,21 @@ struct Worker {
   var isManagerUp = true
   /// What the agent has on its disk.
   private(set) var disk: [[UInt8]] = []
-  private var dice = Dice(seed: 1, label: "worker")
+  private var rng = SeededRNG(seed: 1, label: "worker")
   private var session: UInt128 = 0
   private var sent: UInt64 = 0
 
   init() {
     var config = EngineConfig()
     config.costs = .none
-    engine = Engine(hostname: "node1", dice: Dice(seed: 1, label: "engine"), config: config)
+    engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "engine"), config: config)
     agent = Agent(node: NodeID(raw: 1), description: NodeDescription(), records: [], engine: engine)
     begin()
   }
 
   private mutating func begin() {
     var out = Outbox<AgentOrder>()
-    agent.start(at: now, engine: &engine, dice: &dice, into: &out)
+    agent.start(at: now, engine: &engine, rng: &rng, into: &out)
     obey(&out)
     run(for: .seconds(1))
   }
@@ -46,7 +46,7 @@ struct Worker {
   /// The connection to the manager breaks; the agent finds another one by itself.
   mutating func disconnect() {
     var out = Outbox<AgentOrder>()
-    agent.handleDisconnected(at: now, dice: &dice, into: &out)
+    agent.handleDisconnected(at: now, rng: &rng, into: &out)
     obey(&out)
   }
 
@@ -101,9 +101,9 @@ struct Worker {
       var notices = Outbox<EngineNotice>()
       engine.advance(to: now, into: &notices)
       var out = Outbox<AgentOrder>()
-      for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, dice: &dice, into: &out) }
+      for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out) }
       agent.wakeTasks(at: now, engine: &engine, into: &out)
-      agent.wakeSession(at: now, dice: &dice, into: &out)
+      agent.wakeSession(at: now, rng: &rng, into: &out)
       obey(&out)
     }
     now = end
@@ -151,7 +151,7 @@ struct Worker {
 
   private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
     var orders = Outbox<AgentSession.Action>()
-    agent.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
+    agent.handleReply(activity, reply, at: now, rng: &rng, into: &orders)
     var out = Outbox<AgentOrder>()
     agent.perform(&orders, at: now, engine: &engine, into: &out)
     obey(&out)

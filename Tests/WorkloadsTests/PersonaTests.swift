@@ -273,11 +273,11 @@ import Workloads
 private struct Stepper {
   var process: Process
   var files = FileTree()
-  var dice = Dice(seed: 1, label: "process")
+  var rng = SeededRNG(seed: 1, label: "process")
 
   mutating func step(_ input: ProcessInput, at time: Duration = .zero) -> [ProcessOrder] {
     var out = Outbox<ProcessOrder>()
-    process.step(input, at: .zero + time, hostname: "h1", files: &files, dice: &dice, into: &out)
+    process.step(input, at: .zero + time, hostname: "h1", files: &files, rng: &rng, into: &out)
     return out.drain()
   }
 }

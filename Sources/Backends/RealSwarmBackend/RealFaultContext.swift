@@ -8,13 +8,13 @@ import World
 /// A real swarm's state for one `chaos` command. Engines are queried only if the command names roles or tasks.
 final class RealFaultContext: FaultContext {
   let activeFaults: [ActiveFault]
-  let targetDice: Dice
+  let targetRNG: SeededRNG
   private let members: [RealSwarmBackend.Member]
   private let stopped: [HostID]
 
   init(_ backend: RealSwarmBackend, lastingFaults: [ActiveFault], draws: UInt32) {
     (members, stopped, self.activeFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
-    targetDice = Dice(seed: backend.summary.seed, label: "fault/\(draws)")
+    targetRNG = SeededRNG(seed: backend.summary.seed, label: "fault/\(draws)")
   }
 
   private lazy var swarms: [JSON] = machines.map { stopped.contains($0) ? .null : members[$0.index].engine.swarm }

@@ -25,9 +25,9 @@ public enum P256 {
     }
 
     /// Generates a key from the seeded RNG.
-    public init(dice: inout Dice) {
+    public init(rng: inout SeededRNG) {
       while true {
-        if let key = PrivateKey(dice.bytes(32)) {
+        if let key = PrivateKey(rng.bytes(32)) {
           self = key
           return
         }

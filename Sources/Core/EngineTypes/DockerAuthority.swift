@@ -89,8 +89,8 @@ public struct DockerAuthority: Sendable, Equatable {
   private static func key(_ role: String, _ source: KeySource) -> P256.PrivateKey {
     switch source {
     case .seed(let seed):
-      var dice = Dice(seed: seed, label: "tls/docker").forked(role)
-      return P256.PrivateKey(dice: &dice)
+      var rng = SeededRNG(seed: seed, label: "tls/docker").forked(role)
+      return P256.PrivateKey(rng: &rng)
     case .secret(let secret):
       // One digest in four billion is no valid key.
       return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? key(role + "+", source)

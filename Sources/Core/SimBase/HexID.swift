@@ -22,7 +22,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
   public init() { self.init(0, 0, 0, 0) }
 
   /// Generates a random ID.
-  public init(drawnFrom dice: inout Dice) { self.init(dice.next(), dice.next(), dice.next(), dice.next()) }
+  public init(drawnFrom rng: inout SeededRNG) { self.init(rng.next(), rng.next(), rng.next(), rng.next()) }
 
   /// The ID whose 32 bytes these are. Precondition: there are 32.
   public init(bytes: [UInt8]) {
@@ -60,8 +60,8 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
 
   /// Derives another ID from this one and a number, so that the derived ID need not be stored.
   public func derived<Other>(_ number: UInt64) -> HexID<Other> {
-    var dice = Dice(seed: a ^ d ^ number, label: "derived")
-    return HexID<Other>(drawnFrom: &dice)
+    var rng = SeededRNG(seed: a ^ d ^ number, label: "derived")
+    return HexID<Other>(drawnFrom: &rng)
   }
 
   /// The first twelve digits, as lists show them.

@@ -35,7 +35,7 @@ extension SimNetwork {
   /// The messages in flight, their scheduled events and the latency model.
   struct Transport: Sendable {
     var link: Link
-    var dice: Dice
+    var rng: SeededRNG
     var messages = Slab<Message>()
     var schedule: [Schedule] = []
 
@@ -46,7 +46,7 @@ extension SimNetwork {
 
     mutating func delay(_ a: HostID, _ b: HostID) -> Duration {
       let spread = link.jitter
-      let usual = link.latency + dice.duration(in: Duration.zero - spread..<spread)
+      let usual = link.latency + rng.duration(in: Duration.zero - spread..<spread)
       if impairments.isEmpty || a == b { return usual }
       return usual + extraDelay(at: a) + extraDelay(at: b)
     }
@@ -59,7 +59,7 @@ extension SimNetwork {
     private mutating func extraDelay(at host: HostID) -> Duration {
       guard let cable = impairments[host] else { return .zero }
       var (extra, wait) = (cable.slowness, SimNetwork.resendDelay)
-      while cable.lossPercent > 0, wait < SimNetwork.resendLimit, dice.chance(cable.lossPercent, in: 100) {
+      while cable.lossPercent > 0, wait < SimNetwork.resendLimit, rng.chance(cable.lossPercent, in: 100) {
         lost[host, default: 0] += 1
         extra += wait
         wait = wait * 2

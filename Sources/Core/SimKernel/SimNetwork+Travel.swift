@@ -24,9 +24,9 @@ extension SimNetwork {
 
   /// Returns the one-way delay between two hosts, with retransmissions. It uses the caller's RNG so that the timing
   /// of Swarm's control messages is unaffected.
-  public mutating func travelTime(from a: HostID, to b: HostID, dice: inout Dice) -> Duration {
-    swap(&transport.dice, &dice)
-    defer { swap(&transport.dice, &dice) }
+  public mutating func travelTime(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Duration {
+    swap(&transport.rng, &rng)
+    defer { swap(&transport.rng, &rng) }
     return transport.delay(a, b)
   }
 
@@ -39,10 +39,10 @@ extension SimNetwork {
   public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.slowness ?? .zero }
 
   /// Whether a single packet between two hosts is lost.
-  public mutating func losesPacket(from a: HostID, to b: HostID, dice: inout Dice) -> Bool {
+  public mutating func losesPacket(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
     for host in a == b ? [] : [a, b] {
       guard let cable = transport.impairments[host], cable.lossPercent > 0 else { continue }
-      if dice.chance(cable.lossPercent, in: 100) {
+      if rng.chance(cable.lossPercent, in: 100) {
         transport.lost[host, default: 0] += 1
         return true
       }

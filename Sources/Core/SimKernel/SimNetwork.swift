@@ -56,8 +56,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   static var resendLimit: Duration { .seconds(12) }
 
   /// A network without hosts.
-  public init(link: Link, dice: Dice) {
-    transport = Transport(link: link, dice: dice)
+  public init(link: Link, rng: SeededRNG) {
+    transport = Transport(link: link, rng: rng)
   }
 
   // MARK: Socket operations

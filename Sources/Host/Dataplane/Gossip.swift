@@ -36,7 +36,7 @@ public struct Gossip: Sendable {
   private(set) var withoutBulk = Table<HostID, Instant>()
   /// The packet loss of nodes that have some, in percent.
   private var losses: Table<HostID, Int> = [:]
-  private var dice: Dice
+  private var rng: SeededRNG
   /// A counter that increases whenever gossip connectivity changes.
   public private(set) var revision: UInt64 = 0
 
@@ -48,7 +48,7 @@ public struct Gossip: Sendable {
   private static let bulkInterval = Duration.seconds(30)
 
   /// Creates a model in which all nodes are connected.
-  public init(dice: Dice) { self.dice = dice }
+  public init(rng: SeededRNG) { self.rng = rng }
 
   /// How well one node can reach another's gossip port.
   public enum Reach: Sendable, Equatable {
@@ -183,7 +183,7 @@ public struct Gossip: Sendable {
     let probe: Duration =
       peers == 0
       ? .milliseconds([1_900, 4_800, 11_300][min(place, 3) - 1] + Int64(max(0, place - 3)) * 8_000)
-      : .seconds(1) + dice.duration(in: .zero ..< .seconds(1))
+      : .seconds(1) + rng.duration(in: .zero ..< .seconds(1))
     verdict = now + probe + Gossip.suspicion(known: known, confirmations: peers)
     return .silent(since: now, forgets: verdict)
   }
@@ -229,7 +229,7 @@ public struct Gossip: Sendable {
     case .returning(let instant) where instant <= now: return nil
     case .returning: return peerStates[pair]
     // Every second, each node tries to reconnect to one of the members that it has dropped.
-    case .silent: return .returning(now + .milliseconds(100) + dice.duration(in: .zero ..< .milliseconds(900)))
+    case .silent: return .returning(now + .milliseconds(100) + rng.duration(in: .zero ..< .milliseconds(900)))
     }
   }
 

@@ -25,12 +25,12 @@ public enum Resolver {
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
   public static func answer(
-    _ question: NameLookup, on networks: [NamedNetwork], dice: inout Dice
+    _ question: NameLookup, on networks: [NamedNetwork], rng: inout SeededRNG
   ) -> NameAnswer? {
     switch question.kind {
     case .host, .a:
       guard var addresses = addresses(of: question.name, on: networks) else { return nil }
-      dice.shuffle(&addresses)
+      rng.shuffle(&addresses)
       return .addresses(addresses)
     // A known name has no AAAA record, and the query is not forwarded.
     case .aaaa: return addresses(of: question.name, on: networks) == nil ? nil : .nothing

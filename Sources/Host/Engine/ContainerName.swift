@@ -11,10 +11,10 @@ enum ContainerName {
   }
 
   /// Generates a random `adjective_scientist` name. Retries after a name conflict append a digit.
-  static func random(from dice: inout Dice, attempt: Int) -> String {
-    let mood = dice.pick(moods) ?? "calm"
-    let person = dice.pick(people) ?? "noether"
-    return "\(mood)_\(person)" + (attempt > 0 ? String(dice.below(10)) : "")
+  static func random(from rng: inout SeededRNG, attempt: Int) -> String {
+    let mood = rng.pick(moods) ?? "calm"
+    let person = rng.pick(people) ?? "noether"
+    return "\(mood)_\(person)" + (attempt > 0 ? String(rng.below(10)) : "")
   }
 
   private static func isAlphanumeric(_ byte: UInt8) -> Bool { 48...57 ~= byte || 65...90 ~= byte || 97...122 ~= byte }

@@ -98,8 +98,8 @@ public struct Endpoint: Equatable, Sendable {
     if let asked = settings?.value.macAddress { return asked }
     guard isUp, let address else { return nil }
     if isOverlay { return address.macAddress }
-    var dice = Dice(seed: generation &+ networkHash, label: "mac/\(container.short)")
-    var octets = dice.bytes(6)
+    var rng = SeededRNG(seed: generation &+ networkHash, label: "mac/\(container.short)")
+    var octets = rng.bytes(6)
     octets[0] = octets[0] & 0xFC | 0x02
     return octets.map { hexText([$0]) }.joined(separator: ":")
   }

@@ -79,13 +79,13 @@ extension Engine {
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, dice: &processDice, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
     case .probe:
       memory.running[existing: number].probe?.process?.step(
-        input, at: now, hostname: container.hostname, files: &files, dice: &processDice, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
     case .exec(let exec):
       memory.execs[existing: exec].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, dice: &processDice, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
     }
     if usesFiles { checkInFiles(files, number, at: now) }
   }

@@ -34,21 +34,21 @@ public struct Engine: Sendable {
   public var condition: MachineCondition = MachineCondition()
   var disk: EngineDisk
   var memory = EngineMemory()
-  private var idDice: Dice
-  private var costDice: Dice
-  private var nameDice: Dice
-  var processDice: Dice
+  private var idRNG: SeededRNG
+  private var costRNG: SeededRNG
+  private var nameRNG: SeededRNG
+  var processRNG: SeededRNG
 
   /// Creates an engine on an empty or existing disk. Call `boot` to restore its containers.
-  public init(hostname: String, dice: Dice, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk()) {
+  public init(hostname: String, rng: SeededRNG, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk()) {
     self.hostname = hostname
     self.config = config
     self.disk = disk
     // Fork by boot count so that an engine on an existing disk does not generate the same IDs again.
-    idDice = dice.forked("ids/\(disk.boots)")
-    costDice = dice.forked("costs")
-    nameDice = dice.forked("names/\(disk.boots)")
-    processDice = dice.forked("processes")
+    idRNG = rng.forked("ids/\(disk.boots)")
+    costRNG = rng.forked("costs")
+    nameRNG = rng.forked("names/\(disk.boots)")
+    processRNG = rng.forked("processes")
     self.disk.boots += 1
     self.disk.addMissingHostFiles()
     if self.disk.networks.isEmpty {
@@ -117,9 +117,9 @@ public struct Engine: Sendable {
 
   // MARK: Random values
 
-  mutating func randomID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idDice) }
-  mutating func randomDelay(_ range: Range<Duration>) -> Duration { costDice.duration(in: range) }
-  mutating func randomName(attempt: Int) -> String { ContainerName.random(from: &nameDice, attempt: attempt) }
+  mutating func randomID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idRNG) }
+  mutating func randomDelay(_ range: Range<Duration>) -> Duration { costRNG.duration(in: range) }
+  mutating func randomName(attempt: Int) -> String { ContainerName.random(from: &nameRNG, attempt: attempt) }
 }
 
 /// An engine's volatile state, which is lost in a crash.

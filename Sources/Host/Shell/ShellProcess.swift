@@ -183,10 +183,10 @@ public struct ShellProcess: Sendable {
   ///
   /// The random number generator is used only for `$RANDOM` and `/dev/urandom`.
   public mutating func step(
-    _ input: ShellInput, at now: Instant, files: inout FileTree, dice: inout Dice, into out: inout Outbox<ShellOrder>
+    _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG, into out: inout Outbox<ShellOrder>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
-    var turn = Turn(now: now, files: FileTree.none, dice: dice, out: Outbox())
+    var turn = Turn(now: now, files: FileTree.none, rng: rng, out: Outbox())
     swap(&turn.files, &files)
     swap(&turn.out, &out)
     turn.files.user = configuration.user
@@ -195,7 +195,7 @@ public struct ShellProcess: Sendable {
     turn.files.user = nil
     swap(&turn.files, &files)
     swap(&turn.out, &out)
-    dice = turn.dice
+    rng = turn.rng
   }
 }
 
@@ -205,7 +205,7 @@ struct Turn {
   /// The work, apart from frames, that has not been charged yet, in the units of `WorkBudget`.
   var work = 0
   var files: FileTree
-  var dice: Dice
+  var rng: SeededRNG
   var out: Outbox<ShellOrder>
 
   /// Parses a script, charges the cost, and returns the frame that runs it.

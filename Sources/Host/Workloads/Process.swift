@@ -196,7 +196,7 @@ public struct Process: Sendable {
 
   /// Handles an input and posts the resulting actions to `out`.
   public mutating func step(
-    _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, dice: inout Dice,
+    _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
     into out: inout Outbox<ProcessOrder>
   ) {
     let now = now - frozenFor
@@ -209,7 +209,7 @@ public struct Process: Sendable {
       case .bytes, .endOfInput, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     } else if !commands.isEmpty {
-      stepShell(input, at: now, hostname: hostname, files: &files, dice: &dice, into: &out)
+      stepShell(input, at: now, hostname: hostname, files: &files, rng: &rng, into: &out)
     }
   }
 
@@ -218,7 +218,7 @@ public struct Process: Sendable {
   }
 
   private mutating func stepShell(
-    _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, dice: inout Dice,
+    _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
     into out: inout Outbox<ProcessOrder>
   ) {
     if case .signal(.kill) = input {
@@ -239,7 +239,7 @@ public struct Process: Sendable {
       // Programs advance only when the shell has no input left, lowest ID first.
       if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
-      commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, dice: &dice, into: &orders)
+      commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &orders)
       if commands[0].shell.takeOutOfMemory() { out.post(.ranOutOfMemory) }
       for order in orders.drain() {
         switch order {

@@ -9,17 +9,17 @@ import World
 extension Storm {
   /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
   /// judges the result.
-  mutating func sendClientRequest(_ dice: inout Dice) {
+  mutating func sendClientRequest(_ rng: inout SeededRNG) {
     for visit in clientRequests where lab.hasEnded(visit) { lab.close(visit) }
     clientRequests.removeAll(where: lab.hasEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
-    guard let host = dice.pick(up) else { return }
-    if dice.chance(1, in: 2) {
+    guard let host = rng.pick(up) else { return }
+    if rng.chance(1, in: 2) {
       clientRequests.append(lab.start(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside))
       return
     }
     let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
-    guard let container = dice.pick(containers), let name = dice.pick(["api", "tasks.api", "web"]) else { return }
+    guard let container = rng.pick(containers), let name = rng.pick(["api", "tasks.api", "web"]) else { return }
     clientRequests.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 

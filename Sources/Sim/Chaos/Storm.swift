@@ -66,25 +66,25 @@ public struct Storm: Sendable {
   public mutating func step() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
-    var dice = Dice(seed: plan.seed, label: "storm/step/\(stepsDone)")
-    lab.advance(by: dice.duration(in: .milliseconds(10)..<plan.longestPause))
-    if plan.includesStep(stepsDone) { performRandomAction(&dice) }
-    sendClientRequest(&dice)
+    var rng = SeededRNG(seed: plan.seed, label: "storm/step/\(stepsDone)")
+    lab.advance(by: rng.duration(in: .milliseconds(10)..<plan.longestPause))
+    if plan.includesStep(stepsDone) { performRandomAction(&rng) }
+    sendClientRequest(&rng)
     users.collectResponses(&lab)
     return true
   }
 
-  private mutating func performRandomAction(_ dice: inout Dice) {
+  private mutating func performRandomAction(_ rng: inout SeededRNG) {
     let entryCount = log.count
     let reasonIfSkipped: String
-    if dice.chance(plan.requestShare, in: 100) {
-      if let note = users.sendRandomRequest(&lab, dice: &dice) { appendToLog(note) }
+    if rng.chance(plan.requestShare, in: 100) {
+      if let note = users.sendRandomRequest(&lab, rng: &rng) { appendToLog(note) }
       reasonIfSkipped = "the drawn request has no target, or no manager is up"
-    } else if dice.chance(plan.healShare, in: 100) {
-      healRandomFault(&dice)
+    } else if rng.chance(plan.healShare, in: 100) {
+      healRandomFault(&rng)
       reasonIfSkipped = "there is no fault to heal"
     } else {
-      injectRandomFault(&dice)
+      injectRandomFault(&rng)
       reasonIfSkipped = "the drawn fault has no target, is in effect already, or would destroy the swarm's data"
     }
     // Every step that does something writes an entry.
@@ -133,62 +133,62 @@ public struct Storm: Sendable {
 
   // MARK: Faults
 
-  private mutating func injectRandomFault(_ dice: inout Dice) {
+  private mutating func injectRandomFault(_ rng: inout SeededRNG) {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
-    if plan.isWide && dice.chance(2, in: 5) { return injectWideFault(hosts, &dice) }
-    switch dice.below(8) {
+    if plan.isWide && rng.chance(2, in: 5) { return injectWideFault(hosts, &rng) }
+    switch rng.below(8) {
     case 0, 1:
-      guard let host = dice.pick(up) else { return }
-      let losesPower = dice.chance(1, in: 2)
+      guard let host = rng.pick(up) else { return }
+      let losesPower = rng.chance(1, in: 2)
       kill(host, losesPower ? .powerCut(host) : .kill(host), (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
       kill(leader, .kill(leader), "kill leader")
     case 3:
-      guard let host = dice.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
+      guard let host = rng.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
       lab.apply(.cut(host))
       broken.append(.cut(host))
       report.cuts += 1
       appendToLog("cut \(name(host))")
     case 4:
-      guard let a = dice.pick(hosts), let b = dice.pick(hosts.filter { $0 != a }) else { return }
+      guard let a = rng.pick(hosts), let b = rng.pick(hosts.filter { $0 != a }) else { return }
       partition([a], [b])
     case 5:
       if hosts.count < 2 { return }
       var sides = hosts
-      dice.shuffle(&sides)
-      let border = dice.int(in: 1..<sides.count)
+      rng.shuffle(&sides)
+      let border = rng.int(in: 1..<sides.count)
       partition(Array(sides[..<border]), Array(sides[border...]))
     case 6:
       // A restart so quick that the swarm hardly notices it.
-      guard let host = dice.pick(up) else { return }
+      guard let host = rng.pick(up) else { return }
       lab.apply(.kill(host))
-      lab.advance(by: dice.duration(in: .milliseconds(1)..<Duration.seconds(2)))
+      lab.advance(by: rng.duration(in: .milliseconds(1)..<Duration.seconds(2)))
       lab.apply(.restart(host))
       report.kills += 1
       appendToLog("kill and restart \(name(host))")
-    default: users.disruptContainer(&lab, dice: &dice).map { appendToLog($0) }
+    default: users.disruptContainer(&lab, rng: &rng).map { appendToLog($0) }
     }
   }
 
   /// Injects one of the faults that occur only in wide storms.
-  private mutating func injectWideFault(_ hosts: [HostID], _ dice: inout Dice) {
-    guard let host = dice.pick(hosts) else { return }
-    switch dice.below(8) {
+  private mutating func injectWideFault(_ hosts: [HostID], _ rng: inout SeededRNG) {
+    guard let host = rng.pick(hosts) else { return }
+    switch rng.below(8) {
     case 0...1: if lab.world[host].isUp { injectLasting(.freeze(host)) }
     case 2: injectLasting(.blockPort(host, SwarmNode.managerPort))
-    case 3: injectLasting(.slow(host, dice.duration(in: .milliseconds(5)..<Duration.seconds(2))))
-    case 4: injectLasting(.lossy(host, percent: dice.int(in: 5..<60)))
+    case 3: injectLasting(.slow(host, rng.duration(in: .milliseconds(5)..<Duration.seconds(2))))
+    case 4: injectLasting(.lossy(host, percent: rng.int(in: 5..<60)))
     case 5:
       // This cut heals automatically.
-      let span = dice.duration(in: .seconds(1)..<Duration.seconds(40))
+      let span = rng.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
       lab.apply(.cut(host), for: span)
       report.cuts += 1
       appendToLog("cut \(name(host)) for \(span)")
     case 6:
-      let span = dice.duration(in: .seconds(20)..<Duration.seconds(200))
+      let span = rng.duration(in: .seconds(20)..<Duration.seconds(200))
       appendToLog("let \(span) pass")
       lab.advance(by: span)
     default: if canWipe(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
@@ -238,9 +238,9 @@ public struct Storm: Sendable {
     }
   }
 
-  private mutating func healRandomFault(_ dice: inout Dice) {
+  private mutating func healRandomFault(_ rng: inout SeededRNG) {
     if broken.isEmpty { return }
-    let index = dice.int(in: 0..<broken.count)
+    let index = rng.int(in: 0..<broken.count)
     healFault(broken.remove(at: index))
   }
 

@@ -26,18 +26,18 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   /// Draws a plan from the seed.
   public init(seed: UInt64) {
     self.seed = seed
-    var dice = Dice(seed: seed, label: "storm/plan")
-    steps = dice.int(in: 20..<60)
-    longestPause = .milliseconds(Int64(dice.below(8) + 1) * 1_500)
-    requestShare = 20 + dice.below(50)
-    healShare = 35 + dice.below(30)
-    startsFirst = dice.chance(1, in: 2)
+    var rng = SeededRNG(seed: seed, label: "storm/plan")
+    steps = rng.int(in: 20..<60)
+    longestPause = .milliseconds(Int64(rng.below(8) + 1) * 1_500)
+    requestShare = 20 + rng.below(50)
+    healShare = 35 + rng.below(30)
+    startsFirst = rng.chance(1, in: 2)
     isWide = StormPlan.drawsWide(seed)
   }
 
   private static func drawsWide(_ seed: UInt64) -> Bool {
-    var dice = Dice(seed: seed, label: "storm/breadth")
-    return dice.chance(1, in: 2)
+    var rng = SeededRNG(seed: seed, label: "storm/breadth")
+    return rng.chance(1, in: 2)
   }
 
   /// The number of the last step to take.

@@ -9,53 +9,53 @@ import World
 
 /// User requests that occur only in wide storms: changes to a service's dependencies, cluster settings and membership.
 extension StormUsers {
-  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
-    switch dice.below(16) {
-    case 0...1: forceUpdate(at: host, &lab, dice: &dice)
-    case 2...6: replaceDependency(at: host, &lab, dice: &dice)
-    case 7: createGlobalJob(at: host, &lab, dice: &dice)
-    case 8...11: changeCluster(store, at: host, &lab, dice: &dice)
-    case 12: leave(&lab, dice: &dice)
+  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+    switch rng.below(16) {
+    case 0...1: forceUpdate(at: host, &lab, rng: &rng)
+    case 2...6: replaceDependency(at: host, &lab, rng: &rng)
+    case 7: createGlobalJob(at: host, &lab, rng: &rng)
+    case 8...11: changeCluster(store, at: host, &lab, rng: &rng)
+    case 12: leave(&lab, rng: &rng)
     default: unlockAndRejoin(store, at: host, &lab)
     }
   }
 
   // MARK: Services
 
-  private mutating func forceUpdate(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
-    guard var service = dice.pick(services.values) else { return nil }
+  private mutating func forceUpdate(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+    guard var service = rng.pick(services.values) else { return nil }
     service.forced += 1
     return update(service, at: host, &lab).map { "force an update of \($0.name)" }
   }
 
   /// Replaces or removes a secret, config, network or constraint of a random service.
-  private mutating func replaceDependency(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
-    guard var service = dice.pick(services.values.filter { !$0.isJob }) else { return nil }
+  private mutating func replaceDependency(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+    guard var service = rng.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
-    switch dice.below(4) {
+    switch rng.below(4) {
     case 0:
-      service.secret = dice.chance(1, in: 4) ? nil : dice.pick(secrets)
+      service.secret = rng.chance(1, in: 4) ? nil : rng.pick(secrets)
       what = "secret \(service.secret?.name ?? "none")"
     case 1:
-      service.config = dice.chance(1, in: 4) ? nil : dice.pick(configs)
+      service.config = rng.chance(1, in: 4) ? nil : rng.pick(configs)
       what = "config \(service.config?.name ?? "none")"
     case 2:
-      service.network = dice.chance(1, in: 4) ? "" : dice.pick(networks)?.id ?? ""
+      service.network = rng.chance(1, in: 4) ? "" : rng.pick(networks)?.id ?? ""
       what = "network \(networks.first { $0.id == service.network }?.name ?? "none")"
     default:
       // Skip services with capacity limits, which a constraint could make unschedulable.
       if service.hostPort > 0 || service.maxReplicas > 0 || service.nanoCPUs > 0 { return nil }
       service.constraint =
-        dice.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
+        rng.pick(["node.labels.zone==a", "node.labels.zone!=b", StormCapacity.workerConstraint, ""]) ?? ""
       what = "constraint \(capacity(lab).fitting(service).constraint)"
     }
     return update(service, at: host, &lab).map { "give \($0.name) \(what)" }
   }
 
-  private mutating func createGlobalJob(at host: HostID, _ lab: inout Simulation, dice: inout Dice) -> String? {
+  private mutating func createGlobalJob(at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
     var job = StormService("everywhere\(lastNumber)", .globalJob)
-    if dice.chance(1, in: 2) { job.constraint = StormCapacity.workerConstraint }
+    if rng.chance(1, in: 2) { job.constraint = StormCapacity.workerConstraint }
     let asked = create(job, at: host, &lab)
     return "create \(asked.name), a global job \(asked.constraint)"
   }
@@ -63,12 +63,12 @@ extension StormUsers {
   // MARK: The cluster
 
   private mutating func changeCluster(
-    _ store: Store, at host: HostID, _ lab: inout Simulation, dice: inout Dice
+    _ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG
   ) -> String? {
     guard let cluster = store.cluster?.value else { return nil }
     var (isLocking, limit) = (cluster.spec.autoLockManagers, cluster.spec.taskHistoryRetentionLimit)
     var (rotation, authority, what): (String, JSON, String) = ("", [:], "")
-    switch dice.below(6) {
+    switch rng.below(6) {
     case 0: (rotation, what) = ("&rotateWorkerToken=true", "rotate the workers' token")
     case 1: (rotation, what) = ("&rotateManagerToken=true", "rotate the managers' token")
     case 2:
@@ -79,7 +79,7 @@ extension StormUsers {
       what = isLocking ? "lock managers" : "lock managers no more"
     case 4: (rotation, what) = ("&rotateManagerUnlockKey=true", "rotate the unlock key")
     default:
-      limit = Int64(dice.below(6))
+      limit = Int64(rng.below(6))
       what = "keep \(limit) tasks of a slot"
     }
     let spec: JSON = [
@@ -93,11 +93,11 @@ extension StormUsers {
   // MARK: Membership
 
   /// Makes a random worker leave the swarm.
-  private mutating func leave(_ lab: inout Simulation, dice: inout Dice) -> String? {
+  private mutating func leave(_ lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let workers = lab.world.hosts.filter {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager
     }
-    guard let worker = dice.pick(workers) else { return nil }
+    guard let worker = rng.pick(workers) else { return nil }
     send("POST", "/swarm/leave", nil, at: worker, &lab)
     return "\(lab.world[worker].hostname) leaves; the request"
   }

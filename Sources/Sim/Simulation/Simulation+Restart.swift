@@ -18,8 +18,8 @@ extension Simulation {
     kept = read
     dropAllConnections()
     var plan = world.plan
-    var dice = Dice(seed: plan.seed, label: "restart")
-    plan.seed = dice.next()
+    var rng = SeededRNG(seed: plan.seed, label: "restart")
+    plan.seed = rng.next()
     world = World(plan, from: read)
     checkAllInvariants()
     return changes.reduce(0) { $0 + $1.count }

@@ -60,9 +60,9 @@ struct CertificateRequest: Sendable {
   /// The timeout of the current phase, or the end of a pause.
   private(set) var nextDeadline: Instant?
 
-  init(_ purpose: Purpose, dice: inout Dice) {
+  init(_ purpose: Purpose, rng: inout SeededRNG) {
     self.purpose = purpose
-    key = dice.bytes(32)
+    key = rng.bytes(32)
     csr = SHA256.digest(key)
   }
 
@@ -98,11 +98,11 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  mutating func handleReply(_ reply: CAReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
+  mutating func handleReply(_ reply: CAReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
       fail(APIError(error), at: now, into: &out)
-    case (.refused, .status): backOffStatusPoll(at: now, dice: &dice)
+    case (.refused, .status): backOffStatusPoll(at: now, rng: &rng)
     case (.root(let root), .root):
       if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
@@ -121,20 +121,20 @@ struct CertificateRequest: Sendable {
         nextDeadline = nil
         out.post(.obtained(certificate.issued, key: key, trust))
       } else {
-        backOffStatusPoll(at: now, dice: &dice)
+        backOffStatusPoll(at: now, rng: &rng)
       }
     default: break
     }
   }
 
-  mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
+  mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     guard let due = nextDeadline, due <= now else { return }
     nextDeadline = nil
     switch phase {
     case .done: break
     case .pausing: start(at: now, into: &out)
     case .betweenStatus: requestStatus(at: now, into: &out)
-    case .status: backOffStatusPoll(at: now, dice: &dice)
+    case .status: backOffStatusPoll(at: now, rng: &rng)
     case .connecting, .root, .issuing:
       fail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
     }
@@ -162,12 +162,12 @@ struct CertificateRequest: Sendable {
   }
 
   /// Waits before polling the status again, for a random time below a growing bound: 2 s, 3 s, 5 s … 30 s.
-  private mutating func backOffStatusPoll(at now: Instant, dice: inout Dice) {
+  private mutating func backOffStatusPoll(at now: Instant, rng: inout SeededRNG) {
     statusFailures += 1
     let bound = min(
       CertificateRequest.maxStatusPause, .seconds(1) + .seconds(1) * (Int64(1) << min(statusFailures - 1, 6)))
     phase = .betweenStatus
-    nextDeadline = now + dice.duration(in: .zero..<bound)
+    nextDeadline = now + rng.duration(in: .zero..<bound)
   }
 
   private mutating func fail(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {

@@ -99,8 +99,8 @@ protocol ComponentVisitor {
 struct StartVisitor: ComponentVisitor {
   let store: Store
   let now: Instant
-  var dice: Dice
-  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) { part.start(store, at: now, dice: &dice) }
+  var rng: SeededRNG
+  mutating func visit(_ part: inout some LeaderComponent, _ place: Int) { part.start(store, at: now, rng: &rng) }
 }
 
 /// Delivers a commit to each component: the write confirmation if it was the writer, each change, then the commit's
@@ -110,11 +110,11 @@ struct CommitVisitor: ComponentVisitor {
   let events: [StoreEvent]
   let writer: Int?
   let now: Instant
-  var dice: Dice
+  var rng: SeededRNG
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
     if place == writer { part.didCommitWrite(in: store, at: now) }
-    for event in events { part.observe(event, in: store, at: now, dice: &dice) }
-    part.commit(in: store, at: now, dice: &dice)
+    for event in events { part.observe(event, in: store, at: now, rng: &rng) }
+    part.commit(in: store, at: now, rng: &rng)
   }
 }
 
@@ -122,20 +122,20 @@ struct CommitVisitor: ComponentVisitor {
 struct WakeVisitor: ComponentVisitor {
   let store: Store
   let now: Instant
-  var dice: Dice
+  var rng: SeededRNG
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if let due = part.nextDeadline, due <= now { part.wake(in: store, at: now, dice: &dice) }
+    if let due = part.nextDeadline, due <= now { part.wake(in: store, at: now, rng: &rng) }
   }
 }
 
 /// Lets a component write its pending changes to a transaction.
 struct WriteVisitor: ComponentVisitor {
   var transaction: Transaction
-  var dice: Dice
+  var rng: SeededRNG
   var hasWritten = false
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
     if !part.wantsToWrite { return }
-    part.transact(&transaction, dice: &dice)
+    part.transact(&transaction, rng: &rng)
     hasWritten = !transaction.changes.isEmpty
   }
 }

@@ -42,30 +42,30 @@ extension Manager {
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocal(
-    _ call: ManagerCall, from caller: Caller, as local: LocalCall, at now: Instant, dice: inout Dice,
+    _ call: ManagerCall, from caller: Caller, as local: LocalCall, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
-    serve(call, from: caller, origin: .local(local), at: now, dice: &dice, into: &out)
+    serve(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
   }
 
   /// Handles a message received from another node.
   public mutating func received(
-    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, dice: inout Dice,
+    _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
     if isRemoved { return }
     switch wire {
-    case .raft(let message): receive(message, on: connection, at: now, dice: &dice, into: &out)
+    case .raft(let message): receive(message, on: connection, at: now, rng: &rng, into: &out)
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):
       if !caller.isForwarded { caller.ip = ip }
       let origin = PendingCall.Origin.remote(RemoteCall(connection: connection, number: number))
-      serve(call, from: caller, origin: origin, at: now, dice: &dice, into: &out)
+      serve(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
     case .reply(let number, let reply): relay(reply, number, into: &out)
     case .cancel(let number):
       if let ref = remoteCalls[RemoteCall(connection: connection, number: number)] { cancel(ref, into: &out) }
     }
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Cancels the calls of an inbound connection that has closed.
@@ -84,7 +84,7 @@ extension Manager {
   }
 
   private mutating func serve(
-    _ call: ManagerCall, from caller: Caller, origin: PendingCall.Origin, at now: Instant, dice: inout Dice,
+    _ call: ManagerCall, from caller: Caller, origin: PendingCall.Origin, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
     lastNumber += 1
@@ -96,19 +96,19 @@ extension Manager {
       }
     calls[ref] = PendingCall(origin: origin, call: call, caller: caller, deadline: now + patience)
     if case .remote(let remote) = origin { remoteCalls[remote] = ref }
-    dispatch(ref, at: now, dice: &dice, into: &out)
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    dispatch(ref, at: now, rng: &rng, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Serves a call, forwards it, queues it until there is a leader, or rejects it.
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatch(
-    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     guard let pending = calls[ref] else { return }
     if components != nil {
-      serveHere(ref, pending, at: now, dice: &dice, into: &out)
+      serveHere(ref, pending, at: now, rng: &rng, into: &out)
       return
     }
     if pending.caller.isForwarded {
@@ -136,7 +136,7 @@ extension Manager {
   }
 
   private mutating func serveHere(
-    _ ref: CallRef, _ pending: PendingCall, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, _ pending: PendingCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
@@ -152,15 +152,15 @@ extension Manager {
       }
       if serveLogs(call, from: node, ref: ref, into: &out) { break }
       components?.value.dispatcher.serve(
-        call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, dice: &dice)
+        call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, rng: &rng)
     case .ca(let call): components?.value.ca.serve(call, ref: ref, in: store)
     case .logs(let selector): components?.value.logs.subscribe(selector, ref: ref, in: store)
-    case .join(let node, let addr): startJoin(ref, node: node, addr: addr, at: now, dice: &dice, into: &out)
+    case .join(let node, let addr): startJoin(ref, node: node, addr: addr, at: now, rng: &rng, into: &out)
     case .control(let request):
       let view = view
-      components?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, dice: &dice)
+      components?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, rng: &rng)
     }
-    flushComponentOutput(at: now, dice: &dice, into: &out)
+    flushComponentOutput(at: now, rng: &rng, into: &out)
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
@@ -186,7 +186,7 @@ extension Manager {
   }
 
   /// Retries the calls that wait for a leader, and fails those that have timed out.
-  mutating func retryWaiting(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  mutating func retryWaiting(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     let waiting = waitingForLeader
     waitingForLeader = []
     leaderPoll = nil
@@ -195,7 +195,7 @@ extension Manager {
       if call.deadline <= now {
         sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
-        dispatch(ref, isWaiting: true, at: now, dice: &dice, into: &out)
+        dispatch(ref, isWaiting: true, at: now, rng: &rng, into: &out)
       }
     }
   }

@@ -39,8 +39,8 @@ extension Manager {
   static let longLogBytes: Int = 64 << 10
 
   /// Processes Raft's `Ready` batches, and lets leader components write, until idle or waiting for the disk.
-  mutating func runReadyLoop(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
-    flushComponentOutput(at: now, dice: &dice, into: &out)
+  mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+    flushComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
         let records = ready.records
@@ -54,26 +54,26 @@ extension Manager {
           }
           out.post(.note(bytes))
         }
-        finish(ready, at: now, dice: &dice, into: &out)
+        finish(ready, at: now, rng: &rng, into: &out)
         continue
       }
-      proposeNextWrite(at: now, dice: &dice, into: &out)
+      proposeNextWrite(at: now, rng: &rng, into: &out)
       if !raft.hasReady { return }
     }
   }
 
   /// Resumes the ready loop once the records of a `persist` action are durable.
-  public mutating func persisted(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  public mutating func persisted(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
-    finish(ready, at: now, dice: &dice, into: &out)
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    finish(ready, at: now, rng: &rng, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   private mutating func finish(
-    _ ready: RaftReady<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ ready: RaftReady<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
-    for message in ready.messages { send(message, at: now, dice: &dice, into: &out) }
+    for message in ready.messages { send(message, at: now, rng: &rng, into: &out) }
     if let snapshot = ready.snapshot {
       let old = store.cluster
       load(snapshot)
@@ -81,8 +81,8 @@ extension Manager {
       if store.cluster?.value != old?.value { out.post(.changed(.cluster(old: old, new: store.cluster))) }
     }
     if let soft = ready.softState, soft.role != .leader { stopLeaderComponents(at: now, into: &out) }
-    for entry in ready.committed { apply(entry, at: now, dice: &dice, into: &out) }
-    raft.advance(dice: &dice)
+    for entry in ready.committed { apply(entry, at: now, rng: &rng, into: &out) }
+    raft.advance(rng: &rng)
     if ready.removesSelf {
       leaveRaft(into: &out)
       return
@@ -92,7 +92,7 @@ extension Manager {
   }
 
   private mutating func apply(
-    _ entry: RaftEntry<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ entry: RaftEntry<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     if case .change = entry.kind {
       completeJoin(entry, into: &out)
@@ -106,12 +106,12 @@ extension Manager {
     if isOurs { pendingProposal = nil }
     if components != nil {
       updateRoleManagerView(events)
-      var visitor = CommitVisitor(store: store, events: events, writer: writer, now: now, dice: dice)
+      var visitor = CommitVisitor(store: store, events: events, writer: writer, now: now, rng: rng)
       components?.value.visitAll(&visitor)
-      dice = visitor.dice
-      flushComponentOutput(at: now, dice: &dice, into: &out)
+      rng = visitor.rng
+      flushComponentOutput(at: now, rng: &rng, into: &out)
     } else if isOurs && isBootstrapping {
-      startLeaderComponents(at: now, dice: &dice, into: &out)
+      startLeaderComponents(at: now, rng: &rng, into: &out)
     }
   }
 
@@ -155,7 +155,7 @@ extension Manager {
   // MARK: Transport
 
   private mutating func send(
-    _ message: RaftMessage<ManagerEntry>, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ message: RaftMessage<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     guard let peer = peers[message.to] else {
       if let connection = unknownMemberConnections[message.to] { out.post(.send(connection, .raft(message))) }
@@ -167,10 +167,10 @@ extension Manager {
     if let connection = peer.openConnection {
       out.post(.send(connection, .raft(message)))
       // A connection either delivers or breaks, so the snapshot is reported as sent immediately.
-      if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: true), at: now, dice: &dice) }
+      if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: true), at: now, rng: &rng) }
       return
     }
-    if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: false), at: now, dice: &dice) }
+    if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: false), at: now, rng: &rng) }
     if peer.held.count < Manager.heldLimit { peers[existing: message.to].held.append(.raft(message)) }
     dialIfNeeded(message.to, at: now, into: &out)
   }
@@ -195,7 +195,7 @@ extension Manager {
 
   /// Handles an established peer connection: sends the queued messages and processes the peer's held vote requests.
   public mutating func peerConnected(
-    _ connection: ConnectionID, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     guard let id = peerConnections[connection], let peer = peers[id] else { return }
     peers[existing: id].isConnected = true
@@ -203,14 +203,14 @@ extension Manager {
     peers[existing: id].held = []
     peers[existing: id].heldVotes = []
     for wire in peer.held { out.post(.send(connection, wire)) }
-    for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, dice: &dice) }
-    retryWaiting(at: now, dice: &dice, into: &out)
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, rng: &rng) }
+    retryWaiting(at: now, rng: &rng, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Handles a peer connection that failed or broke.
   public mutating func peerLost(
-    _ connection: ConnectionID, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     guard let id = peerConnections.removeValue(connection) else { return }
     failForwards(over: connection, into: &out)
@@ -222,13 +222,13 @@ extension Manager {
         peer.held = []
         peer.heldVotes = []
       }
-      _ = raft.step(.unreachable(id), at: now, dice: &dice)
+      _ = raft.step(.unreachable(id), at: now, rng: &rng)
     }
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   mutating func receive(
-    _ message: RaftMessage<ManagerEntry>, on connection: ConnectionID, at now: Instant, dice: inout Dice,
+    _ message: RaftMessage<ManagerEntry>, on connection: ConnectionID, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
     let isKnown: Void? = peers.update(message.from) { peer in
@@ -242,7 +242,7 @@ extension Manager {
         let cause = "tocommit(\(commit)) is out of range [lastIndex(\(raft.status.lastIndex))]. "
         return out.post(.failed(cause + "Was the raft log corrupted, truncated, or lost?"))
       }
-      _ = raft.step(.message(message), at: now, dice: &dice)
+      _ = raft.step(.message(message), at: now, rng: &rng)
     case .senderIsRemoved:
       // A node that was also deleted is blacklisted, so it is never notified and waits for a leader forever.
       let node = removedNodes[message.from]
@@ -251,7 +251,7 @@ extension Manager {
     case .misaddressed, .unknownCandidate: break
     case .checkCandidateFirst:
       if peers[message.from]?.isConnected == true {
-        _ = raft.step(.message(message), at: now, dice: &dice)
+        _ = raft.step(.message(message), at: now, rng: &rng)
       } else if peers.contains(message.from) {
         peers[existing: message.from].heldVotes = [message]
         dialIfNeeded(message.from, at: now, into: &out)
@@ -303,20 +303,20 @@ extension Manager {
   /// If the node is already a member that has replicated entries, it lost that log along with its role, so the old
   /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func startJoin(
-    _ ref: CallRef, node: NodeID, addr: String, at now: Instant, dice: inout Dice,
+    _ ref: CallRef, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
-        _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, dice: &dice)
+        _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, rng: &rng)
         sendReply(ref, .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
-        runReadyLoop(at: now, dice: &dice, into: &out)
+        runReadyLoop(at: now, rng: &rng, into: &out)
         return
       }
       if raft.members[known]?.payload?.value.member?.addr == addr {
         sendReply(ref, .joined(known, members: raft.members.members), into: &out)
       } else {
-        proposeMember(ref, RaftMembershipChange(.update, known), node, addr, at: now, dice: &dice, into: &out)
+        proposeMember(ref, RaftMembershipChange(.update, known), node, addr, at: now, rng: &rng, into: &out)
       }
       return
     }
@@ -326,7 +326,7 @@ extension Manager {
 
   /// Handles the result of probing a joining node. `refusal` is nil if the node was reachable.
   public mutating func handleProbeResult(
-    _ ref: CallRef, refusal: APIError?, at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
     if let refusal {
@@ -334,18 +334,18 @@ extension Manager {
       sendReply(ref, .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
       return
     }
-    var id = RaftID(drawnFrom: &dice)
-    while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &dice) }
-    proposeMember(ref, RaftMembershipChange(.add, id), node, addr, at: now, dice: &dice, into: &out)
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    var id = RaftID(drawnFrom: &rng)
+    while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &rng) }
+    proposeMember(ref, RaftMembershipChange(.add, id), node, addr, at: now, rng: &rng, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   private mutating func proposeMember(
-    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant, dice: inout Dice,
+    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerOrder>
   ) {
     let entry = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
-    switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, dice: &dice) {
+    switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, rng: &rng) {
     case .appended(let index, _): joinsInFlight[index] = ref
     case .replaced:
       // Another change is not applied yet; the joiner tries again.

@@ -76,27 +76,27 @@ public struct Manager: Sendable {
 
   /// Creates the first manager of a new swarm.
   public static func founding(
-    node: NodeID, addr: String, bootstrap: Bootstrap, at now: Instant, dice: inout Dice
+    node: NodeID, addr: String, bootstrap: Bootstrap, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let member = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
-    let id = RaftID(drawnFrom: &dice)
-    let raft = RaftNode.bootstrap(id, payload: Shared(member), size: member.size, at: now, dice: &dice)
+    let id = RaftID(drawnFrom: &rng)
+    let raft = RaftNode.bootstrap(id, payload: Shared(member), size: member.size, at: now, rng: &rng)
     return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: bootstrap)
   }
 
   /// Creates a manager that the leader has admitted to Raft.
   public static func joining(
-    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerEntry>], at now: Instant, dice: inout Dice
+    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerEntry>], at now: Instant, rng: inout SeededRNG
   ) -> Manager {
-    let raft = RaftNode.joining(id, members: members, at: now, dice: &dice)
+    let raft = RaftNode.joining(id, members: members, at: now, rng: &rng)
     return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: Bootstrap())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
   public static func restarting(
-    node: NodeID, addr: String, durable: RaftPersistedState<ManagerEntry>, at now: Instant, dice: inout Dice
+    node: NodeID, addr: String, durable: RaftPersistedState<ManagerEntry>, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
-    let raft = RaftNode(restarting: durable, at: now, dice: &dice)
+    let raft = RaftNode(restarting: durable, at: now, rng: &rng)
     var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: Bootstrap())
     if let snapshot = durable.snapshot { manager.load(snapshot) }
     if durable.entries.reduce(0, { $0 + $1.size }) > longLogBytes { manager.compactionIndex = durable.commit }
@@ -174,96 +174,96 @@ public struct Manager: Sendable {
   // MARK: Time
 
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
-  public mutating func begin(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  public mutating func begin(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     syncPeers(at: now, into: &out)
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Handles the timers that are due.
-  public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
-      _ = raft.step(.wake, at: now, dice: &dice)
+      _ = raft.step(.wake, at: now, rng: &rng)
       markSilentPeersUnreachable(at: now)
       expireProbes(at: now, into: &out)
     }
     if let due = forwardDeadline, due <= now { expireForwards(at: now, into: &out) }
-    if let due = leaderPoll, due <= now { retryWaiting(at: now, dice: &dice, into: &out) }
+    if let due = leaderPoll, due <= now { retryWaiting(at: now, rng: &rng, into: &out) }
     if let due = components?.value.findDeadline(), due <= now {
       if let due = components?.value.roles.nextDeadline, due <= now {
         let view = view
         components?.value.roles.view = view
       }
-      var visitor = WakeVisitor(store: store, now: now, dice: dice)
+      var visitor = WakeVisitor(store: store, now: now, rng: rng)
       components?.value.visitAll(&visitor)
-      dice = visitor.dice
+      rng = visitor.rng
     }
-    runReadyLoop(at: now, dice: &dice, into: &out)
+    runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   // MARK: Writing
 
   /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
-  mutating func proposeNextWrite(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  mutating func proposeNextWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     guard pendingProposal == nil, raft.isReadyForProposals else { return }
     if components == nil {
-      if !isBootstrapping { proposeBootstrap(at: now, dice: &dice, into: &out) }
+      if !isBootstrapping { proposeBootstrap(at: now, rng: &rng, into: &out) }
       return
     }
     for step in 1...LeaderComponents.count {
       let place = (lastPart + step) % LeaderComponents.count
       guard components?.value.wantsToWrite(place) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
-      var visitor = WriteVisitor(transaction: transaction, dice: dice)
+      var visitor = WriteVisitor(transaction: transaction, rng: rng)
       components?.value.visit(place, &visitor)
-      dice = visitor.dice
+      rng = visitor.rng
       for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && refusedMoves.count < Manager.refusedMovesLimit {
         refusedMoves += visitor.transaction.refused
       }
       if !visitor.hasWritten { continue }
       lastPart = place
-      propose(visitor.transaction.changes, by: place, at: now, dice: &dice)
+      propose(visitor.transaction.changes, by: place, at: now, rng: &rng)
       break
     }
-    flushComponentOutput(at: now, dice: &dice, into: &out)
+    flushComponentOutput(at: now, rng: &rng, into: &out)
   }
 
   private mutating func proposeBootstrap(
-    at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
   ) {
     isBootstrapping = true
     var transaction = Transaction(store, version: raft.status.committed, at: now)
-    bootstrap.write(node: node, &transaction, dice: &dice)
+    bootstrap.write(node: node, &transaction, rng: &rng)
     if transaction.changes.isEmpty {
-      startLeaderComponents(at: now, dice: &dice, into: &out)
+      startLeaderComponents(at: now, rng: &rng, into: &out)
     } else {
-      propose(transaction.changes, by: nil, at: now, dice: &dice)
+      propose(transaction.changes, by: nil, at: now, rng: &rng)
     }
   }
 
-  private mutating func propose(_ changes: [StoreChange], by part: Int?, at now: Instant, dice: inout Dice) {
+  private mutating func propose(_ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG) {
     let entry = ManagerEntry(changes: changes)
-    let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, dice: &dice)
+    let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, rng: &rng)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
     pendingProposal = PendingProposal(index: index, term: term, part: part)
   }
 
-  mutating func startLeaderComponents(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     isBootstrapping = false
     var fresh = LeaderComponents(leader: node, updating: updateManner)
     fresh.roles.view = view
     fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
     fresh.dispatcher.managersChanged(members, at: now)
-    var visitor = StartVisitor(store: store, now: now, dice: dice)
+    var visitor = StartVisitor(store: store, now: now, rng: rng)
     fresh.visitAll(&visitor)
-    dice = visitor.dice
+    rng = visitor.rng
     components = Aside(fresh)
     out.post(.leadershipChanged(isLeading: true))
-    retryWaiting(at: now, dice: &dice, into: &out)
-    proposeNextWrite(at: now, dice: &dice, into: &out)
+    retryWaiting(at: now, rng: &rng, into: &out)
+    proposeNextWrite(at: now, rng: &rng, into: &out)
   }
 
   /// Stops the leader components after leadership is lost, and fails the calls that they were serving.
@@ -281,7 +281,7 @@ public struct Manager: Sendable {
   }
 
   /// Sends the leader components' pending replies and performs their membership changes.
-  mutating func flushComponentOutput(at now: Instant, dice: inout Dice, into out: inout Outbox<ManagerOrder>) {
+  mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
     guard components != nil else { return }
     for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
     for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(ref, .ca(reply), into: &out) }
@@ -290,19 +290,19 @@ public struct Manager: Sendable {
     for reply in components?.value.control.takeAnswers() ?? [] {
       sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
     }
-    for order in components?.value.roles.drainOrders() ?? [] { obey(order, at: now, dice: &dice) }
+    for order in components?.value.roles.drainOrders() ?? [] { obey(order, at: now, rng: &rng) }
   }
 
-  private mutating func obey(_ order: RoleManager.Action, at now: Instant, dice: inout Dice) {
+  private mutating func obey(_ order: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
     switch order {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
       let change = RaftMembershipChange(.remove, member)
-      _ = raft.step(.proposeChange(change, nil, size: 16), at: now, dice: &dice)
+      _ = raft.step(.proposeChange(change, nil, size: 16), at: now, rng: &rng)
     case .transferLeadership:
       // The first active peer is chosen, because swarmkit's comparison for the longest-active peer is broken.
       guard let heir = peers.first(where: { $0.value.isActive })?.key else { return }
-      _ = raft.step(.transferLeadership(to: heir), at: now, dice: &dice)
+      _ = raft.step(.transferLeadership(to: heir), at: now, rng: &rng)
     }
   }
 }

@@ -92,7 +92,7 @@ extension SwarmNode {
     if key == nil {
       swarm?.secrets.dataKey = []
     } else if member.lockKey == nil {
-      swarm?.secrets.dataKey = dice.bytes(32)
+      swarm?.secrets.dataKey = rng.bytes(32)
     }
     saveSecrets()
     let secrets = swarm?.secrets ?? NodeSecrets()

@@ -16,7 +16,7 @@ extension SwarmNode {
     var orders = Outbox<AgentOrder>()
     var agent = Agent(
       node: identity.node, description: describe(), records: disk.records(SwarmNode.tasksFile), engine: engine)
-    agent.start(at: now, engine: &docker.value, dice: &dice, into: &orders)
+    agent.start(at: now, engine: &docker.value, rng: &rng, into: &orders)
     swarm?.agent = agent
     obey(&orders, at: now)
   }
@@ -25,7 +25,7 @@ extension SwarmNode {
   mutating func updateDescription(at now: Instant) {
     let description = describe()
     var orders = Outbox<AgentOrder>()
-    swarm?.agent?.updateDescription(description, at: now, dice: &dice, into: &orders)
+    swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &orders)
     obey(&orders, at: now)
   }
 
@@ -66,16 +66,16 @@ extension SwarmNode {
       isStarting && swarm?.manager != nil && swarm?.agentAttempts == 2 && !engine.config.behavesAsInFormat1
     swarm?.triesOtherManager = asksAround
     let own = swarm?.identity?.advertiseAddr
-    let other = asksAround ? swarm?.remotes.select(dice: &dice, excluding: own) : nil
+    let other = asksAround ? swarm?.remotes.select(rng: &rng, excluding: own) : nil
     if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
       swarm?.agent?.handleConnected(at: now, into: &orders)
       return
     }
     let chosen =
-      other ?? swarm?.remotes.select(dice: &dice) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
+      other ?? swarm?.remotes.select(rng: &rng) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
       return
     }
     let connection = uplink.dial(to: address)
@@ -108,7 +108,7 @@ extension SwarmNode {
     case .local:
       var out = Outbox<ManagerOrder>()
       swarm?.manager?.value.serveLocal(
-        .dispatcher(call), from: caller, as: .agent(number), at: now, dice: &dice, into: &out)
+        .dispatcher(call), from: caller, as: .agent(number), at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     }
   }
@@ -143,10 +143,10 @@ extension SwarmNode {
     switch reply {
     case .dispatcher(let answer):
       swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
-      swarm?.agent?.handleReply(activity, answer, at: now, dice: &dice, into: &news)
+      swarm?.agent?.handleReply(activity, answer, at: now, rng: &rng, into: &news)
     case .refused(let error):
       swarm?.sessionError = APIError(error).message
-      swarm?.agent?.handleReply(activity, .refused(error), at: now, dice: &dice, into: &news)
+      swarm?.agent?.handleReply(activity, .refused(error), at: now, rng: &rng, into: &news)
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }
@@ -213,17 +213,17 @@ extension SwarmNode {
       if swarm?.agent?.hasTasksDue(at: now) == true {
         swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &orders)
       }
-      swarm?.agent?.wakeSession(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.wakeSession(at: now, rng: &rng, into: &orders)
       obey(&orders, at: now)
     }
     if let due = swarm?.manager?.value.findDeadline(), due <= now {
       var out = Outbox<ManagerOrder>()
-      swarm?.manager?.value.wake(at: now, dice: &dice, into: &out)
+      swarm?.manager?.value.wake(at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
       var orders = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.wake(at: now, dice: &dice, into: &orders)
+      swarm?.certificate?.wake(at: now, rng: &rng, into: &orders)
       obey(&orders, at: now)
     }
     if let due = swarm?.raftJoin?.deadline, due <= now {

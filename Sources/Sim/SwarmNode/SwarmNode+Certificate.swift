@@ -15,7 +15,7 @@ extension SwarmNode {
     guard let certificate = swarm?.identity?.certificate else { return }
     let minutes = (certificate.notAfter - certificate.notBefore).seconds / 60
     let (low, high) = (minutes / 2, minutes * 8 / 10)
-    let drawn = low < high ? low + Int64(dice.below(UInt64(high - low))) : low
+    let drawn = low < high ? low + Int64(rng.below(UInt64(high - low))) : low
     swarm?.renewAt = max(now, certificate.notBefore + .minutes(drawn))
     swarm?.renewalFailures = 0
   }
@@ -23,7 +23,7 @@ extension SwarmNode {
   mutating func renewCertificate(at now: Instant) {
     swarm?.renewAt = nil
     guard let node = nodeID, swarm?.certificate == nil else { return }
-    swarm?.certificate = CertificateRequest(.renew(node), dice: &dice)
+    swarm?.certificate = CertificateRequest(.renew(node), rng: &rng)
     var orders = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &orders)
     obey(&orders, at: now)
@@ -53,7 +53,7 @@ extension SwarmNode {
       case .local:
         var out = Outbox<ManagerOrder>()
         swarm?.manager?.value.serveLocal(
-          .ca(call), from: caller, as: .certificate(number), at: now, dice: &dice, into: &out)
+          .ca(call), from: caller, as: .certificate(number), at: now, rng: &rng, into: &out)
         obey(&out, at: now)
       case nil: break
       }
@@ -76,7 +76,7 @@ extension SwarmNode {
       swarm?.certificate?.connected(at: now, into: &orders)
       return
     }
-    let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(dice: &dice)?.addr
+    let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.certificate?.disconnected(.managerGone, at: now, into: &orders)
       return
@@ -101,9 +101,9 @@ extension SwarmNode {
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
       disconnectCertificate(at: now)
       return certificateFailed(APIError(.system, text), at: now)
-    case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, dice: &dice, into: &orders)
+    case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, rng: &rng, into: &orders)
     case .refused(let error):
-      swarm?.certificate?.handleReply(.refused(error), at: now, dice: &dice, into: &orders)
+      swarm?.certificate?.handleReply(.refused(error), at: now, rng: &rng, into: &orders)
     case .dispatcher, .joined, .control, .logs: break
     }
     obey(&orders, at: now)
@@ -173,7 +173,7 @@ extension SwarmNode {
     let bound = min(
       SwarmMember.renewalBackoff + SwarmMember.renewalBackoff * (Int64(1) << min(failures, 10)),
       SwarmMember.maxRenewalBackoff)
-    swarm?.renewAt = now + dice.duration(in: .zero..<bound)
+    swarm?.renewAt = now + rng.duration(in: .zero..<bound)
   }
 
   private mutating func certificateFailed(_ refusal: APIError, at now: Instant) {

@@ -38,7 +38,7 @@ extension SwarmNode {
     case nil, .inbound: break
     case .peer:
       var out = Outbox<ManagerOrder>()
-      swarm?.manager?.value.peerConnected(connection, at: now, dice: &dice, into: &out)
+      swarm?.manager?.value.peerConnected(connection, at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     case .probe(let ref, _):
       connectionPurposes[connection] = nil
@@ -68,14 +68,14 @@ extension SwarmNode {
       obey(&out, at: now)
     case .peer:
       var out = Outbox<ManagerOrder>()
-      swarm?.manager?.value.peerLost(connection, at: now, dice: &dice, into: &out)
+      swarm?.manager?.value.peerLost(connection, at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
     case .agent(let peer):
       let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
       var orders = Outbox<AgentOrder>()
-      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
       obey(&orders, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
@@ -120,7 +120,7 @@ extension SwarmNode {
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
     var out = Outbox<ManagerOrder>()
-    swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
 
@@ -128,7 +128,7 @@ extension SwarmNode {
     _ ref: CallRef, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerOrder>()
-    swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
 

@@ -26,18 +26,18 @@ extension SwarmNode {
     }
     discardFolderEdits()
     var cluster = Cluster()
-    cluster.id = ClusterID(drawnFrom: &dice)
+    cluster.id = ClusterID(drawnFrom: &rng)
     cluster.spec = request.spec
-    cluster.rootCA = RootCA(at: now, dice: &dice)
-    cluster.joinTokens.worker = cluster.rootCA.joinToken(dice: &dice)
-    cluster.joinTokens.manager = cluster.rootCA.joinToken(dice: &dice)
-    if request.spec.autoLockManagers { cluster.unlockKey = UnlockKey(dice: &dice).text }
+    cluster.rootCA = RootCA(at: now, rng: &rng)
+    cluster.joinTokens.worker = cluster.rootCA.joinToken(rng: &rng)
+    cluster.joinTokens.manager = cluster.rootCA.joinToken(rng: &rng)
+    if request.spec.autoLockManagers { cluster.unlockKey = UnlockKey(rng: &rng).text }
     cluster.defaultAddressPool = request.addressPool ?? []
     cluster.subnetSize = request.subnetSize
     cluster.dataPathPort = request.dataPathPort
     let advertise = request.advertiseAddr ?? NetAddress(ip: ip, port: request.listenPort)
     var identity = NodeIdentity()
-    identity.node = NodeID(drawnFrom: &dice)
+    identity.node = NodeID(drawnFrom: &rng)
     identity.certificate = Certificate(node: identity.node, role: .manager, cluster: cluster, at: now)
     identity.trust = TrustInfo(root: cluster.rootCA.certificate, issuer: cluster.rootCA)
     identity.listenAddr = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
@@ -57,7 +57,7 @@ extension SwarmNode {
     bootstrap.hasEmptyPools = request.addressPool == []
     member.manager = Aside(
       .founding(
-        node: identity.node, addr: identity.advertiseAddr, bootstrap: bootstrap, at: now, dice: &dice))
+        node: identity.node, addr: identity.advertiseAddr, bootstrap: bootstrap, at: now, rng: &rng))
     // The first node's key is derived from the root CA's key, not drawn from the RNG.
     member.secrets.certificateKey = SHA256.digest(cluster.rootCA.key + Array(identity.node.description.utf8))
     swarm = member
@@ -95,7 +95,7 @@ extension SwarmNode {
     member.waitDeadline = now + SwarmMember.joinTimeout
     member.knownManagers = [ManagerPeer(node: nil, addr: request.remote.description)]
     member.certificate = CertificateRequest(
-      .join(token, text: request.token, availability: request.availability), dice: &dice)
+      .join(token, text: request.token, availability: request.availability), rng: &rng)
     swarm = member
     var orders = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &orders)
@@ -212,7 +212,7 @@ extension SwarmNode {
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
     member.manager = Aside(
       .restarting(
-        node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, dice: &dice))
+        node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
     swarm = member
     loadAttachments()
     scheduleRenewal(at: now)
@@ -268,7 +268,7 @@ extension SwarmNode {
       if let durable = readWAL() {
         swarm?.manager = Aside(
           .restarting(
-            node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, dice: &dice))
+            node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
         listen()
         beginManager(at: now)
       } else {

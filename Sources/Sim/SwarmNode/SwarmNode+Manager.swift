@@ -21,7 +21,7 @@ extension SwarmNode {
     var out = Outbox<ManagerOrder>()
     let caller = Caller(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocal(
-      .control(request), from: caller, as: .request(id), at: now, dice: &dice, into: &out)
+      .control(request), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
 
@@ -31,7 +31,7 @@ extension SwarmNode {
   ) {
     var out = Outbox<ManagerOrder>()
     let caller = Caller(node: nodeID, ip: advertisedIP)
-    swarm?.manager?.value.serveLocal(.logs(selector), from: caller, as: .request(id), at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.serveLocal(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
 
@@ -61,7 +61,7 @@ extension SwarmNode {
     if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateManner = .plain }
     let taskLimit = engine.config.taskLimit
     swarm?.manager?.value.taskLimit = taskLimit
-    swarm?.manager?.value.begin(at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.begin(at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
 
@@ -157,7 +157,7 @@ extension SwarmNode {
     if swarm?.agentChannel == .local {
       swarm?.agentChannel = nil
       var orders = Outbox<AgentOrder>()
-      swarm?.agent?.handleDisconnected(at: now, dice: &dice, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
       obey(&orders, at: now)
     }
     if swarm?.certificateChannel == .local {
@@ -183,7 +183,7 @@ extension SwarmNode {
     if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMember.RaftJoin() }
     listen()
     let own = swarm?.identity?.advertiseAddr
-    let chosen = swarm?.joinAddr ?? swarm?.remotes.select(dice: &dice, excluding: own)?.addr
+    let chosen = swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng, excluding: own)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
       return
@@ -236,7 +236,7 @@ extension SwarmNode {
     swarm?.joinAddr = nil
     swarm?.manager = Aside(
       .joining(
-        node: identity.node, addr: identity.advertiseAddr, id: id, members: members, at: now, dice: &dice))
+        node: identity.node, addr: identity.advertiseAddr, id: id, members: members, at: now, rng: &rng))
     startWAL()
     beginManager(at: now)
     for (source, wire) in early {

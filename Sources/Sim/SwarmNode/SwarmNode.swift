@@ -58,7 +58,7 @@ public struct SwarmNode: Sendable {
   /// A leave that is waiting for the last task container to be removed.
   var departure: PendingLeave?
   var connectionPurposes = Table<ConnectionID, ConnectionPurpose>()
-  var dice: Dice
+  var rng: SeededRNG
   /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize
   /// The results that this node's Engine API requests were waiting for. The world drains them.
@@ -98,15 +98,15 @@ public struct SwarmNode: Sendable {
 
   /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
-    host: HostID, hostname: String, ip: String, kept: KeptNode? = nil, syncTime: Duration, dice: Dice,
+    host: HostID, hostname: String, ip: String, kept: KeptNode? = nil, syncTime: Duration, rng: SeededRNG,
     engine: EngineConfig
   ) {
     self.host = host
     self.hostname = hostname
     self.ip = ip
-    self.dice = dice.forked("node")
+    self.rng = rng.forked("node")
     docker = Aside(
-      Engine(hostname: hostname, dice: dice.forked("engine"), config: engine, disk: kept?.engine ?? EngineDisk()))
+      Engine(hostname: hostname, rng: rng.forked("engine"), config: engine, disk: kept?.engine ?? EngineDisk()))
     disk = kept?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
     isUp = kept == nil
@@ -220,7 +220,7 @@ public struct SwarmNode: Sendable {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)
     var out = Outbox<ManagerOrder>()
-    swarm?.manager?.value.persisted(at: now, dice: &dice, into: &out)
+    swarm?.manager?.value.persisted(at: now, rng: &rng, into: &out)
     obey(&out, at: now)
     advanceEngine(at: now)
   }
@@ -305,7 +305,7 @@ public struct SwarmNode: Sendable {
     let hasMoved = kept.address != nil
     (disk, journal) = (Disk(syncTime: disk.syncTime), EngineJournal())
     if hasMoved { saveAddress() }
-    engine = Engine(hostname: hostname, dice: dice.forked("engine/\(dice.next())"), config: engine.config)
+    engine = Engine(hostname: hostname, rng: rng.forked("engine/\(rng.next())"), config: engine.config)
   }
 
   /// Boots the machine from its disk.
@@ -338,7 +338,7 @@ public struct SwarmNode: Sendable {
     notices += fresh
     var orders = Outbox<AgentOrder>()
     for notice in fresh {
-      swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, dice: &dice, into: &orders)
+      swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &orders)
     }
     obey(&orders, at: now)
     if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }

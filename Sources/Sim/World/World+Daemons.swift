@@ -55,7 +55,7 @@ extension World {
     } else {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
-      sites[host].node = machine(of: node, as: host, kept: disk, dice: "node/\(host.number)/\(sites[host].boot)")
+      sites[host].node = machine(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(sites[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }

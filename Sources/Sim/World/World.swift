@@ -163,10 +163,10 @@ public struct World: Sendable {
     self.plan = plan
     self.plan.nodes += fleet.added
     hosts = []
-    let dice = Dice(seed: plan.seed, label: "world")
+    let rng = SeededRNG(seed: plan.seed, label: "world")
     network = SimNetwork(
-      link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), dice: dice.forked("network"))
-    traffic = Traffic(dice: dice)
+      link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), rng: rng.forked("network"))
+    traffic = Traffic(rng: rng)
     for (number, node) in self.plan.nodes.enumerated() {
       install(node, as: HostID(number), kept: kept.flatMap { $0.node(number) })
     }
@@ -185,7 +185,7 @@ public struct World: Sendable {
     var node = node
     if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
     addresses.append(IPv4Address(node.ip) ?? .any)
-    let machine = machine(of: node, as: host, kept: kept, dice: "node/\(host.number)")
+    let machine = machine(of: node, as: host, kept: kept, rng: "node/\(host.number)")
     sites.append(Site(node: machine, service: EngineService()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
@@ -198,7 +198,7 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG derived from `label`.
-  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, dice label: String) -> SwarmNode {
+  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, rng label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
@@ -213,7 +213,7 @@ public struct World: Sendable {
     }
     return SwarmNode(
       host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
-      kept: kept, syncTime: plan.diskSync, dice: Dice(seed: plan.seed, label: "world").forked(label), engine: engine)
+      kept: kept, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine)
   }
 
   // MARK: Queries

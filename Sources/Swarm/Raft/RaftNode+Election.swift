@@ -7,7 +7,7 @@ extension RaftNode {
   // MARK: Roles
 
   /// Resets the election and replication state, at the start of every change of role or term.
-  private mutating func reset(term new: UInt64, _ dice: inout Dice) {
+  private mutating func reset(term new: UInt64, _ rng: inout SeededRNG) {
     if term != new {
       precondition(new > term, "terms do not go back from \(term) to \(new)")
       term = new
@@ -16,7 +16,7 @@ extension RaftNode {
     leader = nil
     electionElapsedTicks = 0
     heartbeatElapsedTicks = 0
-    electionTimeoutTicks = dice.int(in: config.electionTicks..<2 * config.electionTicks)
+    electionTimeoutTicks = rng.int(in: config.electionTicks..<2 * config.electionTicks)
     transferee = nil
     votes = []
     for place in peers.indices {
@@ -26,22 +26,22 @@ extension RaftNode {
     pendingChangeIndex = 0
   }
 
-  mutating func becomeFollower(term: UInt64, of leader: RaftID?, _ dice: inout Dice) {
-    reset(term: term, &dice)
+  mutating func becomeFollower(term: UInt64, of leader: RaftID?, _ rng: inout SeededRNG) {
+    reset(term: term, &rng)
     role = .follower
     self.leader = leader
   }
 
-  private mutating func becomeCandidate(_ dice: inout Dice) {
+  private mutating func becomeCandidate(_ rng: inout SeededRNG) {
     precondition(role != .leader, "a leader does not campaign")
-    reset(term: term + 1, &dice)
+    reset(term: term + 1, &rng)
     role = .candidate
     vote = id
   }
 
-  private mutating func becomeLeader(_ dice: inout Dice) {
+  private mutating func becomeLeader(_ rng: inout SeededRNG) {
     precondition(role == .candidate, "only a candidate is elected")
-    reset(term: term, &dice)
+    reset(term: term, &rng)
     role = .leader
     leader = id
     if let own = peerIndex(of: id) {
@@ -58,9 +58,9 @@ extension RaftNode {
 
   /// Campaigns, unless this member leads, cannot lead, or has to apply a membership change first: it would count the
   /// votes of the wrong voters.
-  mutating func campaignIfAllowed(isTransfer: Bool, _ dice: inout Dice) {
+  mutating func campaignIfAllowed(isTransfer: Bool, _ rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
-    becomeCandidate(&dice)
+    becomeCandidate(&rng)
     for peer in peers {
       if peer.id == id {
         // Its own vote counts when it is durable, like any other.
@@ -72,16 +72,16 @@ extension RaftNode {
   }
 
   /// Records a response to this candidate's vote request, and ends the election once it is won or lost.
-  mutating func recordVote(_ isGranted: Bool, from voter: RaftID, _ dice: inout Dice) {
+  mutating func recordVote(_ isGranted: Bool, from voter: RaftID, _ rng: inout SeededRNG) {
     if !votes.contains(where: { $0.voter == voter }) { votes.append((voter, isGranted)) }
     let counted = votes.filter { peerIndex(of: $0.voter) != nil }
     let granted = counted.count { $0.isGranted }
     switch RaftQuorum.tally(voters: peers.count, granted: granted, refused: counted.count - granted) {
     case .pending: break
     case .won:
-      becomeLeader(&dice)
+      becomeLeader(&rng)
       broadcastAppend()
-    case .lost: becomeFollower(term: term, of: nil, &dice)
+    case .lost: becomeFollower(term: term, of: nil, &rng)
     }
   }
 
@@ -104,9 +104,9 @@ extension RaftNode {
   // MARK: Keeping and handing over leadership
 
   /// Steps down if no majority has answered since the last check.
-  mutating func checkQuorum(_ dice: inout Dice) {
+  mutating func checkQuorum(_ rng: inout SeededRNG) {
     let active = peers.count { $0.progress.isRecentlyActive }
-    if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, of: nil, &dice) }
+    if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, of: nil, &rng) }
     for place in peers.indices where peers[place].id != id { peers[place].progress.isRecentlyActive = false }
   }
 

@@ -60,7 +60,7 @@ extension RaftNode {
   }
 
   /// Reports that the driver has persisted, sent and applied everything in the last `RaftReady`.
-  public mutating func advance(dice: inout Dice) {
+  public mutating func advance(rng: inout SeededRNG) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
     if let snapshot = done.snapshot { load(snapshot) }
@@ -73,23 +73,23 @@ extension RaftNode {
       if let index = promise.index {
         handleAppendReply(index, by: id)
       } else if role == .candidate {
-        recordVote(true, from: id, &dice)
+        recordVote(true, from: id, &rng)
       }
     }
     if let snapshot = done.snapshot { log.snapshotApplied(at: snapshot.index) }
     if let last = done.committed.last { log.applyUp(to: max(last.index, log.applied)) }
-    campaignIfAlone(&dice)
+    campaignIfAlone(&rng)
   }
 
   /// Campaigns at once at the first start and after a restart as the only member.
   ///
   /// As in swarmkit, that is decided once, after the first batch that names any member. If a membership change is still
   /// to be applied then, the campaign is refused and the timeout decides.
-  private mutating func campaignIfAlone(_ dice: inout Dice) {
+  private mutating func campaignIfAlone(_ rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }
     campaignsIfAlone = false
     if membership.members.count == 1 && membership.members[0].id == id {
-      campaignIfAllowed(isTransfer: false, &dice)
+      campaignIfAllowed(isTransfer: false, &rng)
     }
   }
 

@@ -166,10 +166,10 @@ extension RaftNode {
   // MARK: Follower message handling
 
   /// Handles an append, heartbeat or snapshot from the leader of the current term.
-  mutating func handleLeaderMessage(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
+  mutating func handleLeaderMessage(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
     // A term has two leaders only if a disk lost a vote. etcd's leader ignores such a message too.
     if role == .leader { return }
-    if role == .candidate { becomeFollower(term: term, of: message.from, &dice) }
+    if role == .candidate { becomeFollower(term: term, of: message.from, &rng) }
     electionElapsedTicks = 0
     leader = message.from
     switch message.kind {

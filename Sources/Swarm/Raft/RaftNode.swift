@@ -94,11 +94,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// peers, and votes for no candidate until the leader contacts it or it joins again.
   public init(
     restarting durable: RaftPersistedState<Payload>, rejoined: [RaftMember<Payload>]? = nil,
-    config: RaftConfig = RaftConfig(), at now: Instant, dice: inout Dice
+    config: RaftConfig = RaftConfig(), at now: Instant, rng: inout SeededRNG
   ) {
     let list = durable.snapshot?.membership ?? RaftMembership()
     let known = rejoined.map { RaftMembership(members: $0, removed: list.removed) } ?? list
-    self.init(durable, membership: known, config, now, &dice)
+    self.init(durable, membership: known, config, now, &rng)
     campaignsIfAlone = true
   }
 
@@ -107,11 +107,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// `payload` is what its membership change carries.
   public static func bootstrap(
     _ id: RaftID, payload: Shared<Payload>?, size: Int = 0, config: RaftConfig = RaftConfig(), at now: Instant,
-    dice: inout Dice
+    rng: inout SeededRNG
   ) -> RaftNode {
     let membership = RaftMembership(members: [RaftMember(id: id, payload: payload)])
-    var node = RaftNode(RaftPersistedState(owner: id), membership: membership, config, now, &dice)
-    node.becomeFollower(term: 1, of: nil, &dice)
+    var node = RaftNode(RaftPersistedState(owner: id), membership: membership, config, now, &rng)
+    node.becomeFollower(term: 1, of: nil, &rng)
     let change = RaftMembershipChange(.add, id)
     node.log.append([RaftEntry(term: 1, index: 1, kind: .change(change), size: size, payload: payload)])
     node.log.commitUp(to: 1)
@@ -124,26 +124,26 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ///
   /// `members` is what the leader's answer to the join listed.
   public static func joining(
-    _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant, dice: inout Dice
+    _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant, rng: inout SeededRNG
   ) -> RaftNode {
-    RaftNode(RaftPersistedState(owner: id), membership: RaftMembership(members: members), config, now, &dice)
+    RaftNode(RaftPersistedState(owner: id), membership: RaftMembership(members: members), config, now, &rng)
   }
 
   private init(
     _ durable: RaftPersistedState<Payload>, membership: RaftMembership<Payload>, _ config: RaftConfig, _ now: Instant,
-    _ dice: inout Dice
+    _ rng: inout SeededRNG
   ) {
     config.check()
     id = durable.owner
     self.config = config
     self.membership = membership
     log = RaftLog(snapshot: durable.snapshot, entries: durable.entries)
-    nextTick = now + dice.duration(in: .nanoseconds(1)..<config.tick + .nanoseconds(1))
+    nextTick = now + rng.duration(in: .nanoseconds(1)..<config.tick + .nanoseconds(1))
     for voter in durable.snapshot?.voters ?? [] { setVoter(voter) }
     savedHardState = durable.hardState
     savedHardState.commit = durable.commit
     log.commitUp(to: durable.commit)
-    becomeFollower(term: durable.hardState.term, of: nil, &dice)
+    becomeFollower(term: durable.hardState.term, of: nil, &rng)
     vote = durable.hardState.vote
     // Load the removed members now, so that the driver does not contact them while the log is replayed.
     if log.committed >= log.firstIndex {
@@ -162,14 +162,14 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ///
   /// The RNG is used only for election timeouts.
   @discardableResult
-  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, dice: inout Dice) -> RaftOutcome {
+  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftOutcome {
     switch input {
-    case .wake: wake(at: now, &dice)
-    case .message(let message): handle(message, &dice)
+    case .wake: wake(at: now, &rng)
+    case .message(let message): handle(message, &rng)
     case .propose(let payload, let size): return propose(.normal, payload, size: size)
     case .proposeChange(let change, let payload, let size): return propose(change, payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
-    case .campaign: campaignIfAllowed(isTransfer: false, &dice)
+    case .campaign: campaignIfAllowed(isTransfer: false, &rng)
     case .unreachable(let member): handleUnreachable(member)
     case .snapshotSent(let member, let succeeded): handleSnapshotSent(to: member, succeeded: succeeded)
     }
@@ -178,29 +178,29 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // MARK: Ticks
 
-  private mutating func wake(at now: Instant, _ dice: inout Dice) {
+  private mutating func wake(at now: Instant, _ rng: inout SeededRNG) {
     if now < nextTick { return }
     let missed = (now - nextTick).nanoseconds / config.tick.nanoseconds
     nextTick += config.tick * (missed + 1)
-    tick(&dice)
+    tick(&rng)
     ticksWithoutLeader = leader == nil ? ticksWithoutLeader + 1 : 0
   }
 
-  private mutating func tick(_ dice: inout Dice) {
+  private mutating func tick(_ rng: inout SeededRNG) {
     electionElapsedTicks += 1
     if role == .leader {
-      tickLeader(&dice)
+      tickLeader(&rng)
     } else if isPromotable && electionElapsedTicks >= electionTimeoutTicks {
       electionElapsedTicks = 0
-      campaignIfAllowed(isTransfer: false, &dice)
+      campaignIfAllowed(isTransfer: false, &rng)
     }
   }
 
-  private mutating func tickLeader(_ dice: inout Dice) {
+  private mutating func tickLeader(_ rng: inout SeededRNG) {
     heartbeatElapsedTicks += 1
     if electionElapsedTicks >= config.electionTicks {
       electionElapsedTicks = 0
-      checkQuorum(&dice)
+      checkQuorum(&rng)
       transferee = nil
     }
     if role == .leader && heartbeatElapsedTicks >= config.heartbeatTicks {
@@ -212,11 +212,11 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Messages
 
   /// Handles a message: first compares its term with the current term, then dispatches on its kind.
-  private mutating func handle(_ message: RaftMessage<Payload>, _ dice: inout Dice) {
+  private mutating func handle(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
     if message.isReply && peerIndex(of: message.from) == nil { return }
     if message.term > term {
       if case .vote(_, _, let isTransfer) = message.kind, !isTransfer, isInLease { return }
-      becomeFollower(term: message.term, of: message.isFromLeader ? message.from : nil, &dice)
+      becomeFollower(term: message.term, of: message.isFromLeader ? message.from : nil, &rng)
     } else if message.term < term {
       replyToStaleLeader(message)
       return
@@ -225,13 +225,13 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     case .vote(let lastIndex, let lastTerm, _):
       handleVoteRequest(of: message.from, lastIndex: lastIndex, lastTerm: lastTerm)
     case .voteReply(let isGranted):
-      if role == .candidate { recordVote(isGranted, from: message.from, &dice) }
-    case .append, .heartbeat, .snapshot: handleLeaderMessage(message, &dice)
+      if role == .candidate { recordVote(isGranted, from: message.from, &rng) }
+    case .append, .heartbeat, .snapshot: handleLeaderMessage(message, &rng)
     case .appendReply(let index): handleAppendReply(index, by: message.from)
     case .appendRejection(let index, let hintIndex, let hintTerm):
       handleAppendRejection(index, hintIndex, hintTerm, by: message.from)
     case .heartbeatReply: handleHeartbeatReply(message.from)
-    case .timeoutNow: if role == .follower { campaignIfAllowed(isTransfer: true, &dice) }
+    case .timeoutNow: if role == .follower { campaignIfAllowed(isTransfer: true, &rng) }
     case .transferLeadership(let member): transferLeadership(to: member)
     }
   }

@@ -18,7 +18,7 @@ public struct Bootstrap: Sendable {
   public init() {}
 
   /// Creates those initial objects that are not in the store yet.
-  public func write(node id: NodeID, _ tx: inout Transaction, dice: inout Dice) {
+  public func write(node id: NodeID, _ tx: inout Transaction, rng: inout SeededRNG) {
     if let cluster, tx.store.cluster == nil { tx.put(cluster) }
     if let certificate, !tx.store.nodes.contains(id), tx.store.nodes.isEmpty {
       var node = Node()
@@ -33,7 +33,7 @@ public struct Bootstrap: Sendable {
       node.role = .worker
       tx.put(node)
       var ingress = Network()
-      ingress.id = NetworkID(drawnFrom: &dice)
+      ingress.id = NetworkID(drawnFrom: &rng)
       ingress.spec.annotations = Annotations(name: "ingress")
       ingress.spec.isIngress = true
       ingress.spec.driver = Driver()
@@ -42,7 +42,7 @@ public struct Bootstrap: Sendable {
     }
     for name in ["bridge", "host"] where tx.store.cluster != nil && tx.store.network(named: name) == nil {
       var network = Network()
-      network.id = NetworkID(drawnFrom: &dice)
+      network.id = NetworkID(drawnFrom: &rng)
       network.spec.annotations = Annotations(name: name, labels: [Network.predefinedLabel: "true"])
       network.spec.driver = Driver(name: name)
       tx.put(network)

@@ -13,28 +13,28 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`), `manager/state/store/memory.go` (`Batch`).
 public protocol LeaderComponent: Sendable {
   /// Initializes the component from the whole store when this manager becomes the leader.
-  mutating func start(_ store: Store, at now: Instant, dice: inout Dice)
+  mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG)
   /// Handles one change of a commit; `store` already contains the whole commit.
-  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice)
+  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called after all changes of a commit have been observed.
-  mutating func commit(in store: Store, at now: Instant, dice: inout Dice)
+  mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called when `nextDeadline` has passed.
-  mutating func wake(in store: Store, at now: Instant, dice: inout Dice)
+  mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG)
   /// The time at which `wake` must be called, or nil if there is none.
   var nextDeadline: Instant? { get }
   /// Whether `transact` should be called as soon as the store is free.
   var wantsToWrite: Bool { get }
   /// Reads the store and writes the component's changes in one transaction.
-  mutating func transact(_ tx: inout Transaction, dice: inout Dice)
+  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG)
   /// Called when the changes from `transact` have been committed, before the commit's events.
   mutating func didCommitWrite(in store: Store, at now: Instant)
 }
 
 extension LeaderComponent {
   /// Does nothing, for components without deadlines.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing, for components that decide at each event.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing, for components that learn of their writes by events.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {}
   /// Nil, for components without deadlines.

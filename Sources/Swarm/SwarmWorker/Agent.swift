@@ -84,7 +84,7 @@ public struct Agent: Sendable {
 
   /// Starts the agent: resumes the persisted tasks and connects to a manager.
   public mutating func start(
-    at now: Instant, engine: inout Engine, dice: inout Dice, into out: inout Outbox<AgentOrder>
+    at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>
   ) {
     rewriteRecords(into: &out)
     for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) } }
@@ -94,9 +94,9 @@ public struct Agent: Sendable {
 
   /// Updates the node's description, which restarts the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>
+    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>
   ) {
-    withSession(into: &out) { $0.updateDescription(description, at: now, dice: &dice, into: &$1) }
+    withSession(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
   /// Handles an established connection to a manager.
@@ -105,17 +105,17 @@ public struct Agent: Sendable {
   }
 
   /// Handles a connection to a manager that failed or broke.
-  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
-    withSession(into: &out) { $0.handleDisconnected(at: now, dice: &dice, into: &$1) }
+  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>) {
+    withSession(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
   /// Handles a dispatcher's reply. Pass the resulting actions to `perform`; most replies produce none, and then the
   /// caller does not need to borrow the engine.
   public mutating func handleReply(
-    _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice,
+    _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into orders: inout Outbox<AgentSession.Action>
   ) {
-    session.handleReply(activity, reply, at: now, dice: &dice, into: &orders)
+    session.handleReply(activity, reply, at: now, rng: &rng, into: &orders)
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
@@ -144,7 +144,7 @@ public struct Agent: Sendable {
 
   /// Handles a notification from the engine.
   public mutating func handleEngineNotice(
-    _ notice: EngineNotice, at now: Instant, engine: inout Engine, dice: inout Dice,
+    _ notice: EngineNotice, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
     into out: inout Outbox<AgentOrder>
   ) {
     handle(notice, at: now, engine: &engine, into: &out)
@@ -191,9 +191,9 @@ public struct Agent: Sendable {
   }
 
   /// Wakes the session if its deadline has passed.
-  public mutating func wakeSession(at now: Instant, dice: inout Dice, into out: inout Outbox<AgentOrder>) {
+  public mutating func wakeSession(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>) {
     if let due = session.nextDeadline, due <= now {
-      withSession(into: &out) { $0.wake(at: now, dice: &dice, into: &$1) }
+      withSession(into: &out) { $0.wake(at: now, rng: &rng, into: &$1) }
     }
   }
 

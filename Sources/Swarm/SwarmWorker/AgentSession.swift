@@ -103,11 +103,11 @@ public struct AgentSession: Sendable {
 
   /// Updates the node's description, and reopens the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>
+    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>
   ) {
     if description == self.description { return }
     self.description = description
-    if phase == .active || phase == .registering { fail(at: now, dice: &dice, into: &out) }
+    if phase == .active || phase == .registering { fail(at: now, rng: &rng, into: &out) }
   }
 
   /// Registers with the dispatcher once the connection is established.
@@ -119,14 +119,14 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles a connection that failed or broke, by backing off and retrying.
-  public mutating func handleDisconnected(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
+  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     if phase == .idle || phase == .waiting { return }
-    fail(at: now, dice: &dice, into: &out)
+    fail(at: now, rng: &rng, into: &out)
   }
 
   /// Handles the reply to one of the session's calls.
   public mutating func handleReply(
-    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, dice: inout Dice, into out: inout Outbox<Action>
+    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>
   ) {
     if phase != .registering && phase != .active { return }
     switch reply {
@@ -152,7 +152,7 @@ public struct AgentSession: Sendable {
     case .refused(let error):
       // A session that the dispatcher does not know cannot be resumed.
       if error.code == .notFound || error.code == .invalidArgument { session = nil }
-      fail(at: now, dice: &dice, into: &out)
+      fail(at: now, rng: &rng, into: &out)
     }
   }
 
@@ -179,13 +179,13 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles the session's expired deadlines: backoff, timeouts and heartbeats.
-  public mutating func wake(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
+  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
-      if phase == .waiting { connect(at: now, into: &out) } else { fail(at: now, dice: &dice, into: &out) }
+      if phase == .waiting { connect(at: now, into: &out) } else { fail(at: now, rng: &rng, into: &out) }
     }
     if let due = earliest(heartbeatTimeout, reportTimeout), due <= now {
-      fail(at: now, dice: &dice, into: &out)
+      fail(at: now, rng: &rng, into: &out)
     } else if let due = nextHeartbeat, due <= now {
       sendHeartbeat(at: now, into: &out)
     }
@@ -233,11 +233,11 @@ public struct AgentSession: Sendable {
   }
 
   /// Closes the session and waits before the next one.
-  private mutating func fail(at now: Instant, dice: inout Dice, into out: inout Outbox<Action>) {
+  private mutating func fail(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     reset()
     phase = .waiting
     backoff = min(AgentSession.initialBackoff + backoff * 2, AgentSession.maxBackoff)
-    phaseDeadline = now + dice.duration(in: .zero..<backoff)
+    phaseDeadline = now + rng.duration(in: .zero..<backoff)
     out.post(.disconnect)
   }
 

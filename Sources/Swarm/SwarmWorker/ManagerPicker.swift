@@ -40,13 +40,13 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   }
 
   /// Picks a random manager by weight, except the one at the `excluded` address. Returns nil if there is none.
-  public func select(dice: inout Dice, excluding excluded: String? = nil) -> ManagerPeer? {
+  public func select(rng: inout SeededRNG, excluding excluded: String? = nil) -> ManagerPeer? {
     let candidates = entries.filter { $0.peer.addr != excluded }
     // Weights are in thousandths, plus one, so that a manager with a negative weight can still be picked.
     let weights = candidates.map { UInt64(max($0.weight, 0)) * 1000 + 1 }
     let total = weights.reduce(0, +)
     if total == 0 { return nil }
-    var draw = dice.below(total)
+    var draw = rng.below(total)
     for (candidate, weight) in zip(candidates, weights) {
       if draw < weight { return candidate.peer }
       draw -= weight

@@ -21,9 +21,9 @@ struct LinkConditions {
   var isOver = false
 
   init(seed: UInt64) {
-    var dice = Dice(seed: seed, label: "weather")
-    workPause = dice.pick([.milliseconds(300), .seconds(1), .seconds(5)]) ?? .seconds(1)
-    pause = dice.pick([.seconds(2), .seconds(5), .seconds(15)]) ?? .seconds(5)
+    var rng = SeededRNG(seed: seed, label: "weather")
+    workPause = rng.pick([.milliseconds(300), .seconds(1), .seconds(5)]) ?? .seconds(1)
+    pause = rng.pick([.seconds(2), .seconds(5), .seconds(15)]) ?? .seconds(5)
   }
 
   /// Cuts the links between two sets of members, and returns an ID for healing the cut. The sets are bit masks because
@@ -41,13 +41,13 @@ struct LinkConditions {
   }
 
   /// Returns a message's delivery delays: none if it is lost, and two if it is duplicated.
-  func delays(from: RaftID, to: RaftID, _ dice: inout Dice) -> [Duration] {
+  func delays(from: RaftID, to: RaftID, _ rng: inout SeededRNG) -> [Duration] {
     var delays: [Duration] = []
-    if lossPercent > 0 && dice.chance(lossPercent, in: 100) { return delays }
+    if lossPercent > 0 && rng.chance(lossPercent, in: 100) { return delays }
     // A cut found at the far end is a failed delivery, which the sender notices; loss is silent.
     repeat {
-      delays.append(.microseconds(50) + dice.duration(in: .zero..<jitter))
-    } while repeatPercent > 0 && delays.count < 3 && dice.chance(repeatPercent, in: 100)
+      delays.append(.microseconds(50) + rng.duration(in: .zero..<jitter))
+    } while repeatPercent > 0 && delays.count < 3 && rng.chance(repeatPercent, in: 100)
     return delays
   }
 
@@ -63,34 +63,34 @@ extension Storm {
   /// Injects one fault, and schedules the next.
   mutating func injectRandomFault() {
     if weather.isOver { return }
-    queue.plan(.chaos, at: now + dice.duration(in: .milliseconds(100)..<weather.pause))
-    let place = dice.int(in: 0..<seats.count)
-    let length = dice.duration(in: .milliseconds(200)..<Duration.seconds(30))
+    queue.plan(.chaos, at: now + rng.duration(in: .milliseconds(100)..<weather.pause))
+    let place = rng.int(in: 0..<seats.count)
+    let length = rng.duration(in: .milliseconds(200)..<Duration.seconds(30))
     let everybody = UInt64.max
     let one = UInt64(1) << seats[place].id.raw
-    trace.mix(dice.drawn)
-    switch dice.below(24) {
+    trace.mix(rng.drawn)
+    switch rng.below(24) {
     case 0...4:
       crash(place)
       // A quick restart comes back into the term that it died in.
-      let pause = dice.chance(1, in: 2) ? dice.duration(in: .milliseconds(1)..<Duration.seconds(2)) : length
+      let pause = rng.chance(1, in: 2) ? rng.duration(in: .milliseconds(1)..<Duration.seconds(2)) : length
       queue.plan(.restart(place), at: now + pause)
     case 5:
       for place in seats.indices {
         crash(place)
-        queue.plan(.restart(place), at: now + dice.duration(in: .zero..<Duration.seconds(10)))
+        queue.plan(.restart(place), at: now + rng.duration(in: .zero..<Duration.seconds(10)))
       }
     case 6, 7:
-      let side = dice.next()
+      let side = rng.next()
       for (from, to) in [(side, ~side), (~side, side)] {
         queue.plan(.calm(weather.cut(from: from, to: to)), at: now + length)
       }
     case 8: queue.plan(.calm(weather.cut(from: one, to: everybody)), at: now + length)
     case 9: queue.plan(.calm(weather.cut(from: everybody, to: one)), at: now + length)
-    case 10: weather.lossPercent = dice.pick([0, 0, 2, 20, 50]) ?? 0
-    case 11: weather.repeatPercent = dice.pick([0, 5, 30]) ?? 0
-    case 12: weather.jitter = dice.pick([.zero, .milliseconds(10), .seconds(1), .seconds(5)]) ?? .zero
-    case 13: seats[place].diskDelay = dice.pick([.microseconds(20), .milliseconds(5), .milliseconds(800)]) ?? .zero
+    case 10: weather.lossPercent = rng.pick([0, 0, 2, 20, 50]) ?? 0
+    case 11: weather.repeatPercent = rng.pick([0, 5, 30]) ?? 0
+    case 12: weather.jitter = rng.pick([.zero, .milliseconds(10), .seconds(1), .seconds(5)]) ?? .zero
+    case 13: seats[place].diskDelay = rng.pick([.microseconds(20), .milliseconds(5), .milliseconds(800)]) ?? .zero
     case 14: seats[place].frozenUntil = now + length
     case 15, 16: if seats[place].node != nil { step(place, .campaign) }
     case 17: transfer()
@@ -100,10 +100,10 @@ extension Storm {
   }
 
   private mutating func transfer() {
-    guard let leader = anyLeader(), let target = dice.pick(seats[leader].node?.voters ?? []) else { return }
+    guard let leader = anyLeader(), let target = rng.pick(seats[leader].node?.voters ?? []) else { return }
     counts.transfers += 1
     // Half of the wishes reach a member that has to pass them on.
-    let asked = dice.chance(1, in: 2) ? leader : dice.int(in: 0..<seats.count)
+    let asked = rng.chance(1, in: 2) ? leader : rng.int(in: 0..<seats.count)
     if seats[asked].node != nil { step(asked, .transferLeadership(to: target)) }
   }
 
@@ -118,7 +118,7 @@ extension Storm {
   ///
   /// Of two members the leader never removes itself: it would stop before the other knows, who would then wait for it.
   private mutating func removeMember() {
-    guard let leader = anyLeader(), let node = seats[leader].node, let target = dice.pick(node.voters) else { return }
+    guard let leader = anyLeader(), let node = seats[leader].node, let target = rng.pick(node.voters) else { return }
     let reachable = node.voters.filter { id in
       place(of: id).map { seats[$0].node != nil } == true && !weather.isCut(from: node.id, to: id)
     }

@@ -19,7 +19,7 @@ struct ScriptedRaftCluster {
   private var network: [Message] = []
   private var cuts: Set<[RaftID]> = []
   private var config = RaftConfig()
-  private var dice = Dice(seed: 1, label: "transcript")
+  private var rng = SeededRNG(seed: 1, label: "transcript")
   private var lines: [String] = []
 
   init() { config.keptEntries = 0 }
@@ -50,11 +50,11 @@ struct ScriptedRaftCluster {
     case "cluster": makeCluster(Int(words[1]) ?? 0)
     case "logs": rewriteLog(ids[0], words[2...].compactMap { UInt64($0) })
     case "found":
-      let node = Node.bootstrap(ids[0], payload: Shared(TextPayload(words[1])), config: config, at: .zero, dice: &dice)
+      let node = Node.bootstrap(ids[0], payload: Shared(TextPayload(words[1])), config: config, at: .zero, rng: &rng)
       members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "join":
       let list = members[existing: ids[1]].node?.members.members ?? []
-      let node = Node.joining(ids[0], members: list, config: config, at: .zero, dice: &dice)
+      let node = Node.joining(ids[0], members: list, config: config, at: .zero, rng: &rng)
       members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "tick": for _ in 0..<(Int(words.count > 2 ? words[2] : "1") ?? 1) { tick(ids[0]) }
     case "timeout": change(ids[0]) { node, _ in node.electionTimeoutTicks = Int(words[2]) ?? 0 }
@@ -145,7 +145,7 @@ struct ScriptedRaftCluster {
       let (durable, whole) = try RaftWAL.read(members[existing: id].file, of: TextPayload.self)
       members.update(id) {
         $0.file.removeSubrange(whole...)
-        $0.node = Node(restarting: durable, config: config, at: .zero, dice: &dice)
+        $0.node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
         if let state = durable.snapshot?.payload { $0.applied = [state.value.text] }
       }
     } catch { lines.append("\(name(id)) cannot start: \(error)") }
@@ -167,21 +167,21 @@ struct ScriptedRaftCluster {
 
   // MARK: Stepping
 
-  private mutating func change(_ id: RaftID, _ body: (inout Node, inout Dice) -> Void) {
+  private mutating func change(_ id: RaftID, _ body: (inout Node, inout SeededRNG) -> Void) {
     members.update(id) { member in
       guard var node = member.node else { return }
-      body(&node, &dice)
+      body(&node, &rng)
       member.node = node
     }
   }
 
   private mutating func tick(_ id: RaftID) {
     guard let deadline = members[existing: id].node?.nextDeadline else { return }
-    members.update(id) { _ = $0.node?.step(.wake, at: deadline, dice: &dice) }
+    members.update(id) { _ = $0.node?.step(.wake, at: deadline, rng: &rng) }
   }
 
   private mutating func step(_ id: RaftID, _ input: RaftInput<TextPayload>) {
-    switch members.update(id, { $0.node?.step(input, at: .zero, dice: &dice) }) ?? nil {
+    switch members.update(id, { $0.node?.step(input, at: .zero, rng: &rng) }) ?? nil {
     case .appended(let index, let term)?: lines.append("\(name(id)) appended \(index)/\(term)")
     case .replaced(let index, let term)?: lines.append("\(name(id)) put an empty entry at \(index)/\(term)")
     case .dropped?: lines.append("\(name(id)) dropped it")
@@ -252,7 +252,7 @@ struct ScriptedRaftCluster {
     }
     members.update(id) {
       $0.taken = nil
-      $0.node?.advance(dice: &dice)
+      $0.node?.advance(rng: &rng)
     }
     if ready.removesLeader { lines.append("  its leader was removed") }
     if ready.removesSelf { lines.append("  was removed") }

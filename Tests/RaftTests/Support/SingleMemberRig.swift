@@ -5,7 +5,7 @@ import SimBase
 /// A single Raft member whose peers are played by the test, which delivers messages and collects the replies.
 struct SingleMemberRig {
   var node: Node
-  var dice: Dice
+  var rng: SeededRNG
   var durable: Durable
   /// All messages since the last `drain`, in order.
   private(set) var sent: [Message] = []
@@ -22,8 +22,8 @@ struct SingleMemberRig {
     var records: [RaftRecord<TextPayload>] = [.hardState(hard)]
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 1, term))) }
     for record in records { _ = durable.add(record) }
-    dice = Dice(seed: seed, label: "lone")
-    node = Node(restarting: durable, config: config, at: .zero, dice: &dice)
+    rng = SeededRNG(seed: seed, label: "lone")
+    node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
     node.campaignsIfAlone = false
     for id in 1...UInt64(count) { node.setVoter(RaftID(id)) }
   }
@@ -35,14 +35,14 @@ struct SingleMemberRig {
       durable.persist(ready.records)
       sent += ready.messages
       applied += ready.committed
-      node.advance(dice: &dice)
+      node.advance(rng: &rng)
     }
     defer { sent = [] }
     return sent
   }
 
   @discardableResult
-  mutating func step(_ input: RaftInput<TextPayload>) -> RaftOutcome { node.step(input, at: .zero, dice: &dice) }
+  mutating func step(_ input: RaftInput<TextPayload>) -> RaftOutcome { node.step(input, at: .zero, rng: &rng) }
 
   /// Delivers a message, by default in the member's own term, and returns the replies.
   @discardableResult
@@ -53,7 +53,7 @@ struct SingleMemberRig {
 
   mutating func tick(_ count: Int = 1) {
     for _ in 0..<count {
-      if let deadline = node.nextDeadline { node.step(.wake, at: deadline, dice: &dice) }
+      if let deadline = node.nextDeadline { node.step(.wake, at: deadline, rng: &rng) }
     }
   }
 

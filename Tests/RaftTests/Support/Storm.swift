@@ -50,13 +50,13 @@ struct Storm {
   var config = RaftConfig()
   var seats: [MemberHost] = []
   /// One random number generator for each machine.
-  var dices: [Dice] = []
+  var rngs: [SeededRNG] = []
   var now = Instant.zero
   var queue = StormQueue<Event>()
   var laws = RaftSafetyChecker()
   var trace = TraceHasher()
   var weather: LinkConditions
-  var dice: Dice
+  var rng: SeededRNG
   var mail: [RaftMessage<Op>?] = []
   var freeMail: [Int] = []
   var snapshotInterval: UInt64
@@ -95,15 +95,15 @@ struct Storm {
   /// Draws the configuration and founds the cluster.
   init(seed: UInt64, plantedBug: RaftPlantedBug? = nil) {
     self.seed = seed
-    dice = Dice(seed: seed, label: "storm")
+    rng = SeededRNG(seed: seed, label: "storm")
     weather = LinkConditions(seed: seed)
     config.plantedBug = plantedBug
-    config.electionTicks = dice.pick([3, 4, 10]) ?? 10
-    config.maxInflightMessages = dice.pick([1, 2, 8, 256]) ?? 256
-    config.maxBytesPerMessage = dice.pick([200, 2_000, 65_535]) ?? 65_535
-    config.keptEntries = dice.pick([0, 3, 20]) ?? 0
-    snapshotInterval = dice.pick([0, 8, 25, 60]) ?? 0
-    found(members: dice.pick([1, 2, 3, 3, 3, 4, 5, 5, 7]) ?? 3)
+    config.electionTicks = rng.pick([3, 4, 10]) ?? 10
+    config.maxInflightMessages = rng.pick([1, 2, 8, 256]) ?? 256
+    config.maxBytesPerMessage = rng.pick([200, 2_000, 65_535]) ?? 65_535
+    config.keptEntries = rng.pick([0, 3, 20]) ?? 0
+    snapshotInterval = rng.pick([0, 8, 25, 60]) ?? 0
+    found(members: rng.pick([1, 2, 3, 3, 3, 4, 5, 5, 7]) ?? 3)
   }
 
   private mutating func found(members count: Int) {
@@ -113,7 +113,7 @@ struct Storm {
     for place in seats.indices {
       if count == 1 {
         seats[0].node = RaftNode.bootstrap(
-          ids[0], payload: Shared(Op(1)), config: config, at: now, dice: &dices[0])
+          ids[0], payload: Shared(Op(1)), config: config, at: now, rng: &rngs[0])
         seats[0].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(ids[0])])
         started(0)
       } else {
@@ -135,7 +135,7 @@ struct Storm {
   private mutating func addSeat() {
     let id = RaftID(UInt64(seats.count) + 1)
     seats.append(MemberHost(id: id, file: []))
-    dices.append(dice.forked("seat \(id)"))
+    rngs.append(rng.forked("seat \(id)"))
   }
 
   // MARK: Life and death
@@ -154,7 +154,7 @@ struct Storm {
       // Who was added and never heard from the leader has to join again.
       let rejoined = durable.lastIndex == 0 && !seats[place].sponsors.isEmpty ? seats[place].sponsors : nil
       seats[place].node = RaftNode(
-        restarting: durable, rejoined: rejoined, config: config, at: now, dice: &dices[place])
+        restarting: durable, rejoined: rejoined, config: config, at: now, rng: &rngs[place])
       seats[place].seenTerm = durable.hardState.term
       seats[place].seenCommit = durable.snapshot?.index ?? 0
       seats[place].wasLeading = false
@@ -175,8 +175,8 @@ struct Storm {
     if seats[place].node == nil { return }
     counts.crashes += 1
     let pending = seats[place].unsynced
-    let kept = dice.chance(1, in: 3) ? pending.count : dice.int(in: 0..<pending.count + 1)
-    if !dice.chance(1, in: 3) { seats[place].file += pending[..<kept] }
+    let kept = rng.chance(1, in: 3) ? pending.count : rng.int(in: 0..<pending.count + 1)
+    if !rng.chance(1, in: 3) { seats[place].file += pending[..<kept] }
     stop(place)
   }
 
@@ -238,7 +238,7 @@ struct Storm {
 
   @discardableResult
   mutating func step(_ place: Int, _ input: RaftInput<Op>) -> RaftOutcome {
-    let outcome = seats[place].node?.step(input, at: now, dice: &dices[place]) ?? .dropped
+    let outcome = seats[place].node?.step(input, at: now, rng: &rngs[place]) ?? .dropped
     watch(place)
     proceed(place)
     return outcome
@@ -274,7 +274,7 @@ struct Storm {
       RaftWAL.append(ready.records, to: &seats[place].unsynced)
       seats[place].saving = ready
       if ready.mustSync {
-        let delay = seats[place].diskDelay + dice.duration(in: .zero..<seats[place].diskDelay)
+        let delay = seats[place].diskDelay + rng.duration(in: .zero..<seats[place].diskDelay)
         queue.plan(.saved(place, life: seats[place].life), at: now + delay)
         return
       }
@@ -309,14 +309,14 @@ struct Storm {
     }
     for entry in ready.committed { apply(entry, place) }
     seats[place].saving = nil
-    seats[place].node?.advance(dice: &dices[place])
+    seats[place].node?.advance(rng: &rngs[place])
     watch(place)
     for case .change(let change) in ready.committed.map(\.kind) where change.action == .add {
       join(change.member, sponsor: place)
     }
     if ready.removesSelf { return retire(place) }
-    if ready.removesLeader && dice.chance(1, in: 2) {
-      seats[place].node?.step(.campaign, at: now, dice: &dices[place])
+    if ready.removesLeader && rng.chance(1, in: 2) {
+      seats[place].node?.step(.campaign, at: now, rng: &rngs[place])
       watch(place)
     }
     if seats[place].snapshot == nil, seats[place].node?.isSnapshotDue(interval: snapshotInterval) == true,
@@ -350,7 +350,7 @@ struct Storm {
     let list = seats[sponsor].node?.members.members ?? []
     seats[place].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(id)])
     seats[place].sponsors = list
-    seats[place].node = .joining(id, members: list, config: config, at: now, dice: &dices[place])
+    seats[place].node = .joining(id, members: list, config: config, at: now, rng: &rngs[place])
     started(place)
   }
 
@@ -360,7 +360,7 @@ struct Storm {
     seats[place].snapshot = nil
     if seats[place].node?.compact(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
-    if dice.chance(1, in: 2), let durable = try? RaftWAL.read(seats[place].file, of: Op.self).durable {
+    if rng.chance(1, in: 2), let durable = try? RaftWAL.read(seats[place].file, of: Op.self).durable {
       seats[place].file = RaftWAL.encodeFile(durable.records)
     }
   }
@@ -368,7 +368,7 @@ struct Storm {
   // MARK: The network
 
   private mutating func post(_ message: RaftMessage<Op>) {
-    let delays = weather.delays(from: message.from, to: message.to, &dice)
+    let delays = weather.delays(from: message.from, to: message.to, &rng)
     for delay in delays { queue.plan(.deliver(keep(message)), at: now + delay) }
     // Messages may be lost in silence, but a snapshot's fate is always reported: its sender has stopped for it.
     if delays.isEmpty, case .snapshot = message.kind { queue.plan(.bounce(keep(message)), at: now + .seconds(2)) }
@@ -425,7 +425,7 @@ struct Storm {
     if case .snapshot = message.kind {
       step(sender, .snapshotSent(to: message.to, succeeded: succeeded))
     }
-    if !succeeded && dice.chance(1, in: 2) { step(sender, .unreachable(message.to)) }
+    if !succeeded && rng.chance(1, in: 2) { step(sender, .unreachable(message.to)) }
   }
 
   // MARK: Work
@@ -434,11 +434,11 @@ struct Storm {
   func anyLeader() -> Int? { seats.indices.last { seats[$0].node?.isLeader == true } }
 
   private mutating func propose() {
-    queue.plan(.propose, at: now + dice.duration(in: .milliseconds(20)..<weather.workPause))
+    queue.plan(.propose, at: now + rng.duration(in: .milliseconds(20)..<weather.workPause))
     guard let place = anyLeader() else { return }
-    for _ in 0..<dice.int(in: 1..<4) {
+    for _ in 0..<rng.int(in: 1..<4) {
       nextOp += 1
-      let size = dice.chance(1, in: 50) ? 70_000 : dice.int(in: 1..<200)
+      let size = rng.chance(1, in: 50) ? 70_000 : rng.int(in: 1..<200)
       step(place, .propose(Shared(Op(nextOp)), size: size))
     }
   }

@@ -8,7 +8,7 @@ package struct Rig<Component: LeaderComponent> {
   package var store = Store()
   package var component: Component
   package var now = Instant(nanoseconds: 1_000_000_000)
-  package var dice = Dice(seed: 1, label: "rig")
+  package var rng = SeededRNG(seed: 1, label: "rig")
   /// How many transactions of the component were not empty.
   package private(set) var transactions = 0
   private var version: UInt64 = 0
@@ -16,7 +16,7 @@ package struct Rig<Component: LeaderComponent> {
   package init(_ component: Component) { self.component = component }
 
   /// Starts the component, as when its manager becomes the leader.
-  package mutating func start() { component.start(store, at: now, dice: &dice) }
+  package mutating func start() { component.start(store, at: now, rng: &rng) }
 
   /// Commits external changes, setting their objects' versions and timestamps.
   package mutating func commit(_ changes: [StoreChange]) {
@@ -31,7 +31,7 @@ package struct Rig<Component: LeaderComponent> {
       while component.wantsToWrite {
         version += 1
         var tx = Transaction(store, version: version, at: now)
-        component.transact(&tx, dice: &dice)
+        component.transact(&tx, rng: &rng)
         precondition(tx.refused.isEmpty, "refused: \(tx.refused)")
         if tx.changes.isEmpty { continue }
         transactions += 1
@@ -39,7 +39,7 @@ package struct Rig<Component: LeaderComponent> {
       }
       guard let next = component.nextDeadline, next <= end else { break }
       now = max(now, next)
-      component.wake(in: store, at: now, dice: &dice)
+      component.wake(in: store, at: now, rng: &rng)
     }
     now = end
   }
@@ -48,14 +48,14 @@ package struct Rig<Component: LeaderComponent> {
   package mutating func wake() {
     guard let next = component.nextDeadline else { return }
     now = max(now, next)
-    component.wake(in: store, at: now, dice: &dice)
+    component.wake(in: store, at: now, rng: &rng)
   }
 
   private mutating func tell(_ changes: [StoreChange], isOwn: Bool) {
     let events = changes.compactMap { store.apply($0) }
     if isOwn { component.didCommitWrite(in: store, at: now) }
-    for event in events { component.observe(event, in: store, at: now, dice: &dice) }
-    component.commit(in: store, at: now, dice: &dice)
+    for event in events { component.observe(event, in: store, at: now, rng: &rng) }
+    component.commit(in: store, at: now, rng: &rng)
   }
 }
 

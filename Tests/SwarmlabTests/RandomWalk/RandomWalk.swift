@@ -22,7 +22,7 @@ struct RandomWalk {
 
   /// Draws a walk. It ends with a restart of everything, which shows damage that only a start would find.
   init(seed: UInt64, length: Int) {
-    var rng = Dice(seed: seed, label: "walk")
+    var rng = SeededRNG(seed: seed, label: "walk")
     self.seed = seed
     managers = seed % 2 == 1 ? 1 : 3
     actions = (0..<length).map { WalkAction.random(number: $0, using: &rng) }

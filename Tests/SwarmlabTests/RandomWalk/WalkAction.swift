@@ -35,7 +35,7 @@ struct WalkAction: Equatable {
 
   private static let weightedKinds = Kind.allCases.flatMap { Array(repeating: $0, count: $0.weight) }
 
-  static func random(number: Int, using rng: inout Dice) -> WalkAction {
+  static func random(number: Int, using rng: inout SeededRNG) -> WalkAction {
     WalkAction(
       kind: rng.pick(weightedKinds) ?? .read, node: rng.int(in: 0..<1_000), item: rng.int(in: 0..<1_000),
       variant: rng.int(in: 0..<1_000), text: "text\(number)")

@@ -26,7 +26,7 @@ struct FuzzCases {
         sweep += values.map { (sample, part, $0) }
       }
     }
-    var rng = Dice(seed: seed, label: "fuzz")
+    var rng = SeededRNG(seed: seed, label: "fuzz")
     rng.shuffle(&sweep)
   }
 
@@ -48,7 +48,7 @@ struct FuzzCases {
       parts[part] = value
       return parts.joined()
     }
-    var rng = Dice(seed: seed, label: "fuzz/\(number)")
+    var rng = SeededRNG(seed: seed, label: "fuzz/\(number)")
     if number % 4 == 1, let sample = rng.pick(sweep)?.sample {
       var parts = samples[sample]
       let changes = sweep.filter { $0.sample == sample }

@@ -164,7 +164,7 @@ extension ShellProcess {
     }
     run.hasBegun = true
     let file = run.device ?? strand.descriptors[0]
-    switch file.map({ openFiles.read($0, files: turn.files, dice: &turn.dice) }) ?? .end {
+    switch file.map({ openFiles.read($0, files: turn.files, rng: &turn.rng) }) ?? .end {
     case .bytes(let bytes):
       run.unread = ByteQueue(bytes)
       run.feedFilter(&sink)

@@ -128,7 +128,7 @@ struct OpenFileTable: Sendable {
   }
 
   /// Reads all the data that is available now.
-  mutating func read(_ file: Int, files: FileTree, dice: inout Dice) -> ReadResult {
+  mutating func read(_ file: Int, files: FileTree, rng: inout SeededRNG) -> ReadResult {
     switch open[file]?.kind {
     case .input:
       if input.isEmpty { return inputHasEnded ? .end : .nothingYet }
@@ -143,14 +143,14 @@ struct OpenFileTable: Sendable {
       open[existing: file].kind = .file(path: path, offset: bytes.count, appends: appends)
       return .bytes(offset == 0 ? bytes : Array(bytes[offset...]))
     case .zeros: return .bytes([UInt8](repeating: 0, count: 4096))
-    case .noise: return .bytes(dice.bytes(4096))
+    case .noise: return .bytes(rng.bytes(4096))
     default: return .end
     }
   }
 
   /// Reads one line with its newline, which the last line may lack. With `inParts`, an incomplete line is returned as
   /// far as it has arrived; otherwise a line longer than the pipe's capacity would block forever.
-  mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, dice: inout Dice) -> ReadResult {
+  mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
     func cut(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !inParts) { return .nothingYet }
@@ -166,7 +166,7 @@ struct OpenFileTable: Sendable {
       let end = bytes.firstLineFeed(in: offset..<bytes.count).map { $0 + 1 } ?? bytes.count
       open[existing: file].kind = .file(path: path, offset: end, appends: appends)
       return .bytes(Array(bytes[offset..<end]))
-    default: return read(file, files: files, dice: &dice)
+    default: return read(file, files: files, rng: &rng)
     }
   }
 

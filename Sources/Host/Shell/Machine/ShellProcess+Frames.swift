@@ -209,7 +209,7 @@ extension ShellProcess {
       abortCommand(&strand, &turn)
     case .ask(.random, _):
       var asked = expansion
-      asked.answers.append(String(turn.dice.below(32_768)))
+      asked.answers.append(String(turn.rng.below(32_768)))
       strand.frames.append(.expand(asked))
     case .ask(.output(let command), let variables):
       guard canFork(&strand, &turn) else { return }
@@ -231,7 +231,7 @@ extension ShellProcess {
       return
     }
     var output: [UInt8] = []
-    if case .bytes(let bytes) = openFiles.read(reader, files: turn.files, dice: &turn.dice) { output = bytes }
+    if case .bytes(let bytes) = openFiles.read(reader, files: turn.files, rng: &turn.rng) { output = bytes }
     openFiles.release(reader)
     strand.substitutionStatus = strand.ended.removeValue(child)
     var answered = expansion
@@ -355,7 +355,7 @@ extension ShellProcess {
       let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: place) : "> "
       write(Array(prompt.utf8), to: 1, &strand, &turn)
     }
-    switch openFiles.readLine(file, files: turn.files, dice: &turn.dice) {
+    switch openFiles.readLine(file, files: turn.files, rng: &turn.rng) {
     case .nothingYet:
       strand.frames.append(.interactive(pending: pending, hasPrompted: true))
       strand.wait = .readable(file)

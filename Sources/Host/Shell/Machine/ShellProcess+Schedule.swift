@@ -151,7 +151,7 @@ extension ShellProcess {
     for (number, external) in externals where external.wantsInput {
       guard let file = strands[external.strand]?.descriptors[0] else { continue }
       let id = ExternalID(number: number)
-      switch openFiles.read(file, files: turn.files, dice: &turn.dice) {
+      switch openFiles.read(file, files: turn.files, rng: &turn.rng) {
       case .bytes(let bytes):
         turn.out.post(.feed(id, bytes))
         hasFed = true

@@ -103,7 +103,7 @@ extension ShellProcess {
 
   mutating func continueRead(_ read: ReadCommand, _ strand: inout Strand, _ turn: inout Turn) {
     guard let file = strand.descriptors[0] else { return complete(&strand, 1, &turn) }
-    switch openFiles.readLine(file, inParts: true, files: turn.files, dice: &turn.dice) {
+    switch openFiles.readLine(file, inParts: true, files: turn.files, rng: &turn.rng) {
     case .nothingYet:
       strand.frames.append(.read(read))
       strand.wait = .readable(file)

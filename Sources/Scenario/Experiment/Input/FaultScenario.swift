@@ -39,7 +39,7 @@ package struct FaultScenario: Sendable {
     var kinds: [String] = allKinds
 
     func steps(seed: UInt64, services: [String]) -> [Step] {
-      var rng = Dice(seed: seed, label: "experiment/storm")
+      var rng = SeededRNG(seed: seed, label: "experiment/storm")
       return (0..<count).map { _ in rng.duration(in: .zero..<span) }.sorted().map { time in
         let kind = rng.pick(kinds) ?? "kill"
         if kind == "kill-task" { return Step(action: .fault([kind, "one(\(rng.pick(services) ?? ""))"]), time: time) }

@@ -189,7 +189,7 @@ final class ScenarioRun {
   }
 
   private var partition: [String] {
-    var rng = Dice(seed: seed, label: "experiment/partition")
+    var rng = SeededRNG(seed: seed, label: "experiment/partition")
     let (names, managers) = (testbed.firstNodeNames, plan.cluster.managers)
     var workers = Array(names.dropFirst(managers))
     rng.shuffle(&workers)

@@ -27,7 +27,7 @@ struct SteadyState {
     try Self.deploy(plan, on: testbed)
     replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
     // A random delay makes faults meet every phase of the swarm's timers.
-    var rng = Dice(seed: seed, label: "experiment/phase")
+    var rng = SeededRNG(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
     try testbed.advanceTime(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
     view = try SwarmView(on: testbed, at: Self.manager, nodeNames: nodeNames)

@@ -11,7 +11,7 @@ package final class ShellDriver {
   private(set) var process: ShellProcess
   private let write: (ShellStream, [UInt8]) -> Void
   private var programs: [ExternalID: Program] = [:]
-  private var dice: Dice = Dice(seed: 1, label: "labbook")
+  private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
   /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
   private var lead: Duration = .zero
   private var lastClusterTime: Instant = .zero
@@ -76,7 +76,7 @@ package final class ShellDriver {
     // The shell limits its work per instant, so each input moves its clock forward.
     lead += .nanoseconds(1)
     var out = Outbox<ShellOrder>()
-    process.step(input, at: now, files: &files.tree, dice: &dice, into: &out)
+    process.step(input, at: now, files: &files.tree, rng: &rng, into: &out)
     if !isOutput { files.push() }
     for order in out.drain() { obey(order) }
     if process.nextDeadline != nil, !isTicking {
@@ -159,15 +159,15 @@ package final class ShellDriver {
 
   /// A script that gives another shell this session's variables.
   var variables: String {
-    var (copy, tree, dice, out) = (process, FileTree(), dice, Outbox<ShellOrder>())
+    var (copy, tree, rng, out) = (process, FileTree(), rng, Outbox<ShellOrder>())
     copy.run("{ set; export -p; } >/variables")
-    copy.step(.start, at: now, files: &tree, dice: &dice, into: &out)
+    copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
     return tree.text("/variables") ?? ""
   }
 
   private func orders(after inputs: ShellInput...) -> [ShellOrder] {
-    var (copy, tree, dice, out) = (process, files.tree, dice, Outbox<ShellOrder>())
-    for input in inputs { copy.step(input, at: now, files: &tree, dice: &dice, into: &out) }
+    var (copy, tree, rng, out) = (process, files.tree, rng, Outbox<ShellOrder>())
+    for input in inputs { copy.step(input, at: now, files: &tree, rng: &rng, into: &out) }
     return out.drain()
   }
 }

@@ -52,8 +52,8 @@ package class ServedWorld {
   /// Each epoch has its own seed, so that no ID is generated twice.
   package init(_ plan: LabPlan, from kept: KeptWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
     let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
-    var dice = Dice(seed: plan.seed, label: "epoch/\(epoch)")
-    var whole = WorldPlan(seed: epoch == 0 ? plan.seed : dice.next(), nodes: nodes)
+    var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
+    var whole = WorldPlan(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
     whole.authority = plan.authority
     whole.engine = plan.shelf.engine
     whole.engine.behavesAsInFormat1 = isFormat1

@@ -30,8 +30,8 @@ extension SwarmRows {
   /// Returns the placement obstacles for each task.
   package func obstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
-    var (scheduler, dice) = (Scheduler(), Dice(seed: 0, label: "obstacles"))
-    scheduler.start(store, at: world.now, dice: &dice)
+    var (scheduler, rng) = (Scheduler(), SeededRNG(seed: 0, label: "obstacles"))
+    scheduler.start(store, at: world.now, rng: &rng)
     return tasks.map { task in
       var groups = Table<String, (verb: String, obstacle: PlacementObstacle)>()
       for (id, failed) in scheduler.filterResults(on: task) where task.nodeID ?? id == id {

@@ -13,7 +13,7 @@ public protocol FaultContext {
   /// The active faults, oldest first.
   var activeFaults: [ActiveFault] { get }
   /// The RNG for random selectors such as `one(…)`.
-  var targetDice: Dice { get }
+  var targetRNG: SeededRNG { get }
 
   func host(named name: String) -> HostID?
   func hostname(of host: HostID) -> String
@@ -48,7 +48,7 @@ extension World: FaultContext {
   public var activeFaults: [ActiveFault] { faults.active }
 
   /// Derived from the seed, the event count and the time, so that a replay selects the same targets.
-  public var targetDice: Dice { Dice(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }
+  public var targetRNG: SeededRNG { SeededRNG(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }
 
   public func hostname(of host: HostID) -> String { self[host].hostname }
 

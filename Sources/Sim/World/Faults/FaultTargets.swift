@@ -16,7 +16,7 @@ import SimKernel
 /// | `node-of(web.2)` | where this task runs; `node-of(web)` for all tasks of a service |
 struct FaultTargets {
   private let cluster: any FaultContext
-  private var dice: Dice
+  private var rng: SeededRNG
 
   /// Whether the selectors belong to a remedy. Roles and labels then also match nodes that are down.
   private let areForRemedy: Bool
@@ -24,7 +24,7 @@ struct FaultTargets {
   private(set) var selectors: Table<HostID, [String]> = [:]
 
   init(_ cluster: any FaultContext, forRemedy: Bool = false) {
-    (self.cluster, dice, areForRemedy) = (cluster, cluster.targetDice, forRemedy)
+    (self.cluster, rng, areForRemedy) = (cluster, cluster.targetRNG, forRemedy)
   }
 
   /// Returns the nodes that a selector matches, in node order. Throws if it matches none.
@@ -47,7 +47,7 @@ struct FaultTargets {
     }
     var found = try runningTasks(name)
     if found.isEmpty { throw FaultParser.ParseError(reason: "no task of \(name) runs now: see `docker service ps`") }
-    dice.shuffle(&found)
+    rng.shuffle(&found)
     return found.prefix(try count(amount, of: found.count)).sorted { $0.name < $1.name }
   }
 
@@ -129,7 +129,7 @@ struct FaultTargets {
 
   private mutating func pickRandom(_ count: Int, of set: [HostID]) -> [HostID] {
     var mixed = set
-    dice.shuffle(&mixed)
+    rng.shuffle(&mixed)
     return mixed.prefix(count).sorted()
   }
 

@@ -40,15 +40,15 @@ struct Traffic: Sendable {
   /// Traffic events that the world has yet to move into its event queue.
   var schedule: [(event: TrafficEvent, at: Instant)] = []
   /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
-  var dice: Dice
+  var rng: SeededRNG
   /// The observations made while handling the current event.
   var observations: [TrafficObservation] = []
   /// Cached network views, by node and network.
   var cachedViews = Table<NetworkViewKey, CachedNetworkView>()
 
-  init(dice: Dice) {
-    gossip = Gossip(dice: dice.forked("gossip"))
-    self.dice = dice.forked("traffic")
+  init(rng: SeededRNG) {
+    gossip = Gossip(rng: rng.forked("gossip"))
+    self.rng = rng.forked("traffic")
   }
 
   /// Schedules a delivery to a program or an external client.

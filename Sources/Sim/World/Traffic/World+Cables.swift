@@ -55,8 +55,8 @@ extension World {
 
   /// Returns the one-way latency of a path: a small delay within the machine plus the latency of each link.
   mutating func travelTime(_ way: Way) -> Duration {
-    var time = Duration.microseconds(12) + traffic.dice.duration(in: .zero ..< .microseconds(8))
-    for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, dice: &traffic.dice) }
+    var time = Duration.microseconds(12) + traffic.rng.duration(in: .zero ..< .microseconds(8))
+    for leg in way.legs { time += network.travelTime(from: leg.from, to: leg.to, rng: &traffic.rng) }
     if let entrance = way.entrance { time += network.addedLatency(at: entrance.to) }
     return time
   }

@@ -9,7 +9,7 @@ import SwarmNode
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
   mutating func resolve(_ question: NameLookup, from origin: Origin) -> (NameAnswer, after: Duration) {
-    let quick = Duration.microseconds(150) + traffic.dice.duration(in: .zero ..< .microseconds(100))
+    let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = effectiveOrigin(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
@@ -25,7 +25,7 @@ extension World {
       return (.addresses([found]), quick)
     }
     let networks = namedNetworks(of: container, on: host)
-    if let answer = Resolver.answer(question, on: networks, dice: &traffic.dice) {
+    if let answer = Resolver.answer(question, on: networks, rng: &traffic.rng) {
       if case .addresses(let found) = answer { traffic.observations.append(.named(question.name, found, by: host)) }
       return (answer, quick)
     }
@@ -76,7 +76,7 @@ extension World {
       return (isRefused ? .failure : .unknown, quick)
     }
     if let host = origin.host, faults.contains(.cut(host)) { return (.failure, .seconds(4)) }
-    let time = World.internetRoundTripTime + traffic.dice.duration(in: .zero ..< .milliseconds(6))
+    let time = World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(6))
     switch question.kind {
     case .host, .a: return (.addresses([address]), time)
     case .aaaa, .other: return (.nothing, time)
@@ -100,7 +100,7 @@ extension World {
     _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
     guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else { return }
-    for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, dice: &traffic.dice) { return }
+    for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
     let time = travelTime(way) + travelTime(way) + extra
     // Each link on the path counts as one hop, and the internet as three more.
     let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
@@ -144,7 +144,7 @@ extension World {
     if let host = origin.host, isOnSharedNetwork(host, address) { return (Way(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
-    return (Way(), World.internetRoundTripTime + traffic.dice.duration(in: .zero ..< .milliseconds(1)))
+    return (Way(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
   }
 }
 

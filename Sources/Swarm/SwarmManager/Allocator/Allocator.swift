@@ -113,7 +113,7 @@ public struct Allocator: LeaderComponent {
   // MARK: LeaderComponent
 
   /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     networks = NetworkAllocator(pools: Allocator.pools(of: store.cluster?.value))
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
@@ -134,7 +134,7 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Queues the work that a store event requires, if any.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .network(nil, let new?):
       if new.value.spec.isIngress { markAllNodesForCheck(store) }
@@ -156,7 +156,7 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Queues the end-of-commit step, which allocates new tasks and retries failures.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     let isDue = isRetryDue(at: now)
     if isBusy || isDue && (!unallocated.isEmpty || !unallocatedNetworks.isEmpty || !unallocatedServices.isEmpty) {
       queue.append(.commit)
@@ -170,7 +170,7 @@ public struct Allocator: LeaderComponent {
   public var wantsToWrite: Bool { isBusy }
 
   /// Runs queued work until the transaction is full. A new leader commits each kind of object separately.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let work = takeWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
       perform(work, &tx)

@@ -121,14 +121,14 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Finds requests that an earlier leader left unsigned, and a rotation that it left unfinished.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     readExpiry(store)
     rotation.rootChanged(in: store, at: now)
     for (id, node) in store.nodes where mustSign(node.value) { beginSigning(id, at: now) }
   }
 
   /// Starts signing newly stored requests, and tracks the progress of a root rotation.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .node(_, let new?):
       rotation.nodeChanged(new.value, in: store)
@@ -157,7 +157,7 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Handles the rotation checks, signatures and retries that are due.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     rotation.wake(in: store, at: now)
     if let first = signing.first, first.done <= now { hasSigned = true }
     guard let due = retryAt, due <= now else { return }
@@ -167,7 +167,7 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Replies to the status calls whose certificate requests have finished.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) { replyToFinishedRequests(in: store) }
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) { replyToFinishedRequests(in: store) }
 
   private func mustSign(_ node: Node) -> Bool {
     node.certificate.state == .renew
@@ -198,7 +198,7 @@ public struct CAServer: LeaderComponent {
   public var wantsToWrite: Bool { !requests.isEmpty || hasSigned || rotation.wantsToWrite }
 
   /// Signs the stored requests that are due, advances a rotation, and stores new requests.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     let done = signing.prefix { $0.done <= tx.now }
     var signed = Table<NodeID, Bool>()
     var count = 0
@@ -209,10 +209,10 @@ public struct CAServer: LeaderComponent {
     }
     signing.removeFirst(count)
     hasSigned = count < done.count
-    rotation.transact(&tx, dice: &dice)
+    rotation.transact(&tx, rng: &rng)
     while !requests.isEmpty && !tx.isFull {
       let request = requests.removeFirst()
-      if let node = store(request, &tx, dice: &dice) { answered.append((request.ref, node)) }
+      if let node = store(request, &tx, rng: &rng) { answered.append((request.ref, node)) }
     }
   }
 
@@ -222,7 +222,7 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func store(_ request: IssueRequest, _ tx: inout Transaction, dice: inout Dice) -> NodeID? {
+  private mutating func store(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID? {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
         let text = "node \(id) not found when attempting to renew certificate"
@@ -238,8 +238,8 @@ public struct CAServer: LeaderComponent {
       return id
     }
     var node = Node()
-    node.id = NodeID(drawnFrom: &dice)
-    while tx.store.nodes.contains(node.id) { node.id = NodeID(drawnFrom: &dice) }
+    node.id = NodeID(drawnFrom: &rng)
+    while tx.store.nodes.contains(node.id) { node.id = NodeID(drawnFrom: &rng) }
     node.role = request.role
     node.spec.desiredRole = request.role
     node.spec.membership = .accepted

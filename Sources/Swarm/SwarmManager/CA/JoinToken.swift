@@ -12,9 +12,9 @@ public struct JoinToken: Sendable, Equatable {
   public var secret: String
 
   /// Generates a token for a root CA.
-  init(root: RootCA, dice: inout Dice) {
+  init(root: RootCA, rng: inout SeededRNG) {
     digest = base36Text(root.digestBytes, width: 50)
-    secret = base36Text(dice.bytes(16), width: 25)
+    secret = base36Text(rng.bytes(16), width: 25)
   }
 
   /// Parses a token; fails if it is malformed (`invalid join token`). As in swarmkit, the alphabet is not checked.

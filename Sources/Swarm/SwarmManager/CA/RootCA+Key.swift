@@ -4,9 +4,9 @@ import SwarmModel
 
 extension RootCA {
   /// Creates a root CA named `swarm-ca`, with a key generated from the seeded RNG.
-  public init(at now: Instant, dice: inout Dice) {
+  public init(at now: Instant, rng: inout SeededRNG) {
     self.init()
-    let key = P256.PrivateKey(dice: &dice)
+    let key = P256.PrivateKey(rng: &rng)
     self.key = key.bytes
     setCertificate(AuthorityCertificate.root(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
   }
@@ -47,5 +47,5 @@ extension RootCA {
   }
 
   /// Generates a join token with this root's digest and a new secret.
-  public func joinToken(dice: inout Dice) -> String { JoinToken(root: self, dice: &dice).text }
+  public func joinToken(rng: inout SeededRNG) -> String { JoinToken(root: self, rng: &rng).text }
 }

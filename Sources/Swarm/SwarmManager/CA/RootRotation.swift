@@ -17,13 +17,13 @@ enum RootRotation {
   static let minimumValidity = Duration.hours(365 * 24)
 
   /// Applies the spec's CA settings to the cluster. Throws before changing anything if they are invalid.
-  static func apply(to cluster: inout Cluster, at now: Instant, dice: inout Dice) throws(ControlError) {
+  static func apply(to cluster: inout Cluster, at now: Instant, rng: inout SeededRNG) throws(ControlError) {
     let spec = cluster.spec
     let certificate = PEM.normalized(spec.signingCACert)
     if !spec.signingCAKey.isEmpty && certificate.isEmpty { throw .signingCertMissing }
     if certificate.isEmpty {
       if cluster.lastForcedRotation != spec.forceRotate {
-        begin(RootCA(at: now, dice: &dice), in: &cluster)
+        begin(RootCA(at: now, rng: &rng), in: &cluster)
       }
       return
     }

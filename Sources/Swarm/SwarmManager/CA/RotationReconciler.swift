@@ -65,7 +65,7 @@ struct RotationReconciler: Sendable {
     toRotate = Array(idle.prefix(RotationReconciler.batchSize))
   }
 
-  mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !toRotate.isEmpty && !tx.isFull {
       guard var node = tx.store.nodes[toRotate.removeFirst()]?.value else { continue }
       node.certificate.state = .rotate
@@ -78,8 +78,8 @@ struct RotationReconciler: Sendable {
     cluster.rootCA = next
     cluster.nextRootCA = nil
     cluster.crossSigned = ""
-    cluster.joinTokens.worker = next.joinToken(dice: &dice)
-    cluster.joinTokens.manager = next.joinToken(dice: &dice)
+    cluster.joinTokens.worker = next.joinToken(rng: &rng)
+    cluster.joinTokens.manager = next.joinToken(rng: &rng)
     tx.put(cluster)
   }
 }

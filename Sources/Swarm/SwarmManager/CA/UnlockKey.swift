@@ -6,7 +6,7 @@ public struct UnlockKey: Sendable, Equatable {
   public let bytes: [UInt8]
 
   /// Generates a random key.
-  public init(dice: inout Dice) { bytes = dice.bytes(32) }
+  public init(rng: inout SeededRNG) { bytes = rng.bytes(32) }
 
   /// Parses `SWMKEY-1-` followed by 43 base64 characters; fails otherwise (`invalid key string`).
   public init?(_ text: String) {

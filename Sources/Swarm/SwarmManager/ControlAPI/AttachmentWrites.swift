@@ -9,11 +9,11 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/resourceapi/allocator.go`.
 enum AttachmentWrites {
   static func prepareCreate(
-    of request: AttachmentRequest, in store: Store, dice: inout Dice
+    of request: AttachmentRequest, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
     let network = try convertingToAPIError { () throws(ControlError) in try attachableNetwork(request.network, in: store) }
     var task = SwarmTask()
-    task.id = TaskID(drawnFrom: &dice)
+    task.id = TaskID(drawnFrom: &rng)
     task.nodeID = request.node
     var config = NetworkAttachmentConfig()
     config.target = network.id.description

@@ -19,20 +19,20 @@ enum ClusterWrites {
   }
 
   static func update(
-    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotation, in tx: inout Transaction, dice: inout Dice
+    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotation, in tx: inout Transaction, rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     guard var cluster = tx.store.cluster?.value else { throw .clusterNotFound("default") }
     let known = cluster.meta.version
     cluster.spec = spec
     NodeWrites.dropExpired(from: &cluster.blacklist, at: tx.now)
-    if rotation.workerToken { cluster.joinTokens.worker = cluster.rootCA.joinToken(dice: &dice) }
-    if rotation.managerToken { cluster.joinTokens.manager = cluster.rootCA.joinToken(dice: &dice) }
-    try RootRotation.apply(to: &cluster, at: tx.now, dice: &dice)
+    if rotation.workerToken { cluster.joinTokens.worker = cluster.rootCA.joinToken(rng: &rng) }
+    if rotation.managerToken { cluster.joinTokens.manager = cluster.rootCA.joinToken(rng: &rng) }
+    try RootRotation.apply(to: &cluster, at: tx.now, rng: &rng)
     guard known == version else { throw .updateOutOfSequence }
     if !spec.autoLockManagers {
       cluster.unlockKey = ""
     } else if cluster.unlockKey.isEmpty || rotation.unlockKey {
-      cluster.unlockKey = UnlockKey(dice: &dice).text
+      cluster.unlockKey = UnlockKey(rng: &rng).text
     }
     tx.put(cluster)
     return .done

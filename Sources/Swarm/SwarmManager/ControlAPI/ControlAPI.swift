@@ -42,13 +42,13 @@ public struct ControlAPI: LeaderComponent {
 
   /// Submits a request. Its response appears in `takeAnswers()`, either immediately or after a later commit.
   public mutating func submit(
-    _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, dice: inout Dice
+    _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, rng: inout SeededRNG
   ) {
     do throws(APIError) {
       if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(to: request) {
         answers.append(ControlAnswer(id, .success(reply)))
       } else {
-        let write = try ControlWrite(request, in: store, taskLimit: taskLimit, dice: &dice)
+        let write = try ControlWrite(request, in: store, taskLimit: taskLimit, rng: &rng)
         queue.append(QueuedCall(id: id, write: write, raft: raft))
       }
     } catch {
@@ -63,21 +63,21 @@ public struct ControlAPI: LeaderComponent {
   }
 
   /// Does nothing, because every call reads the current store.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Does nothing, because every call reads the current store.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Whether a write is queued and no other write is being committed.
   public var wantsToWrite: Bool { !queue.isEmpty && written == nil }
 
   /// Performs the oldest queued write. Earlier calls that fail or change nothing are answered immediately.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     while written == nil, !queue.isEmpty {
       let call = queue.removeFirst()
       let before = tx.changes.count
       do throws(ControlError) {
-        let reply = try call.write.perform(in: &tx, raft: call.raft, dice: &dice)
+        let reply = try call.write.perform(in: &tx, raft: call.raft, rng: &rng)
         let answer = ControlAnswer(call.id, .success(reply))
         if tx.changes.count > before { written = answer } else { answers.append(answer) }
       } catch {

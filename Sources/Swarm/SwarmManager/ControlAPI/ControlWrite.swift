@@ -30,32 +30,32 @@ enum ControlWrite: Sendable {
   case removeAttachment(TaskID, node: NodeID)
 
   /// Checks a request as far as that needs no transaction. Traps for a request that only reads.
-  init(_ request: ControlRequest, in store: Store, taskLimit: Int, dice: inout Dice) throws(APIError) {
+  init(_ request: ControlRequest, in store: Store, taskLimit: Int, rng: inout SeededRNG) throws(APIError) {
     let lookup = ObjectResolver(store: store)
     switch request {
     case .updateNode(let text, let version, let spec):
       self = .updateNode(try lookup.node(text).value.id, version: version, spec)
     case .removeNode(let text, let force): self = .removeNode(try lookup.node(text).value.id, force: force)
     case .createService(let submission):
-      self = try ServiceWrites.prepareCreate(of: submission, in: store, taskLimit: taskLimit, dice: &dice)
+      self = try ServiceWrites.prepareCreate(of: submission, in: store, taskLimit: taskLimit, rng: &rng)
     case .updateService(let text, let update):
-      self = try ServiceWrites.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, dice: &dice)
+      self = try ServiceWrites.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, rng: &rng)
     case .removeService(let text): self = .removeService(try lookup.service(text).value.id)
     case .removeTask(let text): self = .removeTask(try lookup.task(text).value.id)
-    case .createNetwork(let spec): self = try NetworkWrites.prepareCreate(of: spec, in: store, dice: &dice)
+    case .createNetwork(let spec): self = try NetworkWrites.prepareCreate(of: spec, in: store, rng: &rng)
     case .removeNetwork(let text):
       let network = try lookup.network(text).value
       try convertingToAPIError { () throws(ControlError) in try NetworkWrites.checkRemovable(network) }
       self = .removeNetwork(network.id)
-    case .createSecret(let draft): self = try SecretWrites.prepareCreateSecret(from: draft, dice: &dice)
+    case .createSecret(let draft): self = try SecretWrites.prepareCreateSecret(from: draft, rng: &rng)
     case .updateSecret(let text, let version, let draft):
       self = .updateSecret(try lookup.secret(text).value.id, version: version, draft)
     case .removeSecret(let text): self = .removeSecret(try lookup.secret(text).value.id)
-    case .createConfig(let draft): self = try SecretWrites.prepareCreateConfig(from: draft, dice: &dice)
+    case .createConfig(let draft): self = try SecretWrites.prepareCreateConfig(from: draft, rng: &rng)
     case .updateConfig(let text, let version, let draft):
       self = .updateConfig(try lookup.config(text).value.id, version: version, draft)
     case .removeConfig(let text): self = .removeConfig(try lookup.config(text).value.id)
-    case .createVolume(let spec): self = try VolumeWrites.prepareCreate(of: spec, dice: &dice)
+    case .createVolume(let spec): self = try VolumeWrites.prepareCreate(of: spec, rng: &rng)
     case .updateVolume(let text, let version, let availability):
       let id = try lookup.volume(text).value.id
       // The engine resolves the volume by any of its names, but then passes the client's string to the swarm as an ID.
@@ -69,7 +69,7 @@ enum ControlWrite: Sendable {
       guard let cluster = store.cluster?.value else { throw .notInSwarm }
       self = try ClusterWrites.update(
         settings.merged(into: cluster.spec), version: cluster.meta.version, KeyRotation(), in: store)
-    case .attachNetwork(let request): self = try AttachmentWrites.prepareCreate(of: request, in: store, dice: &dice)
+    case .attachNetwork(let request): self = try AttachmentWrites.prepareCreate(of: request, in: store, rng: &rng)
     case .detachNetwork(let attachment, let node): self = .removeAttachment(attachment, node: node)
     case .getNode, .listNodes, .getService, .listServices, .getTask, .listTasks, .getNetwork, .listNetworks,
       .getSecret, .listSecrets, .getConfig, .listConfigs, .getVolume, .listVolumes, .getCluster, .getUnlockKey,
@@ -80,7 +80,7 @@ enum ControlWrite: Sendable {
 
   /// Applies the write to the transaction, or throws before changing anything.
   func perform(
-    in tx: inout Transaction, raft: RaftView, dice: inout Dice
+    in tx: inout Transaction, raft: RaftView, rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     switch self {
     case .updateNode(let id, let version, let spec):
@@ -112,7 +112,7 @@ enum ControlWrite: Sendable {
       return try VolumeWrites.update(id, version: version, to: availability, in: &tx)
     case .removeVolume(let id, let force): return try VolumeWrites.remove(id, force: force, in: &tx)
     case .updateCluster(let spec, let version, let rotation):
-      return try ClusterWrites.update(spec, version: version, rotation, in: &tx, dice: &dice)
+      return try ClusterWrites.update(spec, version: version, rotation, in: &tx, rng: &rng)
     case .createAttachment(let task): return AttachmentWrites.create(task, in: &tx)
     case .removeAttachment(let id, let node): return try AttachmentWrites.remove(id, node: node, in: &tx)
     }

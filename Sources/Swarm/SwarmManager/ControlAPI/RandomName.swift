@@ -17,7 +17,7 @@ enum RandomName {
   ]
 
   /// Returns a random name, which is not guaranteed to be unique.
-  static func generate(from dice: inout Dice) -> String {
-    "\(adjectives[dice.int(in: 0..<adjectives.count)])_\(surnames[dice.int(in: 0..<surnames.count)])"
+  static func generate(from rng: inout SeededRNG) -> String {
+    "\(adjectives[rng.int(in: 0..<adjectives.count)])_\(surnames[rng.int(in: 0..<surnames.count)])"
   }
 }

@@ -10,7 +10,7 @@ enum SecretWrites {
   private static let secretLimit = 512_000
   private static let configLimit = 1_024_000
 
-  static func prepareCreateSecret(from draft: SecretOrConfigSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+  static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
     try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if let driver = draft.driver {
@@ -22,7 +22,7 @@ enum SecretWrites {
       }
     }
     var secret = Secret()
-    secret.id = SecretID(drawnFrom: &dice)
+    secret.id = SecretID(drawnFrom: &rng)
     secret.annotations = draft.annotations
     secret.data = draft.data ?? []
     secret.templating = draft.templating
@@ -30,13 +30,13 @@ enum SecretWrites {
     return .createSecret(secret)
   }
 
-  static func prepareCreateConfig(from draft: SecretOrConfigSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+  static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
     try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if !(1..<configLimit).contains(draft.data?.count ?? 0) { throw .configSize }
     }
     var config = Config()
-    config.id = ConfigID(drawnFrom: &dice)
+    config.id = ConfigID(drawnFrom: &rng)
     config.annotations = draft.annotations
     config.data = draft.data ?? []
     config.templating = draft.templating

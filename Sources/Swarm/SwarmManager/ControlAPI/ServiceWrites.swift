@@ -10,9 +10,9 @@ enum ServiceWrites {
   // MARK: Before the transaction
 
   static func prepareCreate(
-    of submission: ServiceSubmission, in store: Store, taskLimit: Int, dice: inout Dice
+    of submission: ServiceSubmission, in store: Store, taskLimit: Int, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
-    let spec = try resolvedSpec(submission, in: store, dice: &dice)
+    let spec = try resolvedSpec(submission, in: store, rng: &rng)
     try convertingToAPIError { () throws(ControlError) in
       try ServiceValidation.check(spec)
       try checkNetworks(of: spec, in: store)
@@ -21,16 +21,16 @@ enum ServiceWrites {
     }
     try ServiceLimits.check(spec, replacing: nil, in: store, taskLimit: taskLimit)
     var service = Service()
-    service.id = ServiceID(drawnFrom: &dice)
+    service.id = ServiceID(drawnFrom: &rng)
     service.spec = Shared(spec)
     if spec.mode.isJob { service.jobStatus = JobStatus() }
     return .createService(service)
   }
 
   static func prepareUpdate(
-    of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, dice: inout Dice
+    of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
-    var spec = try resolvedSpec(update.submission, in: store, dice: &dice)
+    var spec = try resolvedSpec(update.submission, in: store, rng: &rng)
     let service = try ObjectResolver(store: store).service(text).value
     try keepCredentials(in: &spec, of: service, from: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
@@ -50,7 +50,7 @@ enum ServiceWrites {
 
   /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
   private static func resolvedSpec(
-    _ submission: ServiceSubmission, in store: Store, dice: inout Dice
+    _ submission: ServiceSubmission, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ServiceSpec {
     var spec = submission.spec
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
@@ -58,7 +58,7 @@ enum ServiceWrites {
       let target = spec[keyPath: networks][index].target
       spec[keyPath: networks][index].target = try networkID(of: target, submission.localNetworks, in: store)
     }
-    if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.generate(from: &dice) }
+    if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.generate(from: &rng) }
     return spec
   }
 

@@ -10,7 +10,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWrites {
-  static func prepareCreate(of spec: ClusterVolumeSpec, dice: inout Dice) throws(APIError) -> ControlWrite {
+  static func prepareCreate(of spec: ClusterVolumeSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
     try convertingToAPIError { () throws(ControlError) in
       if spec.annotations.name.isEmpty { throw ControlError(.invalidArgument, "meta: name must be provided") }
       guard let mode = spec.accessMode else { throw ControlError(.invalidArgument, "AccessMode must not be nil") }
@@ -20,7 +20,7 @@ enum VolumeWrites {
       }
     }
     var volume = ClusterVolume()
-    volume.id = VolumeID(drawnFrom: &dice)
+    volume.id = VolumeID(drawnFrom: &rng)
     volume.spec = spec
     return .createVolume(volume)
   }

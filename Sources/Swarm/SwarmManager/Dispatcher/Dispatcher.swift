@@ -65,14 +65,14 @@ public struct Dispatcher: LeaderComponent {
   /// Serves an agent's call. Streams stay open until `handleDisconnect` or an error.
   public mutating func serve(
     _ call: DispatcherCall, from node: NodeID, addr: String, ref: CallRef, in store: Store, at now: Instant,
-    dice: inout Dice
+    rng: inout SeededRNG
   ) {
     switch call {
     case .session(let description, let resumed):
-      register(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, dice: &dice)
+      register(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, rng: &rng)
     case .heartbeat(let session):
       guard validateSession(node, session, ref) else { return }
-      let next = jitteredPeriod(&dice)
+      let next = jitteredPeriod(&rng)
       heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
       replies.append((ref, .heartbeat(period: next)))
     case .assignments(let session):
@@ -111,7 +111,7 @@ public struct Dispatcher: LeaderComponent {
 
   private mutating func register(
     _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: CallRef, in store: Store,
-    at now: Instant, dice: inout Dice
+    at now: Instant, rng: inout SeededRNG
   ) {
     guard let object = store.nodes[node] else {
       replies.append((ref, .refused(.plain("node not found"))))
@@ -137,9 +137,9 @@ public struct Dispatcher: LeaderComponent {
     }
     endSession(node, because: .sessionInvalid)
     downNodes.cancel(node)
-    let session = SessionID(drawnFrom: &dice)
+    let session = SessionID(drawnFrom: &rng)
     sessions[node] = Session(id: session, addr: addr, stream: ref)
-    let next = jitteredPeriod(&dice)
+    let next = jitteredPeriod(&rng)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
     batch.add(NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
@@ -182,14 +182,14 @@ public struct Dispatcher: LeaderComponent {
     sessionsToNotify[node] = nil
   }
 
-  private func jitteredPeriod(_ dice: inout Dice) -> Duration {
-    period + dice.duration(in: Duration.zero - Dispatcher.periodJitter..<Dispatcher.periodJitter)
+  private func jitteredPeriod(_ rng: inout SeededRNG) -> Duration {
+    period + rng.duration(in: Duration.zero - Dispatcher.periodJitter..<Dispatcher.periodJitter)
   }
 
   // MARK: Watching
 
   /// Gives every node that is not down six periods to register with this leader.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     batch.start(at: now)
     readPeriod(store)
     for (id, node) in store.nodes {
@@ -200,13 +200,13 @@ public struct Dispatcher: LeaderComponent {
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
         batch.addUnknown(status, of: id)
-        heartbeats.set(id, to: now + jitteredPeriod(&dice) * Dispatcher.unknownGraceMultiplier)
+        heartbeats.set(id, to: now + jitteredPeriod(&rng) * Dispatcher.unknownGraceMultiplier)
       }
     }
   }
 
   /// Records the store changes that must be sent to agents.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(let old, let new): taskChanged(old, new, in: store, at: now)
     case .node(let old, let new):
@@ -235,7 +235,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Sends session messages for the nodes that changed, and completes the registrations of this commit.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil
       if sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: store) }
@@ -282,7 +282,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     while let (_, node) = heartbeats.popFirst(upTo: now) { handleHeartbeatTimeout(node, in: store, at: now) }
     while let (_, node) = downNodes.popFirst(upTo: now) { batch.orphanTasks(of: node) }
     while let (_, node) = assignmentDeadlines.popFirst(upTo: now) { sendAssignments(to: node, in: store) }
@@ -315,7 +315,7 @@ public struct Dispatcher: LeaderComponent {
   public var wantsToWrite: Bool { batch.wantsToWrite }
 
   /// Writes registrations, node and task statuses, and orphans the tasks of nodes that were down for a day.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     batch.transact(&tx)
     if !tx.changes.isEmpty { return }
     // A registration that changes nothing writes nothing; it is complete all the same.

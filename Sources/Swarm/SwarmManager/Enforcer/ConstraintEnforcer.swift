@@ -27,17 +27,17 @@ public struct ConstraintEnforcer: LeaderComponent {
   public var wantsToWrite: Bool { !changedNodes.isEmpty || !rejected.isEmpty }
 
   /// Queues all active nodes for a check.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     for (_, node) in store.nodes { enqueueIfActive(node.value) }
   }
 
   /// Queues an updated active node for a check.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     if case .node(.some, let new?) = event { enqueueIfActive(new.value) }
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     reject(in: &tx)
     while !tx.isFull, let id = changedNodes.popFirst() {
       guard let node = tx.store.nodes[id]?.value, node.spec.availability == .active else { continue }

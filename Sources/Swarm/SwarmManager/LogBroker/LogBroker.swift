@@ -129,10 +129,10 @@ public struct LogBroker: LeaderComponent {
   // MARK: Watching
 
   /// Does nothing, because agents reconnect to a new leader.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Sends the matching `follow` subscriptions to a node that has just been assigned a task.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     if subscriptions.isEmpty { return }
     guard case .task(let old, let new?) = event, let node = new.value.nodeID, old?.value.nodeID == nil else { return }
     for id in subscriptions.keys {
@@ -147,5 +147,5 @@ public struct LogBroker: LeaderComponent {
   /// Always false, because the log broker never writes to the store.
   public var wantsToWrite: Bool { false }
   /// Does nothing, because the log broker never writes to the store.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {}
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {}
 }

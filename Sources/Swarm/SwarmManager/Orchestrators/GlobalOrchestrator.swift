@@ -59,7 +59,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   }
 
   /// Repairs what the previous leader left unfinished, then queues every global service for reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
     let orphans = TaskInit.check(
@@ -83,7 +83,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   }
 
   /// Queues the work that a store event requires.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     restarts.observe(event)
     updates.observe(event, at: now)
     switch event {
@@ -107,21 +107,21 @@ public struct GlobalOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart and update delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     restarts.wake(at: now)
     updates.wake(at: now)
   }
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
-    writes.write(to: &tx, restarts: &restarts, dice: &dice)
+    writes.write(to: &tx, restarts: &restarts, rng: &rng)
     while !tx.isFull, let work = queue.popFirst() {
       waiting.remove(work)
       handle(work, in: &tx)
-      writes.write(to: &tx, restarts: &restarts, dice: &dice)
+      writes.write(to: &tx, restarts: &restarts, rng: &rng)
     }
-    updates.transact(&tx, restarts: &restarts, dice: &dice)
+    updates.transact(&tx, restarts: &restarts, rng: &rng)
   }
 
   private mutating func handle(_ work: Work, in tx: inout Transaction) {

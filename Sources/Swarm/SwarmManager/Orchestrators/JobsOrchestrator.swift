@@ -42,7 +42,7 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Repairs what the previous leader left unfinished, then queues every job for reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
     let orphans = TaskInit.check(
       store, at: now, restarts: &restarts, governs: { $0.spec.value.mode.isJob },
@@ -62,7 +62,7 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Queues the jobs that a store event affects.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     restarts.observe(event)
     switch event {
     case .task(.some, let new?):
@@ -84,13 +84,13 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) { restarts.wake(at: now) }
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) { restarts.wake(at: now) }
 
   /// Starts tasks and reconciles jobs until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     _ = restarts.startDue(in: &tx)
-    writes.write(to: &tx, restarts: &restarts, dice: &dice)
-    while !tx.isFull, reconcileNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
+    writes.write(to: &tx, restarts: &restarts, rng: &rng)
+    while !tx.isFull, reconcileNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.

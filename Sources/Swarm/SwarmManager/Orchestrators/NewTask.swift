@@ -7,13 +7,13 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`NewTask`), `manager/orchestrator/jobs`.
 func newTask(
-  for service: Service, slot: UInt64, node: NodeID? = nil, cluster: Cluster?, at now: Instant, dice: inout Dice
+  for service: Service, slot: UInt64, node: NodeID? = nil, cluster: Cluster?, at now: Instant, rng: inout SeededRNG
 ) -> SwarmTask {
   let spec = service.spec.value
   var endpoint = Endpoint()
   endpoint.spec = spec.endpoint
   var task = SwarmTask()
-  task.id = TaskID(drawnFrom: &dice)
+  task.id = TaskID(drawnFrom: &rng)
   task.serviceID = service.id
   task.serviceSpec = service.spec
   task.specVersion = service.specVersion

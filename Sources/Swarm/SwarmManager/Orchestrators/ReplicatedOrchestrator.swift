@@ -49,7 +49,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 
   /// Repairs what the previous leader left unfinished, then queues every replicated service for reconciliation.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended = PendingSet<TaskID>()
     let orphans = TaskInit.check(
       store, at: now, restarts: &restarts, governs: { $0.isReplicated },
@@ -61,7 +61,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 
   /// Queues the tasks to restart and the services to reconcile after a store event.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     restarts.observe(event)
     updates.observe(event, at: now)
     switch event {
@@ -80,22 +80,22 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart and update delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     restarts.wake(at: now)
     updates.wake(at: now)
   }
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
     while !tx.isFull, let id = endedTasks.popFirst() {
       if let task = tx.store.tasks[id]?.value, task.desiredState <= .running {
-        restarts.restart(id, in: &tx, dice: &dice)
+        restarts.restart(id, in: &tx, rng: &rng)
       }
     }
-    writes.write(to: &tx, restarts: &restarts, dice: &dice)
-    while !tx.isFull, reconcileNext(in: &tx) { writes.write(to: &tx, restarts: &restarts, dice: &dice) }
-    updates.transact(&tx, restarts: &restarts, dice: &dice)
+    writes.write(to: &tx, restarts: &restarts, rng: &rng)
+    while !tx.isFull, reconcileNext(in: &tx) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
+    updates.transact(&tx, restarts: &restarts, rng: &rng)
   }
 
   // MARK: Services

@@ -39,7 +39,7 @@ struct RestartSupervisor: Sendable {
 
   /// Shuts the task down and, if its policy allows, makes its replacement. Nothing happens if the task is gone or shut
   /// down already, if its service is gone, or while its own start is held back.
-  mutating func restart(_ id: TaskID, in tx: inout Transaction, dice: inout Dice) {
+  mutating func restart(_ id: TaskID, in tx: inout Transaction, rng: inout SeededRNG) {
     guard !starts.contains(id), var old = tx.store.tasks[id]?.value, old.desiredState <= .complete,
       let serviceID = old.serviceID, let service = tx.store.services[serviceID]?.value
     else { return }
@@ -50,7 +50,7 @@ struct RestartSupervisor: Sendable {
     let isGlobal = service.spec.value.mode.isGlobal
     var replacement = newTask(
       for: service, slot: isGlobal ? 0 : old.slot, node: isGlobal ? old.nodeID : nil,
-      cluster: tx.store.cluster?.value, at: tx.now, dice: &dice)
+      cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
     record(replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)

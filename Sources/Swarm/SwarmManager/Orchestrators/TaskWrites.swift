@@ -41,7 +41,7 @@ struct TaskWrites: Sendable {
   }
 
   /// Performs the queued writes until the transaction is full.
-  mutating func write(to tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
+  mutating func write(to tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let write = queue.popFirst() {
       switch write {
       case .create(let planned, let slot, let node):
@@ -49,12 +49,12 @@ struct TaskWrites: Sendable {
           break
         }
         let task = newTask(
-          for: service, slot: slot, node: node, cluster: tx.store.cluster?.value, at: tx.now, dice: &dice)
+          for: service, slot: slot, node: node, cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
         tx.put(task, by: .orchestrator)
       case .raise(let id, let state):
         guard let task = tx.store.tasks[id]?.value, task.desiredState < state else { break }
         tx.update(id, by: .orchestrator) { $0.desiredState = state }
-      case .restart(let id): restarts.restart(id, in: &tx, dice: &dice)
+      case .restart(let id): restarts.restart(id, in: &tx, rng: &rng)
       case .delete(let id): tx.remove(id, by: .orchestrator)
       }
     }

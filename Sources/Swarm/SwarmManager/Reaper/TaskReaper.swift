@@ -37,14 +37,14 @@ public struct TaskReaper: LeaderComponent {
   public init() {}
 
   /// Queues the stopped tasks that the previous leader did not delete.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
     for (_, task) in store.tasks { enqueueIfStopped(task.value) }
     if !stopped.isEmpty { reap(store) }
   }
 
   /// Queues the slots of created tasks, and the tasks that have stopped.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(nil, let new?):
       // Tasks without a service have no slot.
@@ -64,14 +64,14 @@ public struct TaskReaper: LeaderComponent {
   }
 
   /// Checks the queued slots and tasks once the batching interval has passed.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
     reap(store)
   }
 
   /// Deletes tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let id = tasksToDelete.popFirst() { tx.remove(id, by: .reaper) }
   }
 

@@ -20,19 +20,19 @@ public struct KeyManager: LeaderComponent {
   public init() {}
 
   /// Schedules the first keys if there are none, and starts the 12 h rotation timer.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     dueAt = now + KeyManager.rotation
     isDue = store.cluster.map { $0.value.encryptionKeyClock == 0 } ?? true
   }
 
   /// Does nothing, because store events do not affect the keys.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {}
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// The time of the next key rotation.
   public var nextDeadline: Instant? { dueAt }
 
   /// Marks a key rotation as due once its time has come.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = dueAt, due <= now else { return }
     dueAt = due + KeyManager.rotation
     isDue = true
@@ -42,11 +42,11 @@ public struct KeyManager: LeaderComponent {
   public var wantsToWrite: Bool { isDue }
 
   /// Advances the cluster's key clock by one for each new key.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false
     if cluster.encryptionKeyClock == 0 {
-      cluster.encryptionKeyClock = 1 + dice.below(65_536) + KeyManager.subsystems * KeyManager.keysPerSubsystem
+      cluster.encryptionKeyClock = 1 + rng.below(65_536) + KeyManager.subsystems * KeyManager.keysPerSubsystem
     } else {
       cluster.encryptionKeyClock += KeyManager.subsystems
     }

@@ -43,14 +43,14 @@ public struct RoleManager: LeaderComponent {
   }
 
   /// Reconciles every node's role, and removes the Raft members whose nodes were deleted.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     for (id, node) in store.nodes where node.value.role != node.value.spec.desiredRole { pending[id] = false }
     for member in view.members where !store.nodes.contains(member.node) { removed[member.node] = true }
     reconcile(store, at: now)
   }
 
   /// Handles nodes whose role differs from the desired role, and nodes that were deleted.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard case .node(let old, let new) = event else { return }
     if let new {
       if new.value.role != new.value.spec.desiredRole {
@@ -69,7 +69,7 @@ public struct RoleManager: LeaderComponent {
   public var nextDeadline: Instant? { retryAt }
 
   /// Retries the pending role changes and removals.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
     reconcile(store, at: now)
@@ -121,7 +121,7 @@ public struct RoleManager: LeaderComponent {
   public var wantsToWrite: Bool { !toWrite.isEmpty }
 
   /// Writes the pending role changes to the store.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     while let (id, role) = toWrite.first, !tx.isFull {
       toWrite[id] = nil
       guard var node = tx.store.nodes[id]?.value, node.spec.desiredRole == role, node.role != role else { continue }

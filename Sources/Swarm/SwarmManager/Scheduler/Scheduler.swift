@@ -94,7 +94,7 @@ public struct Scheduler: LeaderComponent {
   // MARK: LeaderComponent
 
   /// Loads all tasks and nodes, and starts a pass immediately.
-  public mutating func start(_ store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     for (_, node) in store.nodes { nodes.put(node) }
     for (id, box) in store.tasks {
       let (state, desired) = (box.value.status.state, box.value.desiredState)
@@ -106,7 +106,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Handles a task or node event, or defers it while a pass is being written.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task, .node: if stage == .idle { handle(event, at: now) } else { deferredEvents.append(event) }
     case .cluster, .service, .network, .secret, .config, .volume: break
@@ -114,7 +114,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Puts the pass off by 50 ms, unless it has been put off for more than a second.
-  public mutating func commit(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     if stage != .idle {
       holdsCommit = true
     } else if timer == nil {
@@ -129,7 +129,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Begins the pass that is due.
-  public mutating func wake(in store: Store, at now: Instant, dice: inout Dice) {
+  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = timer, due <= now else { return }
     timer = nil
     beginPass(store, at: now)
@@ -145,7 +145,7 @@ public struct Scheduler: LeaderComponent {
   var decisionsLeft: Int { decisions.count - written }
 
   /// Writes decisions until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, dice: inout Dice) {
+  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     let before = tx.changes.count
     while stage != .idle {
       while written < decisions.count {

@@ -11,14 +11,14 @@ public struct SchedulerBenchmark: Sendable {
   /// The store, initially as a new leader's scheduler would find it.
   public private(set) var store = Store()
   private var scheduler = Scheduler()
-  private var dice = Dice(seed: 1, label: "bench/scheduler")
+  private var rng = SeededRNG(seed: 1, label: "bench/scheduler")
   private var now = Instant.zero
 
   /// Creates a store with `nodes` ready nodes and `tasks` pending tasks, in services of `perService` tasks.
   public init(nodes: Int, tasks: Int, perService: Int) {
     for _ in 0..<nodes {
       var node = Node()
-      node.id = NodeID(drawnFrom: &dice)
+      node.id = NodeID(drawnFrom: &rng)
       node.status.state = .ready
       node.description = NodeDescription()
       _ = store.apply(.putNode(Shared(node)))
@@ -26,11 +26,11 @@ public struct SchedulerBenchmark: Sendable {
     var made = 0
     while made < tasks {
       var service = Service()
-      service.id = ServiceID(drawnFrom: &dice)
+      service.id = ServiceID(drawnFrom: &rng)
       _ = store.apply(.putService(Shared(service)))
       for _ in 0..<min(perService, tasks - made) {
         var task = SwarmTask()
-        task.id = TaskID(drawnFrom: &dice)
+        task.id = TaskID(drawnFrom: &rng)
         task.serviceID = service.id
         task.serviceSpec = service.spec
         task.specVersion = 0
@@ -44,7 +44,7 @@ public struct SchedulerBenchmark: Sendable {
 
   /// Loads the store into the scheduler and runs one pass. Returns the number of decisions.
   public mutating func decide() -> Int {
-    scheduler.start(store, at: now, dice: &dice)
+    scheduler.start(store, at: now, rng: &rng)
     return scheduler.decisionsLeft
   }
 
@@ -54,11 +54,11 @@ public struct SchedulerBenchmark: Sendable {
     while scheduler.wantsToWrite {
       version += 1
       var tx = Transaction(store, version: version, at: now)
-      scheduler.transact(&tx, dice: &dice)
+      scheduler.transact(&tx, rng: &rng)
       let events = tx.changes.compactMap { store.apply($0) }
       scheduler.didCommitWrite(in: store, at: now)
-      for event in events { scheduler.observe(event, in: store, at: now, dice: &dice) }
-      scheduler.commit(in: store, at: now, dice: &dice)
+      for event in events { scheduler.observe(event, in: store, at: now, rng: &rng) }
+      scheduler.commit(in: store, at: now, rng: &rng)
     }
     return store.tasks.count { $0.value.value.nodeID != nil }
   }

@@ -165,11 +165,11 @@ struct RollingUpdate: Sendable {
   }
 
   /// Writes the update's status changes and task changes until the transaction is full.
-  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
+  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while let step = steps.popFirst() { step.write(to: service.value.id, in: &tx) }
     while !tx.isFull, let worker = writers.popFirst() {
       switch workers[worker] {
-      case .taken(let slot): updateSlot(slot, by: worker, in: &tx, restarts: &restarts, dice: &dice)
+      case .taken(let slot): updateSlot(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
       case .clearing(let slot):
         _ = shutDown(slots[slot], in: &tx)
         sleep(worker, at: tx.now)
@@ -271,12 +271,12 @@ struct RollingUpdate: Sendable {
   // MARK: A slot
 
   private mutating func updateSlot(
-    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice
+    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
     if let clean = cleanTask(in: slots[slot], store: tx.store) {
       reuseCleanTask(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
     } else {
-      replace(slot, by: worker, in: &tx, restarts: &restarts, dice: &dice)
+      replace(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
     }
   }
 
@@ -306,7 +306,7 @@ struct RollingUpdate: Sendable {
   }
 
   private mutating func replace(
-    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice
+    _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
     // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
     // component. The worker then continues with the next slot.
@@ -318,7 +318,7 @@ struct RollingUpdate: Sendable {
     let isGlobal = service.value.spec.value.mode.isGlobal
     var task = newTask(
       for: service.value, slot: first.slot, node: isGlobal ? first.nodeID : nil, cluster: tx.store.cluster?.value,
-      at: tx.now, dice: &dice)
+      at: tx.now, rng: &rng)
     task.desiredState = .ready
     tx.put(task, by: .orchestrator)
     createdTasks[task.id] = .some(nil)

@@ -38,8 +38,8 @@ struct UpdateSupervisor: Sendable {
     var dirty = slots.filter { UpdateSupervisor.isDirty($0, of: service.value, in: tx.store) }
     if manner == .lifelike {
       // The service's ID is drawn from the lab's seed.
-      var dice = Dice(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
-      dirty.orderAsGoMap(&dice)
+      var rng = SeededRNG(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
+      dirty.orderAsGoMap(&rng)
     }
     if dirty.isEmpty, manner == .plain || state != .rollbackStarted {
       if state == .updating || state == .rollbackStarted { UpdateStep.complete.write(to: id, in: &tx) }
@@ -82,9 +82,9 @@ struct UpdateSupervisor: Sendable {
   }
 
   /// Writes for each update until the batch is full.
-  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, dice: inout Dice) {
+  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let id = writers.popFirst() {
-      updates[existing: id].transact(&tx, restarts: &restarts, dice: &dice)
+      updates[existing: id].transact(&tx, restarts: &restarts, rng: &rng)
       reschedule(id)
     }
   }
@@ -109,9 +109,9 @@ struct UpdateSupervisor: Sendable {
 
 extension [Slot] {
   /// Mimics Go's map iteration: up to eight entries are rotated from a random offset, and more are shuffled.
-  fileprivate mutating func orderAsGoMap(_ dice: inout Dice) {
-    if count > 8 { return dice.shuffle(&self) }
-    let start = dice.int(in: 0..<8)
+  fileprivate mutating func orderAsGoMap(_ rng: inout SeededRNG) {
+    if count > 8 { return rng.shuffle(&self) }
+    let start = rng.int(in: 0..<8)
     if start < count { self = Array(self[start...] + self[..<start]) }
   }
 }

@@ -3,7 +3,7 @@
 /// A stream can therefore skip ahead, a fork can differ from its original in a single stream, and an extra draw in one
 /// stream does not affect another. It uses SplitMix64's finaliser over the counter rather than the standard library,
 /// whose algorithms may change between versions.
-public struct Dice: Hashable, Sendable {
+public struct SeededRNG: Hashable, Sendable {
   /// The stream's identity, derived from the seed and label.
   public let stream: UInt64
   /// How many draws have been made.
@@ -11,18 +11,18 @@ public struct Dice: Hashable, Sendable {
 
   /// Creates the stream for a seed and a readable label, such as `network` or `raft/m3`.
   public init(seed: UInt64, label: String) {
-    stream = Dice.mix(seed ^ Dice.mix(FNV.hash(label)))
+    stream = SeededRNG.mix(seed ^ SeededRNG.mix(FNV.hash(label)))
   }
 
   private init(stream: UInt64) { self.stream = stream }
 
   /// Derives an independent child stream without advancing this one.
-  public func forked(_ label: String) -> Dice { Dice(stream: Dice.mix(stream &+ FNV.hash(label))) }
+  public func forked(_ label: String) -> SeededRNG { SeededRNG(stream: SeededRNG.mix(stream &+ FNV.hash(label))) }
 
   /// The next 64 random bits.
   public mutating func next() -> UInt64 {
     drawn &+= 1
-    return Dice.mix(stream &+ drawn &* 0x9E37_79B9_7F4A_7C15)
+    return SeededRNG.mix(stream &+ drawn &* 0x9E37_79B9_7F4A_7C15)
   }
 
   /// A whole number in `0 ..< bound`, without bias. Precondition: `bound > 0`.
