@@ -186,21 +186,21 @@ public struct ShellProcess: Sendable {
     _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG, into out: inout Outbox<ShellOrder>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
-    var turn = Turn(now: now, files: FileTree.none, rng: rng, out: Outbox())
-    swap(&turn.files, &files)
-    swap(&turn.out, &out)
-    turn.files.user = configuration.user
-    handleInput(input, &turn)
-    runAll(&turn)
-    turn.files.user = nil
-    swap(&turn.files, &files)
-    swap(&turn.out, &out)
-    rng = turn.rng
+    var context = ShellContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
+    swap(&context.files, &files)
+    swap(&context.out, &out)
+    context.files.user = configuration.user
+    handleInput(input, &context)
+    runAll(&context)
+    context.files.user = nil
+    swap(&context.files, &files)
+    swap(&context.out, &out)
+    rng = context.rng
   }
 }
 
 /// The time, files, random number generator and outbox that a shell uses during one step.
-struct Turn {
+struct ShellContext {
   let now: Instant
   /// The work, apart from frames, that has not been charged yet, in the units of `WorkBudget`.
   var work = 0

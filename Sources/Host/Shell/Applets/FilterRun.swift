@@ -52,19 +52,19 @@ struct FilterRun: Sendable {
 
 extension ShellProcess {
   /// Starts the applet named by the first argument. Returns false if there is no such applet.
-  mutating func startApplet(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Bool {
+  mutating func startApplet(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
     guard let applet = applet(named: arguments[0]) else { return false }
     var call = Applet.Call(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: strand.directory,
-      variables: strand.variables, now: turn.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
+      variables: strand.variables, now: context.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminals(of: strand) : [])
-    swap(&call.files, &turn.files)
+    swap(&call.files, &context.files)
     let start = applet.start(&call)
-    swap(&call.files, &turn.files)
-    let isWritten = flush(call.sink, of: arguments[0], &strand, &turn)
+    swap(&call.files, &context.files)
+    let isWritten = flush(call.sink, of: arguments[0], &strand, &context)
     if case .ended? = strand.wait { return true }
     switch start {
-    case .done(let status): complete(&strand, isWritten ? status : max(status, 1), &turn)
+    case .done(let status): complete(&strand, isWritten ? status : max(status, 1), &context)
     case .filter(let filter, let sources):
       strand.filter = FilterRun(name: arguments[0], filter, sources: sources)
       strand.frames.append(.filter)
@@ -82,7 +82,7 @@ extension ShellProcess {
       strand.frames.append(.filter)
     case .sleep(let duration):
       strand.frames.append(.status(0))
-      strand.wait = .until(duration == .forever ? .distantFuture : turn.now + duration)
+      strand.wait = .until(duration == .forever ? .distantFuture : context.now + duration)
     case .yes(let line): strand.frames.append(.yes(Array(repeatElement(line, count: 64).joined())))
     case .run(let command, let variables):
       if let variables {
@@ -106,7 +106,7 @@ extension ShellProcess {
   }
 
   /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
-  mutating func continueFilter(_ strand: inout Strand, _ turn: inout Turn) {
+  mutating func continueFilter(_ strand: inout Strand, _ context: inout ShellContext) {
     guard var run = strand.filter else { return }
     strand.filter = nil
     var sink = AppletOutput()
@@ -114,14 +114,14 @@ extension ShellProcess {
     var status: Int?
     let hasReadAll = run.next == run.sources.count
     if hasReadAll, run.filter.follows(afterOpening: run.opened) {
-      follow(&run, strand, turn, &sink)
+      follow(&run, strand, context, &sink)
       let hasFiles = run.lengths.contains { $0 != nil }
-      wait = .until(hasFiles ? turn.now + .seconds(1) : .distantFuture)
+      wait = .until(hasFiles ? context.now + .seconds(1) : .distantFuture)
     } else if run.filter.needsNoMoreInput || hasReadAll {
       closeDevice(&run)
       if run.opened == 0, run.name == "tail" { sink.complain("tail: no files") }
       status = run.filter.finish(&sink).map { max($0, run.status) }
-    } else if let file = read(&run, strand, &turn, &sink) {
+    } else if let file = read(&run, strand, &context, &sink) {
       wait = .readable(file)
     }
     let commands = run.filter.takeCommands(isLast: status != nil)
@@ -131,22 +131,22 @@ extension ShellProcess {
       strand.frames.append(.filter)
       strand.wait = wait
     }
-    guard flush(sink, of: name, &strand, &turn) else {
+    guard flush(sink, of: name, &strand, &context) else {
       if status == nil && commands.isEmpty { unwind(&strand, to: strand.frames.count - 1) }
       strand.wait = nil
-      return complete(&strand, 1, &turn)
+      return complete(&strand, 1, &context)
     }
     if case .ended? = strand.wait { return }
     if !commands.isEmpty {
       strand.frames.append(.xargs(XargsRun(commands, of: run, readsOn: status == nil)))
     } else if let status {
-      complete(&strand, status, &turn)
+      complete(&strand, status, &context)
     }
   }
 
   /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
   private mutating func read(
-    _ run: inout FilterRun, _ strand: Strand, _ turn: inout Turn, _ sink: inout AppletOutput
+    _ run: inout FilterRun, _ strand: Strand, _ context: inout ShellContext, _ sink: inout AppletOutput
   ) -> Int? {
     let source = run.sources[run.next]
     if run.filter.hasPendingInput || !run.unread.isEmpty || run.isAtEnd {
@@ -155,7 +155,7 @@ extension ShellProcess {
     }
     if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, strand) }
     guard source == "-" || run.device != nil else {
-      open(source, &run, strand, turn, &sink)
+      open(source, &run, strand, context, &sink)
       return nil
     }
     if !run.hasBegun {
@@ -164,7 +164,7 @@ extension ShellProcess {
     }
     run.hasBegun = true
     let file = run.device ?? strand.descriptors[0]
-    switch file.map({ openFiles.read($0, files: turn.files, rng: &turn.rng) }) ?? .end {
+    switch file.map({ openFiles.read($0, files: context.files, rng: &context.rng) }) ?? .end {
     case .bytes(let bytes):
       run.unread = ByteQueue(bytes)
       run.feedFilter(&sink)
@@ -183,9 +183,9 @@ extension ShellProcess {
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
-  private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout AppletOutput) {
+  private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ context: ShellContext, _ sink: inout AppletOutput) {
     do throws(FileError) {
-      let bytes = try turn.files.read(strand.absolute(source))
+      let bytes = try context.files.read(strand.absolute(source))
       run.filter.begin(source, &sink)
       run.opened += 1
       run.last = source
@@ -202,12 +202,12 @@ extension ShellProcess {
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
-  private func follow(_ run: inout FilterRun, _ strand: Strand, _ turn: Turn, _ sink: inout AppletOutput) {
+  private func follow(_ run: inout FilterRun, _ strand: Strand, _ context: ShellContext, _ sink: inout AppletOutput) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
     for (place, source) in run.sources.enumerated() {
       guard let known = run.lengths[place] else { continue }
-      let bytes = (try? turn.files.read(strand.absolute(source))) ?? []
+      let bytes = (try? context.files.read(strand.absolute(source))) ?? []
       run.lengths[place] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
@@ -217,32 +217,32 @@ extension ShellProcess {
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
-  private mutating func flush(_ sink: AppletOutput, of name: String, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
-    turn.work += sink.work
+  private mutating func flush(_ sink: AppletOutput, of name: String, _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
+    context.work += sink.work
     var isWritten = true
     for addition in sink.additions {
-      turn.work += WorkBudget.copyCost(addition.bytes.count)
+      context.work += WorkBudget.copyCost(addition.bytes.count)
       do throws(FileError) {
         if addition.empties {
-          try turn.files.write(addition.path, addition.bytes, at: turn.now)
+          try context.files.write(addition.path, addition.bytes, at: context.now)
         } else {
-          try turn.files.append(addition.path, addition.bytes, at: turn.now)
+          try context.files.append(addition.path, addition.bytes, at: context.now)
         }
       } catch {
         if error == .noSpace { isWritten = false }
       }
     }
-    write(sink.err, to: 2, &strand, &turn)
-    if !write(sink.out, to: 1, &strand, &turn) { isWritten = false }
-    if !isWritten { reportDiskFull(name, &strand, &turn) }
+    write(sink.err, to: 2, &strand, &context)
+    if !write(sink.out, to: 1, &strand, &context) { isWritten = false }
+    if !isWritten { reportDiskFull(name, &strand, &context) }
     return isWritten
   }
 
   /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.
-  mutating func continueXargs(_ run: XargsRun, _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func continueXargs(_ run: XargsRun, _ strand: inout Strand, _ context: inout ShellContext) {
     var run = run
     if run.next > 0 && strand.status != 0 { run.hasFailed = true }
-    if run.next > 0 && strand.status == 127 { return complete(&strand, 127, &turn) }
+    if run.next > 0 && strand.status == 127 { return complete(&strand, 127, &context) }
     if run.next < run.commands.count {
       let command = run.commands[run.next]
       run.next += 1
@@ -253,7 +253,7 @@ extension ShellProcess {
       if run.hasFailed { strand.filter?.status = XargsRun.failure }
       strand.frames.append(.filter)
     } else {
-      complete(&strand, run.hasFailed ? XargsRun.failure : 0, &turn)
+      complete(&strand, run.hasFailed ? XargsRun.failure : 0, &context)
     }
   }
 }

@@ -2,99 +2,99 @@ import SimBase
 
 /// Runs the shell's builtin commands.
 extension ShellProcess {
-  mutating func run(_ builtin: Builtin, _ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func run(_ builtin: Builtin, _ words: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     let arguments = Array(words.dropFirst())
     var status = 0
     switch builtin {
     case .colon, .true, .alias, .unalias, .hash, .times: break
-    case .ulimit: status = runUlimit(arguments, &strand, &turn)
+    case .ulimit: status = runUlimit(arguments, &strand, &context)
     case .false: status = 1
-    case .cd: status = changeDirectory(arguments, &strand, &turn)
-    case .pwd: print(strand.directory, &strand, &turn)
+    case .cd: status = changeDirectory(arguments, &strand, &context)
+    case .pwd: print(strand.directory, &strand, &context)
     case .exit:
       if let word = arguments.first, Int(word) == nil {
-        complain("exit: Illegal number: \(word)", strand, &turn)
+        complain("exit: Illegal number: \(word)", strand, &context)
         strand.status = 2
       } else {
         strand.status = (arguments.first.flatMap { Int($0) } ?? strand.status) & 0xFF
       }
       unwind(&strand, to: 0)
-      return exitTask(&strand, &turn)
-    case .return: return runReturn(arguments, &strand, &turn)
+      return exitTask(&strand, &context)
+    case .return: return runReturn(arguments, &strand, &context)
     case .break, .continue: return runLoopControl(builtin, arguments, &strand)
     case .shift:
       let count = arguments.first.flatMap { Int($0) } ?? 1
-      turn.work += strand.positional.count
+      context.work += strand.positional.count
       if count < 0 || count > strand.positional.count { status = 1 } else { strand.positional.removeFirst(count) }
-    case .set: status = runSet(arguments, &strand, &turn)
-    case .export, .readonly: status = runExportOrReadonly(builtin, arguments, &strand, &turn)
+    case .set: status = runSet(arguments, &strand, &context)
+    case .export, .readonly: status = runExportOrReadonly(builtin, arguments, &strand, &context)
     case .local: declareLocal(arguments, &strand)
     case .unset: unset(arguments, &strand)
-    case .read: return beginRead(arguments, &strand, &turn)
+    case .read: return beginRead(arguments, &strand, &context)
     case .eval:
       strand.status = 0
-      strand.frames.append(turn.parse(arguments.joined(separator: " ")))
+      strand.frames.append(context.parse(arguments.joined(separator: " ")))
       return
-    case .dot, .source: return runSource(arguments, &strand, &turn)
-    case .wait: return runWait(arguments, &strand, &turn)
-    case .trap: status = runTrap(arguments, &strand, &turn)
-    case .type, .which: status = locate(builtin, arguments, &strand, &turn)
-    case .command, .builtin: return runCommand(arguments, &strand, &turn)
-    case .kill: return runKill(words, &strand, &turn)
-    case .getopts: status = runGetopts(arguments, &strand, &turn)
+    case .dot, .source: return runSource(arguments, &strand, &context)
+    case .wait: return runWait(arguments, &strand, &context)
+    case .trap: status = runTrap(arguments, &strand, &context)
+    case .type, .which: status = locate(builtin, arguments, &strand, &context)
+    case .command, .builtin: return runCommand(arguments, &strand, &context)
+    case .kill: return runKill(words, &strand, &context)
+    case .getopts: status = runGetopts(arguments, &strand, &context)
     case .let:
       for text in arguments {
         do throws(ArithmeticEvaluator.EvaluationError) {
           status = try ArithmeticEvaluator.evaluate(text, &strand.variables) == 0 ? 1 : 0
         } catch {
-          complain("let: \(error.message)", strand, &turn)
+          complain("let: \(error.message)", strand, &context)
           status = 1
         }
       }
-    case .umask: if arguments.isEmpty { print("0022", &strand, &turn) }
+    case .umask: if arguments.isEmpty { print("0022", &strand, &context) }
     case .jobs:
       for (place, job) in strand.running.enumerated() {
         let title = strands[job]?.title ?? ""
         print(
-          "[\(place + 1)]\(job == strand.lastBackground ? "+" : " ") Running                 \(title)", &strand, &turn)
+          "[\(place + 1)]\(job == strand.lastBackground ? "+" : " ") Running                 \(title)", &strand, &context)
       }
-    case .exec: return exec(arguments, [], &strand, &turn)
+    case .exec: return exec(arguments, [], &strand, &context)
     case .nohup, .time, .busybox:
       if arguments.isEmpty { break }
-      return dispatch(arguments, &strand, &turn)
-    case .timeout: return runTimeout(arguments, &strand, &turn)
-    case .sh, .ash, .bash: return runShell(words, &strand, &turn)
+      return dispatch(arguments, &strand, &context)
+    case .timeout: return runTimeout(arguments, &strand, &context)
+    case .sh, .ash, .bash: return runShell(words, &strand, &context)
     }
-    complete(&strand, status, &turn)
+    complete(&strand, status, &context)
   }
 
-  mutating func print(_ line: String, _ strand: inout Strand, _ turn: inout Turn) {
-    write(Array((line + "\n").utf8), to: 1, &strand, &turn)
+  mutating func print(_ line: String, _ strand: inout Strand, _ context: inout ShellContext) {
+    write(Array((line + "\n").utf8), to: 1, &strand, &context)
   }
 
   private mutating func changeDirectory(
-    _ arguments: [String], _ strand: inout Strand, _ turn: inout Turn
+    _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext
   ) -> Int {
     var target = arguments.first { !["-L", "-P", "--"].contains($0) } ?? strand.variables["HOME"] ?? "/"
     let isBack = target == "-"
     if isBack { target = strand.variables["OLDPWD"] ?? strand.directory }
     let path = strand.absolute(target)
-    guard turn.files.isDirectory(path), turn.files.allows(.enter, path) else {
-      let errorIfNotDirectory: FileError = turn.files.exists(path) ? .notDirectory : .notFound
-      let error: FileError = turn.files.isDirectory(path) ? .denied : errorIfNotDirectory
-      complain("cd: can't cd to \(target): \(error.sentence)", strand, &turn)
+    guard context.files.isDirectory(path), context.files.allows(.enter, path) else {
+      let errorIfNotDirectory: FileError = context.files.exists(path) ? .notDirectory : .notFound
+      let error: FileError = context.files.isDirectory(path) ? .denied : errorIfNotDirectory
+      complain("cd: can't cd to \(target): \(error.sentence)", strand, &context)
       return 1
     }
     strand.variables.set("OLDPWD", strand.directory)
     strand.variables.set("PWD", path)
     strand.directory = path
-    if isBack { print(path, &strand, &turn) }
+    if isBack { print(path, &strand, &context) }
     return 0
   }
 
   // MARK: return, break and continue
 
-  private mutating func runReturn(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func runReturn(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     strand.status = (arguments.first.flatMap { Int($0) } ?? strand.status) & 0xFF
     let end = strand.frames.lastIndex { frame in
       switch frame {
@@ -103,7 +103,7 @@ extension ShellProcess {
       }
     }
     unwind(&strand, to: end ?? 0)
-    if end == nil { exitTask(&strand, &turn) }
+    if end == nil { exitTask(&strand, &context) }
   }
 
   private mutating func runLoopControl(_ builtin: Builtin, _ arguments: [String], _ strand: inout Strand) {

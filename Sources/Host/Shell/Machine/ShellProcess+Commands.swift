@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program of the host.
   mutating func dispatch(
-    _ arguments: [String], _ strand: inout Strand, _ turn: inout Turn, skippingFunctions: Bool = false
+    _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext, skippingFunctions: Bool = false
   ) {
     let name = arguments[0]
     strand.title = arguments.joined(separator: " ")
@@ -13,54 +13,54 @@ extension ShellProcess {
       strand.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &strand, &turn) }
-    if name.contains("/") { return runPath(arguments, &strand, &turn) }
+    if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &strand, &context) }
+    if name.contains("/") { return runPath(arguments, &strand, &context) }
     if !configuration.programs.contains(name) {
-      if startApplet(arguments, &strand, &turn) { return }
-      if let path = turn.files.program(named: name, on: strand.variables["PATH"] ?? "") {
-        return runPath([path] + arguments.dropFirst(), &strand, &turn)
+      if startApplet(arguments, &strand, &context) { return }
+      if let path = context.files.program(named: name, on: strand.variables["PATH"] ?? "") {
+        return runPath([path] + arguments.dropFirst(), &strand, &context)
       }
     }
-    runExternal(arguments, &strand, &turn)
+    runExternal(arguments, &strand, &context)
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
-  private mutating func runPath(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func runPath(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     let path = strand.absolute(arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
     let binaries = ["/bin", "/usr/bin", "/sbin", "/usr/sbin", "/usr/local/bin"]
-    if let entry = turn.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
+    if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
-        complain("\(arguments[0]): Permission denied", strand, &turn)
-        return complete(&strand, 126, &turn)
+        complain("\(arguments[0]): Permission denied", strand, &context)
+        return complete(&strand, 126, &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
         return runScript(
-          String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &strand, &turn)
+          String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &strand, &context)
       }
     }
-    if turn.files.isDirectory(path) {
-      complain("\(arguments[0]): Permission denied", strand, &turn)
-      return complete(&strand, 126, &turn)
+    if context.files.isDirectory(path) {
+      complain("\(arguments[0]): Permission denied", strand, &context)
+      return complete(&strand, 126, &context)
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
-      if let builtin = Builtin(rawValue: base), builtin.isAlsoAFile { return run(builtin, bare, &strand, &turn) }
-      if !configuration.programs.contains(base), startApplet(bare, &strand, &turn) { return }
+      if let builtin = Builtin(rawValue: base), builtin.isAlsoAFile { return run(builtin, bare, &strand, &context) }
+      if !configuration.programs.contains(base), startApplet(bare, &strand, &context) { return }
     }
-    runExternal(arguments, &strand, &turn)
+    runExternal(arguments, &strand, &context)
   }
 
-  mutating func runExternal(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runExternal(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     lastExternal += 1
     externals[lastExternal] = ExternalProcess(strand: strand.processID)
     let id = ExternalID(number: lastExternal)
     let command = ExternalCommand(
       arguments: arguments, environment: strand.variables.environment, directory: strand.directory,
       isLast: isRunningLastCommand(strand))
-    turn.out.post(.run(id, command))
+    context.out.post(.run(id, command))
     strand.wait = .external(id)
   }
 
@@ -81,7 +81,7 @@ extension ShellProcess {
   // MARK: Child shells
 
   /// Runs `sh` with a script from `-c`, from a file or from standard input.
-  mutating func runShell(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runShell(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     var rest = arguments.dropFirst()
     var script: String?
     var takesScript = false
@@ -104,37 +104,37 @@ extension ShellProcess {
     var name = arguments[0]
     if takesScript {
       guard let text = rest.popFirst() else {
-        complain("-c requires an argument", strand, &turn)
-        return complete(&strand, 2, &turn)
+        complain("-c requires an argument", strand, &context)
+        return complete(&strand, 2, &context)
       }
       script = text
       if let first = rest.popFirst() { name = first }
     } else if !readsInput, let path = rest.popFirst() {
       name = path
       do throws(FileError) {
-        script = String(decoding: try turn.files.read(strand.absolute(path)), as: UTF8.self)
+        script = String(decoding: try context.files.read(strand.absolute(path)), as: UTF8.self)
       } catch {
-        complain("can't open '\(path)': \(error.sentence)", strand, &turn)
-        return complete(&strand, error == .notFound ? 127 : 126, &turn)
+        complain("can't open '\(path)': \(error.sentence)", strand, &context)
+        return complete(&strand, error == .notFound ? 127 : 126, &context)
       }
     }
-    becomeShell(script, name: name, Array(rest), options, &strand, &turn)
+    becomeShell(script, name: name, Array(rest), options, &strand, &context)
   }
 
   private mutating func runScript(
-    _ script: String, name: String, _ arguments: [String], _ strand: inout Strand, _ turn: inout Turn
+    _ script: String, name: String, _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext
   ) {
     var options = Strand.Options()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
-    becomeShell(script, name: name, arguments, options, &strand, &turn)
+    becomeShell(script, name: name, arguments, options, &strand, &context)
   }
 
   /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
   private mutating func becomeShell(
     _ script: String?, name: String, _ arguments: [String], _ options: Strand.Options, _ strand: inout Strand,
-    _ turn: inout Turn
+    _ context: inout ShellContext
   ) {
-    let frame = script.map { turn.parse($0) } ?? .interactive(pending: "", hasPrompted: false)
+    let frame = script.map { context.parse($0) } ?? .interactive(pending: "", hasPrompted: false)
     func reset(_ shell: inout Strand) {
       shell.shellID = shell.processID
       shell.name = name
@@ -147,7 +147,7 @@ extension ShellProcess {
     if strand.frames.count == 1, case .leave = strand.frames[0] {
       strand.frames = [frame]
       reset(&strand)
-    } else if canFork(&strand, &turn) {
+    } else if canFork(&strand, &context) {
       let child = spawn(below: &strand, [frame], title: strand.title)
       strands.update(child, reset)
       strand.frames.append(.children([child]))
@@ -156,10 +156,10 @@ extension ShellProcess {
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func exec(
-    _ arguments: [String], _ saved: [SavedDescriptor], _ strand: inout Strand, _ turn: inout Turn
+    _ arguments: [String], _ saved: [SavedDescriptor], _ strand: inout Strand, _ context: inout ShellContext
   ) {
     for one in saved { if let file = one.file { openFiles.release(file) } }
-    if arguments.isEmpty { return complete(&strand, 0, &turn) }
+    if arguments.isEmpty { return complete(&strand, 0, &context) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in strand.frames {
       switch frame {
@@ -178,27 +178,27 @@ extension ShellProcess {
 
   /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
-  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ strand: inout Strand, _ turn: inout Turn) -> Bool {
+  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
     guard !bytes.isEmpty, let file = strand.descriptors[descriptor] else { return true }
-    turn.work += WorkBudget.copyCost(bytes.count)
-    if openFiles.isStandard(file) { turn.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
-    let outcome = openFiles.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
-    if case .noReader = outcome, strand.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &strand, &turn) }
+    context.work += WorkBudget.copyCost(bytes.count)
+    if openFiles.isStandard(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
+    let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
+    if case .noReader = outcome, strand.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &strand, &context) }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
-  mutating func reportDiskFull(_ name: String, _ strand: inout Strand, _ turn: inout Turn) {
-    write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &strand, &turn)
+  mutating func reportDiskFull(_ name: String, _ strand: inout Strand, _ context: inout ShellContext) {
+    write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &strand, &context)
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
-  mutating func complain(_ message: String, _ strand: Strand, _ turn: inout Turn) {
+  mutating func complain(_ message: String, _ strand: Strand, _ context: inout ShellContext) {
     guard let file = strand.descriptors[2] else { return }
     let name = strand.name.split(separator: "/").last.map(String.init) ?? strand.name
     let text = Array("\(name): \(message)\n".utf8)
-    _ = openFiles.write(text, to: file, at: turn.now, files: &turn.files, into: &turn.out)
+    _ = openFiles.write(text, to: file, at: context.now, files: &context.files, into: &context.out)
   }
 
   // MARK: Redirections
@@ -220,12 +220,12 @@ extension ShellProcess {
 
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func redirect(
-    _ redirections: [ResolvedRedirection], _ strand: inout Strand, _ turn: inout Turn
+    _ redirections: [ResolvedRedirection], _ strand: inout Strand, _ context: inout ShellContext
   ) -> [SavedDescriptor]? {
     var saved: [SavedDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
-        let file = try open(one, strand, &turn)
+        let file = try open(one, strand, &context)
         replace(one.descriptor, file, &strand, &saved)
         if case .both = one.kind, let file {
           openFiles.retain(file)
@@ -233,7 +233,7 @@ extension ShellProcess {
         }
       } catch {
         restore(saved, &strand)
-        complain(error.message, strand, &turn)
+        complain(error.message, strand, &context)
         return nil
       }
     }
@@ -257,7 +257,7 @@ extension ShellProcess {
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func open(
-    _ one: ResolvedRedirection, _ strand: Strand, _ turn: inout Turn
+    _ one: ResolvedRedirection, _ strand: Strand, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int? {
     switch one.kind {
     case .here: return openFiles.openHereDocument(Array(one.target.utf8))
@@ -266,35 +266,35 @@ extension ShellProcess {
       if one.target == "-" { return nil }
       guard let number = Int(one.target) else {
         // `>&file`, as in `&>file`.
-        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), strand, &turn)
+        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), strand, &context)
       }
       guard let file = strand.descriptors[number] else {
         throw RedirectionError(message: "\(one.target): Bad file descriptor")
       }
       openFiles.retain(file)
       return file
-    case .read: return try open(one.target, reads: true, truncates: false, appends: false, strand, &turn)
-    case .write: return try open(one.target, reads: false, truncates: true, appends: false, strand, &turn)
-    case .readWrite: return try open(one.target, reads: false, truncates: false, appends: false, strand, &turn)
-    case .append: return try open(one.target, reads: false, truncates: false, appends: true, strand, &turn)
+    case .read: return try open(one.target, reads: true, truncates: false, appends: false, strand, &context)
+    case .write: return try open(one.target, reads: false, truncates: true, appends: false, strand, &context)
+    case .readWrite: return try open(one.target, reads: false, truncates: false, appends: false, strand, &context)
+    case .append: return try open(one.target, reads: false, truncates: false, appends: true, strand, &context)
     case .both(let append):
-      return try open(one.target, reads: false, truncates: !append, appends: append, strand, &turn)
+      return try open(one.target, reads: false, truncates: !append, appends: append, strand, &context)
     }
   }
 
   private mutating func open(
-    _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ strand: Strand, _ turn: inout Turn
+    _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ strand: Strand, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int {
     let path = strand.absolute(name)
     if let device = openDevice(path, strand) { return device }
     do throws(FileError) {
       if reads {
-        _ = try turn.files.read(path)
-      } else if truncates || !turn.files.exists(path) {
-        try turn.files.write(path, [], at: turn.now)
-      } else if !turn.files.allows(.write, path) || turn.files.isDirectory(path) {
+        _ = try context.files.read(path)
+      } else if truncates || !context.files.exists(path) {
+        try context.files.write(path, [], at: context.now)
+      } else if !context.files.allows(.write, path) || context.files.isDirectory(path) {
         // Attempt an empty write to get the specific error.
-        try turn.files.append(path, [], at: turn.now)
+        try context.files.append(path, [], at: context.now)
       }
     } catch {
       let verb = reads ? "open" : "create"

@@ -2,29 +2,29 @@ import SimBase
 
 /// The builtins for scripts, jobs, signals and command lookup.
 extension ShellProcess {
-  mutating func runSource(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runSource(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     guard let path = arguments.first else {
-      complain(".: filename argument required", strand, &turn)
-      return complete(&strand, 2, &turn)
+      complain(".: filename argument required", strand, &context)
+      return complete(&strand, 2, &context)
     }
     let absolute = strand.absolute(path)
-    guard let text = absolute == "/dev/null" ? "" : turn.files.text(absolute) else {
-      complain(".: can't open '\(path)': No such file or directory", strand, &turn)
-      return complete(&strand, 2, &turn)
+    guard let text = absolute == "/dev/null" ? "" : context.files.text(absolute) else {
+      complain(".: can't open '\(path)': No such file or directory", strand, &context)
+      return complete(&strand, 2, &context)
     }
-    let script = turn.parse(text)
+    let script = context.parse(text)
     strand.frames.append(.sourced(positional: arguments.count > 1 ? strand.positional : nil))
     if arguments.count > 1 { strand.positional = Array(arguments.dropFirst()) }
     strand.status = 0
     strand.frames.append(script)
   }
 
-  mutating func runWait(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runWait(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     var children: [Int] = []
     for word in arguments {
       guard let child = resolveJob(word, strand) else {
-        complain("wait: \(word): no such job", strand, &turn)
-        return complete(&strand, 127, &turn)
+        complain("wait: \(word): no such job", strand, &context)
+        return complete(&strand, 127, &context)
       }
       children.append(child)
     }
@@ -42,12 +42,12 @@ extension ShellProcess {
     return Int(word).flatMap { strand.running.contains($0) || strand.ended.contains($0) ? $0 : nil }
   }
 
-  mutating func runTrap(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runTrap(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Int {
     var rest = arguments[...]
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
       for (signal, command) in strand.traps {
-        print("trap -- \(shellQuoted(command)) \(Signal.name(signal))", &strand, &turn)
+        print("trap -- \(shellQuoted(command)) \(Signal.name(signal))", &strand, &context)
       }
       return 0
     }
@@ -55,7 +55,7 @@ extension ShellProcess {
     let command = rest.first == "-" || !isReset ? rest.removeFirst() : "-"
     for word in rest {
       guard let signal = Signal.number(word) else {
-        complain("trap: \(word): invalid signal specification", strand, &turn)
+        complain("trap: \(word): invalid signal specification", strand, &context)
         return 1
       }
       strand.traps[signal] = isReset ? nil : command
@@ -64,31 +64,31 @@ extension ShellProcess {
   }
 
   /// Runs `kill`. Signals for this shell's processes are delivered here; other targets are passed to the host.
-  mutating func runKill(_ words: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runKill(_ words: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     var rest = words.dropFirst()
     var signal = 15
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
       rest.removeFirst()
       if option == "-l" {
-        print(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), &strand, &turn)
-        return complete(&strand, 0, &turn)
+        print(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), &strand, &context)
+        return complete(&strand, 0, &context)
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
       guard let number = Signal.number(name) else {
-        complain("kill: bad signal name '\(name)'", strand, &turn)
-        return complete(&strand, 1, &turn)
+        complain("kill: bad signal name '\(name)'", strand, &context)
+        return complete(&strand, 1, &context)
       }
       signal = number
     }
     if rest.isEmpty {
-      complain("kill: you need to specify whom to kill", strand, &turn)
-      return complete(&strand, 1, &turn)
+      complain("kill: you need to specify whom to kill", strand, &context)
+      return complete(&strand, 1, &context)
     }
     var targets: [Int] = []
     for word in rest where word != "--" {
       let own = Int(word).flatMap { strands.contains($0) || $0 == strand.processID ? $0 : nil }
       guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, strand) : nil) else {
-        return runExternal(words, &strand, &turn)
+        return runExternal(words, &strand, &context)
       }
       targets.append(target)
     }
@@ -97,44 +97,44 @@ extension ShellProcess {
     for target in targets where signal != 0 && !(isShielded && target == configuration.processID) {
       signals.append((target, signal))
     }
-    complete(&strand, 0, &turn)
+    complete(&strand, 0, &context)
   }
 
-  mutating func runCommand(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
-    guard let first = arguments.first else { return complete(&strand, 0, &turn) }
+  mutating func runCommand(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
+    guard let first = arguments.first else { return complete(&strand, 0, &context) }
     if first == "-v" || first == "-V" {
       let kind: Builtin = first == "-v" ? .command : .type
-      return complete(&strand, locate(kind, Array(arguments.dropFirst()), &strand, &turn), &turn)
+      return complete(&strand, locate(kind, Array(arguments.dropFirst()), &strand, &context), &context)
     }
     let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
-    if words.isEmpty { return complete(&strand, 0, &turn) }
-    dispatch(words, &strand, &turn, skippingFunctions: true)
+    if words.isEmpty { return complete(&strand, 0, &context) }
+    dispatch(words, &strand, &context, skippingFunctions: true)
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
   mutating func locate(
-    _ asker: Builtin, _ names: [String], _ strand: inout Strand, _ turn: inout Turn
+    _ asker: Builtin, _ names: [String], _ strand: inout Strand, _ context: inout ShellContext
   ) -> Int {
     var status = 0
     for name in names where name != "-a" {
       let builtin = Builtin(rawValue: name)
       var path: String?
       if name.contains("/") {
-        path = turn.files.exists(strand.absolute(name)) ? name : nil
+        path = context.files.exists(strand.absolute(name)) ? name : nil
       } else if configuration.programs.contains(name) {
         path = "/usr/local/bin/\(name)"
       } else if applet(named: name) != nil || builtin?.isAlsoAFile == true {
         path = "/bin/\(name)"
       } else {
-        path = turn.files.program(named: name, on: strand.variables["PATH"] ?? "")
+        path = context.files.program(named: name, on: strand.variables["PATH"] ?? "")
       }
       switch asker {
-      case .which: if let path { print(path, &strand, &turn) } else { status = 1 }
+      case .which: if let path { print(path, &strand, &context) } else { status = 1 }
       case .command:
         if strand.functions.contains(name) || builtin != nil {
-          print(name, &strand, &turn)
+          print(name, &strand, &context)
         } else if let path {
-          print(path, &strand, &turn)
+          print(path, &strand, &context)
         } else {
           status = 127
         }
@@ -143,9 +143,9 @@ extension ShellProcess {
           strand.functions.contains(name)
           ? "a shell function" : builtin != nil ? "a shell builtin" : path.map { "\($0)" }
         if let what {
-          print("\(name) is \(what)", &strand, &turn)
+          print("\(name) is \(what)", &strand, &context)
         } else {
-          print("\(name): not found", &strand, &turn)
+          print("\(name): not found", &strand, &context)
           status = 127
         }
       }
@@ -153,7 +153,7 @@ extension ShellProcess {
     return status
   }
 
-  mutating func runGetopts(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runGetopts(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Int {
     guard arguments.count >= 2 else { return 2 }
     let words = arguments.count > 2 ? Array(arguments.dropFirst(2)) : strand.positional
     var index = max(1, strand.variables["OPTIND"].flatMap { Int($0) } ?? 1)
@@ -185,7 +185,7 @@ extension ShellProcess {
           strand.variables.set("OPTARG", words[index - 1])
           index += 1
         } else {
-          if known.first != ":" { complain("option requires an argument -- \(letter)", strand, &turn) }
+          if known.first != ":" { complain("option requires an argument -- \(letter)", strand, &context) }
           strand.variables.set(name, known.first == ":" ? ":" : "?")
           if known.first == ":" { strand.variables.set("OPTARG", String(letter)) }
         }
@@ -196,7 +196,7 @@ extension ShellProcess {
       if known.first == ":" {
         strand.variables.set("OPTARG", String(letter))
       } else {
-        complain("illegal option -- \(letter)", strand, &turn)
+        complain("illegal option -- \(letter)", strand, &context)
       }
     }
     strand.variables.set("OPTIND", String(index))
@@ -217,7 +217,7 @@ extension ShellProcess {
   }
 
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
-  mutating func runTimeout(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func runTimeout(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     var rest = arguments[...]
     var signal = 15
     while let word = rest.first, word.hasPrefix("-") {
@@ -226,11 +226,11 @@ extension ShellProcess {
       if word == "-k" { rest = rest.dropFirst() }
     }
     guard let text = rest.popFirst(), let limit = Applet.duration(text), !rest.isEmpty else {
-      complain("timeout: usage: timeout [-s SIG] SECS PROG ARGS", strand, &turn)
-      return complete(&strand, 1, &turn)
+      complain("timeout: usage: timeout [-s SIG] SECS PROG ARGS", strand, &context)
+      return complete(&strand, 1, &context)
     }
-    guard canFork(&strand, &turn) else { return }
+    guard canFork(&strand, &context) else { return }
     let child = spawn(below: &strand, [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
-    strand.frames.append(.limited(child: child, until: turn.now + limit, signal: signal))
+    strand.frames.append(.limited(child: child, until: context.now + limit, signal: signal))
   }
 }

@@ -43,7 +43,7 @@ extension ShellProcess {
     Resource("x", "locks", "file locks"),
   ]
 
-  mutating func runUlimit(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runUlimit(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Int {
     var reader = OptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.next() { letters.append(letter) }
@@ -51,7 +51,7 @@ extension ShellProcess {
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
     func refuse(_ text: String) -> Int {
-      complain(text, strand, &turn)
+      complain(text, strand, &context)
       return 1
     }
     guard let first = meant.first else { return refuse("ulimit: unrecognized option: \(letters.last ?? "")") }
@@ -60,7 +60,7 @@ extension ShellProcess {
         let limit = strand.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft
         let title = meant.count > 1 ? "\(resource.title.padded(to: 32))(-\(resource.letter)) " : ""
-        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &strand, &turn)
+        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &strand, &context)
       }
       return 0
     }

@@ -40,27 +40,27 @@ extension ShellProcess {
   }
 
   /// Charges a task's work to the budget, and checks memory use when a measurement is due.
-  mutating func chargeWork(_ turn: inout Turn) {
-    budgetUsage.work += turn.work
-    memory.workLeft -= turn.work
-    turn.work = 0
-    if memory.workLeft <= 0 { enforceMemoryLimit(&turn) }
+  mutating func chargeWork(_ context: inout ShellContext) {
+    budgetUsage.work += context.work
+    memory.workLeft -= context.work
+    context.work = 0
+    if memory.workLeft <= 0 { enforceMemoryLimit(&context) }
   }
 
-  private mutating func enforceMemoryLimit(_ turn: inout Turn) {
+  private mutating func enforceMemoryLimit(_ context: inout ShellContext) {
     while true {
       let (held, largest) = measureMemory()
       memory.held = held
       // Measuring also costs work, in proportion to the memory in use.
       budgetUsage.work += memory.held / 16
       guard held > configuration.memory, let largest else { break }
-      kill(largest, &turn)
+      kill(largest, &context)
     }
     memory.workLeft = max((configuration.memory - memory.held) / 4, memory.held / 16, 65_536)
   }
 
-  mutating func killLargest(_ turn: inout Turn) {
-    if let largest = measureMemory().largest { kill(largest, &turn) }
+  mutating func killLargest(_ context: inout ShellContext) {
+    if let largest = measureMemory().largest { kill(largest, &context) }
     memory.held = measureMemory().held
   }
 
@@ -88,16 +88,16 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func kill(_ part: ProcessMemory, _ turn: inout Turn) {
+  private mutating func kill(_ part: ProcessMemory, _ context: inout ShellContext) {
     guard var strand = strands.removeValue(part.strand) else { return }
     memory.hasKilled = true
     if part.isApplet, let place = strand.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
       unwind(&strand, to: place)
       strand.wait = nil
-      if !strand.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &strand, &turn) }
-      complete(&strand, 128 + Signal.kill, &turn)
+      if !strand.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &strand, &context) }
+      complete(&strand, 128 + Signal.kill, &context)
     } else {
-      terminate(of: Signal.kill, &strand, &turn)
+      terminate(of: Signal.kill, &strand, &context)
     }
     storeTask(strand)
   }

@@ -5,41 +5,41 @@ extension ShellProcess {
   /// The number of frames that a task executes before the next task runs.
   private static var slice: Int { 128 }
 
-  mutating func handleInput(_ input: ShellInput, _ turn: inout Turn) {
+  mutating func handleInput(_ input: ShellInput, _ context: inout ShellContext) {
     switch input {
     case .start, .wake: break
     case .bytes(let bytes): openFiles.receive(bytes)
     case .endOfInput: openFiles.endInput()
     case .signal(let number): signals.append((configuration.processID, number))
-    case .wrote(let id, let stream, let bytes): deliver(bytes, from: id, stream, &turn)
-    case .outOfMemory: killLargest(&turn)
+    case .wrote(let id, let stream, let bytes): deliver(bytes, from: id, stream, &context)
+    case .outOfMemory: killLargest(&context)
     case .wantsInput(let id): externals.update(id.number) { $0.wantsInput = true }
     case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
-    case .ended(let id, let status): handleExternalExit(id, status: status, &turn)
+    case .ended(let id, let status): handleExternalExit(id, status: status, &context)
     case .notFound(let id):
       guard let external = externals[id.number], var strand = strands.removeValue(external.strand) else { return }
       externals[id.number] = nil
       strand.wait = nil
       let name = String(strand.title.prefix { $0 != " " })
-      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), strand, &turn)
-      complete(&strand, 127, &turn)
+      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), strand, &context)
+      complete(&strand, 127, &context)
       storeTask(strand)
     }
   }
 
-  private mutating func deliver(_ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ turn: inout Turn) {
+  private mutating func deliver(_ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ context: inout ShellContext) {
     guard let external = externals[id.number], let strand = strands[external.strand],
       let file = strand.descriptors[stream == .output ? 1 : 2]
     else { return }
-    let outcome = openFiles.write(bytes, to: file, at: turn.now, files: &turn.files, into: &turn.out)
-    if case .noReader = outcome { turn.out.post(.signal(id, Signal.pipe)) }
+    let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
+    if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
   }
 
-  private mutating func handleExternalExit(_ id: ExternalID, status: Int, _ turn: inout Turn) {
+  private mutating func handleExternalExit(_ id: ExternalID, status: Int, _ context: inout ShellContext) {
     guard let external = externals.removeValue(id.number) else { return }
     guard var strand = strands.removeValue(external.strand) else { return }
     strand.wait = nil
-    complete(&strand, status, &turn)
+    complete(&strand, status, &context)
     storeTask(strand)
   }
 
@@ -49,15 +49,15 @@ extension ShellProcess {
     strands[strand.processID] = strand
   }
 
-  mutating func runAll(_ turn: inout Turn) {
-    if budgetUsage.at != turn.now { budgetUsage = BudgetUsage(at: turn.now) }
+  mutating func runAll(_ context: inout ShellContext) {
+    if budgetUsage.at != context.now { budgetUsage = BudgetUsage(at: context.now) }
     var budget = WorkBudget.frames - budgetUsage.frames
     var hasRun = true
     while hasRun && budget > 0 && budgetUsage.work < configuration.work {
       hasRun = false
-      deliverSignals(&turn)
+      deliverSignals(&context)
       for id in takeRunQueue() {
-        guard canRun(id, at: turn.now), var strand = strands.removeValue(id) else { continue }
+        guard canRun(id, at: context.now), var strand = strands.removeValue(id) else { continue }
         let wasWait = strand.wait
         strand.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
@@ -65,18 +65,18 @@ extension ShellProcess {
           // `wait` without arguments returns 0, whatever the children's statuses were.
           strand.status = isForAll ? 0 : status
         }
-        let used = run(&strand, &turn, limit: min(ShellProcess.slice, budget))
+        let used = run(&strand, &context, limit: min(ShellProcess.slice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
         storeTask(strand)
-        chargeWork(&turn)
+        chargeWork(&context)
         hasRun = true
         if budgetUsage.work >= configuration.work {
           nextToRun = id + 1
           break
         }
       }
-      if forwardStandardInput(&turn) { hasRun = true }
+      if forwardStandardInput(&context) { hasRun = true }
       if !signals.isEmpty { hasRun = true }
     }
     if !hasRun {
@@ -85,7 +85,7 @@ extension ShellProcess {
       nextDeadline = earliestTimer
       return
     }
-    nextDeadline = turn.now + .milliseconds(1 << Int64(min(consecutivePreemptions, 7)))
+    nextDeadline = context.now + .milliseconds(1 << Int64(min(consecutivePreemptions, 7)))
     consecutivePreemptions += 1
   }
 
@@ -124,19 +124,19 @@ extension ShellProcess {
   }
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
-  private mutating func run(_ strand: inout Strand, _ turn: inout Turn, limit: Int) -> Int {
+  private mutating func run(_ strand: inout Strand, _ context: inout ShellContext, limit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < limit, turn.work < WorkBudget.timeSlice, strand.wait == nil, signals.isEmpty {
+    while used < limit, context.work < WorkBudget.timeSlice, strand.wait == nil, signals.isEmpty {
       used += 1
       if let signal = strand.pendingSignals.first {
         strand.pendingSignals.removeFirst()
-        runTrapHandler(signal, &strand, &turn)
+        runTrapHandler(signal, &strand, &context)
       } else if let frame = strand.frames.popLast() {
-        executeFrame(frame, &strand, &turn)
-        if strand.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &strand, &turn) }
+        executeFrame(frame, &strand, &context)
+        if strand.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &strand, &context) }
       } else {
-        exitTask(&strand, &turn)
+        exitTask(&strand, &context)
       }
       if let output = strand.descriptors[1], strand.wait == nil, !openFiles.isWritable(output) {
         strand.wait = .room(output)
@@ -146,17 +146,17 @@ extension ShellProcess {
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func forwardStandardInput(_ turn: inout Turn) -> Bool {
+  private mutating func forwardStandardInput(_ context: inout ShellContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = strands[external.strand]?.descriptors[0] else { continue }
       let id = ExternalID(number: number)
-      switch openFiles.read(file, files: turn.files, rng: &turn.rng) {
+      switch openFiles.read(file, files: context.files, rng: &context.rng) {
       case .bytes(let bytes):
-        turn.out.post(.feed(id, bytes))
+        context.out.post(.feed(id, bytes))
         hasFed = true
       case .end:
-        turn.out.post(.endFeed(id))
+        context.out.post(.endFeed(id))
         externals[existing: number].wantsInput = false
         hasFed = true
       case .nothingYet: break
@@ -167,7 +167,7 @@ extension ShellProcess {
 
   // MARK: Signals
 
-  private mutating func deliverSignals(_ turn: inout Turn) {
+  private mutating func deliverSignals(_ context: inout ShellContext) {
     let due = signals
     signals = []
     for (id, signal) in due {
@@ -176,13 +176,13 @@ extension ShellProcess {
         storeTask(strand)
         continue
       }
-      receive(signal, &strand, &turn)
+      receive(signal, &strand, &context)
       storeTask(strand)
     }
   }
 
-  private mutating func receive(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
-    if signal == Signal.kill { return terminate(of: signal, &strand, &turn) }
+  private mutating func receive(_ signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
+    if signal == Signal.kill { return terminate(of: signal, &strand, &context) }
     if let command = strand.traps[signal] {
       if command.isEmpty { return }
       strand.pendingSignals.append(signal)
@@ -198,12 +198,12 @@ extension ShellProcess {
       return
     }
     if let place = strand.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      interrupt(signal, above: place, &strand, &turn)
+      interrupt(signal, above: place, &strand, &context)
       return
     }
     let isFirst = configuration.isFirstProcess && strand.parent == nil
     if isFirst && !runsSignalHandlingProgram(strand) || !Signal.isFatal(signal) { return }
-    terminate(of: signal, &strand, &turn)
+    terminate(of: signal, &strand, &context)
   }
 
   /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
@@ -223,22 +223,22 @@ extension ShellProcess {
   }
 
   /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
-  private mutating func interrupt(_ signal: Int, above place: Int, _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func interrupt(_ signal: Int, above place: Int, _ strand: inout Strand, _ context: inout ShellContext) {
     guard signal == Signal.interrupt else { return }
     if case .external(let id)? = strand.wait {
       externals[id.number] = nil
-      turn.out.post(.signal(id, signal))
+      context.out.post(.signal(id, signal))
     }
     for child in strand.running { signals.append((child, signal)) }
     unwind(&strand, to: place)
     strand.frames.append(.interactive(pending: "", hasPrompted: false))
     strand.wait = nil
     strand.status = 128 + signal
-    if configuration.isTerminal { write([newlineByte], to: 1, &strand, &turn) }
+    if configuration.isTerminal { write([newlineByte], to: 1, &strand, &context) }
   }
 
   /// Runs the trap for a signal, preserving `$?`.
-  private mutating func runTrapHandler(_ signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
+  private mutating func runTrapHandler(_ signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
     guard let command = strand.traps[signal], !command.isEmpty else { return }
     let (commands, error) = ShellParser.parseScript(command)
     strand.frames.append(.status(strand.status))
@@ -246,15 +246,15 @@ extension ShellProcess {
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func terminate(of signal: Int, _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func terminate(of signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
     if case .external(let id)? = strand.wait {
       externals[id.number] = nil
-      turn.out.post(.signal(id, signal))
+      context.out.post(.signal(id, signal))
     }
     for child in strand.running { signals.append((child, signal)) }
     strand.traps[0] = nil
     strand.wait = nil
-    finish(&strand, 128 + signal, &turn)
+    finish(&strand, 128 + signal, &context)
   }
 
   // MARK: Children
@@ -282,23 +282,23 @@ extension ShellProcess {
   }
 
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
-  mutating func exitTask(_ strand: inout Strand, _ turn: inout Turn) {
+  mutating func exitTask(_ strand: inout Strand, _ context: inout ShellContext) {
     if let command = strand.traps.removeValue(0), !command.isEmpty {
       let (commands, error) = ShellParser.parseScript(command)
       strand.frames = [.leave, .status(strand.status), .script(commands, next: 0, error: error)]
       return
     }
-    finish(&strand, strand.status, &turn)
+    finish(&strand, strand.status, &context)
   }
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
-  mutating func finish(_ strand: inout Strand, _ status: Int, _ turn: inout Turn) {
+  mutating func finish(_ strand: inout Strand, _ status: Int, _ context: inout ShellContext) {
     unwind(&strand, to: 0)
     strand.status = status
     strand.wait = .ended
     if strand.parent == nil {
       exitStatus = status
-      turn.out.post(.exit(status))
+      context.out.post(.exit(status))
       if configuration.isSession { return }
     }
     for file in strand.descriptors.values { openFiles.release(file) }

@@ -2,9 +2,9 @@ import SimBase
 
 /// The builtins that set, mark and read variables.
 extension ShellProcess {
-  mutating func runSet(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) -> Int {
+  mutating func runSet(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Int {
     if arguments.isEmpty {
-      for (name, value) in strand.variables.all { print("\(name)=\(shellQuoted(value))", &strand, &turn) }
+      for (name, value) in strand.variables.all { print("\(name)=\(shellQuoted(value))", &strand, &context) }
       return 0
     }
     var rest = arguments[...]
@@ -19,7 +19,7 @@ extension ShellProcess {
         let isKnown =
           letter == "o" ? strand.options.set(named: rest.popFirst() ?? "", isOn) : strand.options.set(letter, isOn)
         if !isKnown {
-          complain("set: illegal option \(word)", strand, &turn)
+          complain("set: illegal option \(word)", strand, &context)
           return 2
         }
       }
@@ -29,7 +29,7 @@ extension ShellProcess {
   }
 
   mutating func runExportOrReadonly(
-    _ builtin: Builtin, _ arguments: [String], _ strand: inout Strand, _ turn: inout Turn
+    _ builtin: Builtin, _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext
   ) -> Int {
     let isExport = builtin == .export
     var names = arguments
@@ -38,19 +38,19 @@ extension ShellProcess {
     if names.isEmpty {
       let listed = isExport ? strand.variables.environment.keys : strand.variables.readOnlyNames
       for name in listed {
-        print("\(builtin.rawValue) \(name)=\(shellQuoted(strand.variables[name] ?? ""))", &strand, &turn)
+        print("\(builtin.rawValue) \(name)=\(shellQuoted(strand.variables[name] ?? ""))", &strand, &context)
       }
       return 0
     }
     for word in names {
       let (name, value) = splitAssignment(word)
       guard isVariableName(name) else {
-        complain("\(builtin.rawValue): \(word): bad variable name", strand, &turn)
+        complain("\(builtin.rawValue): \(word): bad variable name", strand, &context)
         return 2
       }
       if let value {
         if strand.variables.isReadOnly(name) {
-          complain("\(builtin.rawValue): \(name): is read only", strand, &turn)
+          complain("\(builtin.rawValue): \(name): is read only", strand, &context)
           return 2
         }
         strand.variables.set(name, value)
@@ -88,34 +88,34 @@ extension ShellProcess {
 
   // MARK: Reading
 
-  mutating func beginRead(_ arguments: [String], _ strand: inout Strand, _ turn: inout Turn) {
+  mutating func beginRead(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
     var read = ReadCommand(names: [])
     var rest = arguments[...]
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()
       if word.contains("r") { read.isRaw = true }
-      if word.hasSuffix("p"), let prompt = rest.popFirst() { write(Array(prompt.utf8), to: 2, &strand, &turn) }
+      if word.hasSuffix("p"), let prompt = rest.popFirst() { write(Array(prompt.utf8), to: 2, &strand, &context) }
       if word.hasSuffix("t") || word.hasSuffix("n") { rest = rest.dropFirst() }
     }
     read.names = rest.isEmpty ? ["REPLY"] : Array(rest)
     strand.frames.append(.read(read))
   }
 
-  mutating func continueRead(_ read: ReadCommand, _ strand: inout Strand, _ turn: inout Turn) {
-    guard let file = strand.descriptors[0] else { return complete(&strand, 1, &turn) }
-    switch openFiles.readLine(file, inParts: true, files: turn.files, rng: &turn.rng) {
+  mutating func continueRead(_ read: ReadCommand, _ strand: inout Strand, _ context: inout ShellContext) {
+    guard let file = strand.descriptors[0] else { return complete(&strand, 1, &context) }
+    switch openFiles.readLine(file, inParts: true, files: context.files, rng: &context.rng) {
     case .nothingYet:
       strand.frames.append(.read(read))
       strand.wait = .readable(file)
     case .end:
       assign(read, read.text, &strand)
-      complete(&strand, 1, &turn)
+      complete(&strand, 1, &context)
     case .bytes(let line):
       var more = read
       more.text += line
       // Source: busybox `shell/shell_common.c` (`shell_builtin_read`), which skips NUL bytes.
       more.text.removeAll { $0 == 0 }
-      turn.work += WorkBudget.perLine + more.text.count
+      context.work += WorkBudget.perLine + more.text.count
       let isWhole = line.last == newlineByte
       if isWhole { more.text.removeLast() }
       let goesOn = !read.isRaw && more.text.reversed().prefix { $0 == UInt8(ascii: "\\") }.count % 2 == 1
@@ -125,7 +125,7 @@ extension ShellProcess {
         return
       }
       assign(read, more.text, &strand)
-      complete(&strand, isWhole ? 0 : 1, &turn)
+      complete(&strand, isWhole ? 0 : 1, &context)
     }
   }
 

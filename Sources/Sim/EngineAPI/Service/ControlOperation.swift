@@ -14,23 +14,23 @@ struct ControlOperation: EngineOperation {
     self.shape = shape
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
-      turn.respond(.refusal(refusal))
+      context.respond(.refusal(refusal))
     } else {
       let networks = node.engine.networks.filter { !$0.isSwarm }.map { record in
         ServiceSubmission.LocalNetwork(
           id: record.id.description, name: record.name, isPredefined: record.isPredefined)
       }
-      node.sendControlRequest(request.withLocalNetworks(networks), for: turn.id, at: turn.now)
+      node.sendControlRequest(request.withLocalNetworks(networks), for: context.id, at: context.now)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
-    turn.respond(EngineAnswer(completion.controlResult, as: shape))
+    context.respond(EngineAnswer(completion.controlResult, as: shape))
   }
 }
 

@@ -10,10 +10,10 @@ import SwarmStore
 /// drops it when it finishes or its client disconnects.
 protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
   /// Handles an event that the operation may be waiting for.
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode)
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode)
   /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
   /// The time at which the operation next receives `.due`; nil for never.
@@ -44,7 +44,7 @@ enum OperationNews: Sendable {
 }
 
 /// The context of one step of an operation: the request ID, the current time, and the outbox for the response.
-struct OperationTurn {
+struct OperationContext {
   /// The request being answered.
   let id: RequestID
   /// The current simulated time.

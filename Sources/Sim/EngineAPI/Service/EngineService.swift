@@ -42,14 +42,14 @@ public struct EngineService: Sendable {
       return
     }
     let routed = EngineRouter.route(request)
-    var turn = OperationTurn(id: id, now: now)
+    var context = OperationContext(id: id, now: now)
     switch EngineService.resolve(routed, request, on: &node, at: now) {
-    case .answer(let answer): turn.respond(answer)
+    case .answer(let answer): context.respond(answer)
     case .operation(var operation):
-      operation.begin(&turn, on: &node)
-      if !turn.isFinished { operations[id] = operation }
+      operation.begin(&context, on: &node)
+      if !context.isFinished { operations[id] = operation }
     }
-    flush(&turn, into: &out)
+    flush(&context, into: &out)
   }
 
   /// Delivers bytes from a client to its operation.
@@ -136,13 +136,13 @@ public struct EngineService: Sendable {
     into out: inout Outbox<EngineOutput>
   ) {
     if !operations.contains(id) { return }
-    var turn = OperationTurn(id: id, now: now)
-    operations[existing: id].handle(news, &turn, on: &node)
-    if turn.isFinished { operations[id] = nil }
-    flush(&turn, into: &out)
+    var context = OperationContext(id: id, now: now)
+    operations[existing: id].handle(news, &context, on: &node)
+    if context.isFinished { operations[id] = nil }
+    flush(&context, into: &out)
   }
 
-  private func flush(_ turn: inout OperationTurn, into out: inout Outbox<EngineOutput>) {
-    for output in turn.out.drain() { out.post(output) }
+  private func flush(_ context: inout OperationContext, into out: inout Outbox<EngineOutput>) {
+    for output in context.out.drain() { out.post(output) }
   }
 }

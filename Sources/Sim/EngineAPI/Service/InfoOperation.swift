@@ -10,24 +10,24 @@ struct InfoOperation: EngineOperation {
   /// The client's API version.
   let version: APIVersion
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if node.swarmStatus == .manager {
-      node.sendControlRequest(.summarize, for: turn.id, at: turn.now)
+      node.sendControlRequest(.summarize, for: context.id, at: context.now)
     } else {
-      turn.respond(.info(EngineInfo(node, summary: nil, at: turn.now), for: version))
+      context.respond(.info(EngineInfo(node, summary: nil, at: context.now), for: version))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     switch completion.controlResult {
     case .success(.summary(let summary)):
-      turn.respond(.info(EngineInfo(node, summary: .success(summary), at: turn.now), for: version))
+      context.respond(.info(EngineInfo(node, summary: .success(summary), at: context.now), for: version))
     case .success: preconditionFailure("a summary was asked for")
     case .failure(let error):
-      turn.respond(.info(EngineInfo(node, summary: .failure(error), at: turn.now), for: version))
+      context.respond(.info(EngineInfo(node, summary: .failure(error), at: context.now), for: version))
     }
   }
 }

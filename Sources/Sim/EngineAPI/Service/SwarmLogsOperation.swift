@@ -22,9 +22,9 @@ struct SwarmLogsOperation: EngineOperation {
     self.version = version
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
-      turn.respond(.refusal(refusal))
+      context.respond(.refusal(refusal))
       return
     }
     let request: ControlRequest =
@@ -32,36 +32,36 @@ struct SwarmLogsOperation: EngineOperation {
       case .service(let text): .getService(text, insertDefaults: false)
       case .task(let text): .getTask(text)
       }
-    node.sendControlRequest(request, for: turn.id, at: turn.now)
+    node.sendControlRequest(request, for: context.id, at: context.now)
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if case .logs(let reply) = completion {
-      forwardLogs(reply, &turn)
+      forwardLogs(reply, &context)
       return
     }
     if case .success = completion.controlResult {
-      if let error = call.timeParseError { return turn.respond(.refusal(error)) }
-      do { try call.options.checkTail() } catch { return turn.respond(.refusal(error)) }
+      if let error = call.timeParseError { return context.respond(.refusal(error)) }
+      do { try call.options.checkTail() } catch { return context.respond(.refusal(error)) }
     }
     switch completion.controlResult {
-    case .failure(let error): turn.respond(.refusal(error))
+    case .failure(let error): context.respond(.refusal(error))
     case .success(.service(let service)):
-      subscribe(service.value.spec.value.task, &turn, on: &node) { $0.services = [service.value.id] }
+      subscribe(service.value.spec.value.task, &context, on: &node) { $0.services = [service.value.id] }
     case .success(.task(let task)):
-      subscribe(task.value.spec, &turn, on: &node) { $0.tasks = [task.value.id] }
+      subscribe(task.value.spec, &context, on: &node) { $0.tasks = [task.value.id] }
     case .success: preconditionFailure("a service or a task was asked for")
     }
   }
 
   private mutating func subscribe(
-    _ spec: TaskSpec, _ turn: inout OperationTurn, on node: inout SwarmNode,
+    _ spec: TaskSpec, _ context: inout OperationContext, on node: inout SwarmNode,
     _ choose: (inout LogSelector) -> Void
   ) {
-    do throws(APIError) { try call.options.checkTail() } catch { return turn.respond(.refusal(error)) }
+    do throws(APIError) { try call.options.checkTail() } catch { return context.respond(.refusal(error)) }
     var selector = LogSelector()
     choose(&selector)
     selector.follow = call.options.follow
@@ -71,18 +71,18 @@ struct SwarmLogsOperation: EngineOperation {
     selector.since = call.options.since
     isRaw = spec.container?.tty ?? false
     isStreaming = true
-    turn.beginStream(headers: [OutputFraming(isRaw: isRaw).contentType(for: version)])
-    node.subscribeToLogs(selector, for: turn.id, at: turn.now)
+    context.beginStream(headers: [OutputFraming(isRaw: isRaw).contentType(for: version)])
+    node.subscribeToLogs(selector, for: context.id, at: context.now)
   }
 
-  private func forwardLogs(_ reply: LogReply, _ turn: inout OperationTurn) {
+  private func forwardLogs(_ reply: LogReply, _ context: inout OperationContext) {
     switch reply {
-    case .lines(let lines): for line in lines { turn.send(frame(line)) }
+    case .lines(let lines): for line in lines { context.send(frame(line)) }
     case .ended(let complaint):
       if !complaint.isEmpty {
-        turn.send(StreamFrame.systemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
+        context.send(StreamFrame.systemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
       }
-      turn.finish()
+      context.finish()
     }
   }
 

@@ -22,7 +22,7 @@ struct SwarmOperation: EngineOperation {
 
   init(_ call: SwarmCall) { self.call = call }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       switch call {
       case .initialize(let parameters):
@@ -30,36 +30,36 @@ struct SwarmOperation: EngineOperation {
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
         let request = try InitRequest(try parameters.get(), node)
         if node.engine.config.daemon.restoresLive { throw .restoresLive }
-        node.initSwarm(request, for: turn.id, at: turn.now)
+        node.initSwarm(request, for: context.id, at: context.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
         let request = try JoinRequest(try parameters.get(), node)
         if node.engine.config.daemon.restoresLive { throw .restoresLive }
-        node.joinSwarm(request, for: turn.id, at: turn.now)
-      case .leave(let force): node.leaveSwarm(force: force, for: turn.id, at: turn.now)
-      case .unlock(let key): node.unlock(key, for: turn.id, at: turn.now)
+        node.joinSwarm(request, for: context.id, at: context.now)
+      case .leave(let force): node.leaveSwarm(force: force, for: context.id, at: context.now)
+      case .unlock(let key): node.unlock(key, for: context.id, at: context.now)
       }
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     switch (phase, completion) {
-    case (_, .swarm(.failure(let error))): turn.respond(.refusal(error))
+    case (_, .swarm(.failure(let error))): context.respond(.refusal(error))
     case (.begun, .swarm(.success(let id))):
-      guard case .initialize(.success(let parameters)) = call else { return turn.respond(.empty()) }
+      guard case .initialize(.success(let parameters)) = call else { return context.respond(.empty()) }
       phase = .settling(id)
       var settings = parameters.settings
       if parameters.autoLockManagers { settings.autoLockManagers = true }
-      node.sendControlRequest(.initializeCluster(settings), for: turn.id, at: turn.now)
-    case (.settling(let id), .control(.success)): turn.respond(.nodeID(id))
+      node.sendControlRequest(.initializeCluster(settings), for: context.id, at: context.now)
+    case (.settling(let id), .control(.success)): context.respond(.nodeID(id))
     case (.settling, _):
       if case .failure(let error) = completion.controlResult {
-        turn.respond(.refusal(APIError(.system, "error updating cluster settings: \(error.message)")))
+        context.respond(.refusal(APIError(.system, "error updating cluster settings: \(error.message)")))
       }
     case (.begun, _): break
     }

@@ -40,8 +40,8 @@ struct AttachOperation: EngineOperation {
     socket = WebSocket(isBinary: version >= APIVersion("1.28"))
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let now = turn.now
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    let now = context.now
     do throws(APIError) {
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       try check(known)
@@ -50,59 +50,59 @@ struct AttachOperation: EngineOperation {
       framing = OutputFraming(isRaw: known.config.value.tty || socket != nil)
       if let handshake {
         if handshake.isEmpty { throw APIError(.invalidParameter, "bad websocket handshake") }
-        turn.hijack(status: 101, headers: handshake)
+        context.hijack(status: 101, headers: handshake)
       } else {
         let head = framing.hijackHead(upgrades: options.upgrades, for: version)
-        turn.hijack(status: head.status, headers: head.headers)
+        context.hijack(status: head.status, headers: head.headers)
       }
-      if options.logs { replay(known.id, &turn, node) }
-      if !options.stream { return end(&turn) }
+      if options.logs { replay(known.id, &context, node) }
+      if !options.stream { return end(&context) }
       container = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.attach(.id(known.id), at: now, into: &out)
       }
     } catch {
-      if socket != nil { return turn.respond(.refusal(error)) }
-      turn.hijack(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
-      turn.send(DatedBytes(error.message + "\r\n"))
-      turn.finish()
+      if socket != nil { return context.respond(.refusal(error)) }
+      context.hijack(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
+      context.send(DatedBytes(error.message + "\r\n"))
+      context.finish()
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
-    let now = turn.now
+    let now = context.now
     switch news {
     case .notice(.output(container, let stream, let bytes)):
-      if stream == .output ? options.stdout : options.stderr { send(bytes, stream, &turn) }
+      if stream == .output ? options.stdout : options.stderr { send(bytes, stream, &context) }
     case .input(let bytes):
-      guard let events = socket?.receive(bytes) else { return forwardInput(bytes, to: container, &turn, on: &node) }
+      guard let events = socket?.receive(bytes) else { return forwardInput(bytes, to: container, &context, on: &node) }
       for event in events {
         switch event {
-        case .bytes(let bytes): forwardInput(bytes, to: container, &turn, on: &node)
-        case .ping(let bytes): turn.send(DatedBytes(WebSocket.pong(bytes)))
+        case .bytes(let bytes): forwardInput(bytes, to: container, &context, on: &node)
+        case .ping(let bytes): context.send(DatedBytes(WebSocket.pong(bytes)))
         case .closed:
           closeInput(of: container, at: now, on: &node)
-          end(&turn)
+          end(&context)
           return abandon(at: now, on: &node)
         }
       }
     case .inputEnded: closeInput(of: container, at: now, on: &node)
     case .notice(.died(container, _)), .notice(.removed(container)), .notice(.startFailed(container, _)):
-      end(&turn)
-      abandon(at: turn.now, on: &node)
+      end(&context)
+      abandon(at: context.now, on: &node)
     default: break
     }
   }
 
-  private func send(_ bytes: [UInt8], _ stream: OutputStream, _ turn: inout OperationTurn) {
-    if let socket { turn.send(DatedBytes(socket.frame(bytes))) } else { turn.send(framing.frame(bytes, stream)) }
+  private func send(_ bytes: [UInt8], _ stream: OutputStream, _ context: inout OperationContext) {
+    if let socket { context.send(DatedBytes(socket.frame(bytes))) } else { context.send(framing.frame(bytes, stream)) }
   }
 
-  private func end(_ turn: inout OperationTurn) {
-    if socket != nil { turn.send(DatedBytes(WebSocket.close)) }
-    turn.finish()
+  private func end(_ context: inout OperationContext) {
+    if socket != nil { context.send(DatedBytes(WebSocket.close)) }
+    context.finish()
   }
 
   private func closeInput(
@@ -122,15 +122,15 @@ struct AttachOperation: EngineOperation {
   }
 
   private mutating func forwardInput(
-    _ bytes: [UInt8], to container: ContainerID, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ bytes: [UInt8], to container: ContainerID, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
-    let (now, typed) = (turn.now, detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false))
+    let (now, typed) = (context.now, detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false))
     node.updateEngine(at: now) { engine, out in
       try? engine.sendInput(to: .id(container), typed.passed, at: now, into: &out)
     }
     if typed.isDetached {
-      end(&turn)
+      end(&context)
       abandon(at: now, on: &node)
     }
   }
@@ -145,13 +145,13 @@ struct AttachOperation: EngineOperation {
     }
   }
 
-  private func replay(_ id: ContainerID, _ turn: inout OperationTurn, _ node: SwarmNode) {
+  private func replay(_ id: ContainerID, _ context: inout OperationContext, _ node: SwarmNode) {
     var selection = LogSelection()
     selection.output = options.stdout
     selection.error = options.stderr
     // A log that cannot be read is not replayed.
     for line in (try? node.engine.log(of: .id(id), selection).lines) ?? [] {
-      send(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &turn)
+      send(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &context)
     }
   }
 }

@@ -32,8 +32,8 @@ struct ContainerLifecycleOperation: EngineOperation {
     self.name = name
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let (key, now) = (ContainerKey.typed(name), turn.now)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    let (key, now) = (ContainerKey.typed(name), context.now)
     do throws(APIError) {
       // The signal is validated before the container is looked up.
       if case .kill(let signal) = change, !signal.isEmpty, Signal(signal) == nil {
@@ -44,7 +44,7 @@ struct ContainerLifecycleOperation: EngineOperation {
         throw APIError(error.cause, "cannot kill container: \(name): \(error.message)")
       }
       switch change {
-      case .start: try startOrAttach(&turn, on: &node)
+      case .start: try startOrAttach(&context, on: &node)
       case .stop(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stop(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
@@ -62,39 +62,39 @@ struct ContainerLifecycleOperation: EngineOperation {
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.kill(key, signal: signal, at: now, into: &out)
         }
-        if !signal.isEmpty && Signal(signal) != .kill { turn.respond(.empty(204)) }
+        if !signal.isEmpty && Signal(signal) != .kill { context.respond(.empty(204)) }
       case .remove(let force, let volumes):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.remove(key, force: force, withVolumes: volumes, at: now, into: &out)
         }
       }
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if attaching != nil { return resumeAttaching(news, &turn, on: &node) }
+    if attaching != nil { return resumeAttaching(news, &context, on: &node) }
     guard case .notice(let notice) = news, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
-      do throws(APIError) { try startOrAttach(&turn, on: &node) } catch { turn.respond(.refusal(error)) }
+      do throws(APIError) { try startOrAttach(&context, on: &node) } catch { context.respond(.refusal(error)) }
       return
     }
     switch (change, notice) {
     case (.start, .started(container)), (.stop, .stopped(container)), (.restart, .restarted(container)),
       (.kill, .died(container, _)):
-      turn.respond(.empty(204))
+      context.respond(.empty(204))
     // A removed container also counts as stopped.
     case (.remove, .removed(container)), (.stop, .removed(container)), (.kill, .removed(container)):
-      turn.respond(.empty(204))
+      context.respond(.empty(204))
     case (.start, .startFailed(container, let error)), (.restart, .startFailed(container, let error)):
-      turn.respond(.refusal(APIError(error)))
+      context.respond(.refusal(APIError(error)))
     case (.start, .removed(container)), (.restart, .removed(container)):
-      turn.respond(.refusal(APIError(.noSuchContainer(name))))
+      context.respond(.refusal(APIError(.noSuchContainer(name))))
     default: break
     }
   }
@@ -110,13 +110,13 @@ extension ContainerLifecycleOperation {
 
   /// Starts the container, after first attaching it to any swarm networks that it needs.
   private mutating func startOrAttach(
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
-    let (now, isRestart) = (turn.now, isRestartingInTwoSteps)
+    let (now, isRestart) = (context.now, isRestartingInTwoSteps)
     if let next = SwarmNetworkAttacher.pendingNetwork(of: known, on: node, settled: attachedNetworks) {
       attaching = SwarmNetworkAttacher(container, to: next.name, asking: next.address, at: now)
-      attaching?.begin(turn.id, on: &node, at: now)
+      attaching?.begin(context.id, on: &node, at: now)
       return
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -125,30 +125,30 @@ extension ContainerLifecycleOperation {
   }
 
   private mutating func resumeAttaching(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(news, turn, on: &node) {
+    switch attaching?.handle(news, context, on: &node) {
     case .pending, nil: return
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {
-        try? node.callEngine(at: turn.now) { engine, out throws(EngineError) in
-          try engine.remove(.id(container), force: true, withVolumes: true, at: turn.now, into: &out)
+        try? node.callEngine(at: context.now) { engine, out throws(EngineError) in
+          try engine.remove(.id(container), force: true, withVolumes: true, at: context.now, into: &out)
         }
       }
-      if let container { node.releaseAttachments(of: container, at: turn.now) }
-      turn.respond(.refusal(APIError(error.cause, "failed to set up container networking: \(error.message)")))
+      if let container { node.releaseAttachments(of: container, at: context.now) }
+      context.respond(.refusal(APIError(error.cause, "failed to set up container networking: \(error.message)")))
     case .attached(let place, let address):
       attaching = nil
       attachedNetworks.append(place.network)
       node.addAttachment(place)
       do throws(APIError) {
-        try node.callEngine(at: turn.now) { engine, _ throws(EngineError) in
+        try node.callEngine(at: context.now) { engine, _ throws(EngineError) in
           try engine.assignAddress(address, to: .id(place.container), on: place.network)
         }
-        try startOrAttach(&turn, on: &node)
+        try startOrAttach(&context, on: &node)
       } catch {
-        node.releaseAttachments(of: place.container, at: turn.now)
-        turn.respond(.refusal(error))
+        node.releaseAttachments(of: place.container, at: context.now)
+        context.respond(.refusal(error))
       }
     }
   }

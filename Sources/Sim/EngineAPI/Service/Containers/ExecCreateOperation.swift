@@ -11,18 +11,18 @@ struct ExecCreateOperation: EngineOperation {
   let container: String
   let spec: ExecSpec
 
-  func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if node.engine.isStarting(.typed(container)) { return }
-    let now = turn.now
+    let now = context.now
     do throws(APIError) {
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createExec(in: .typed(container), spec, at: now, into: &out)
       }
-      turn.respond(.json(201) { $0.object { $0.field("Id", id.description) } })
+      context.respond(.json(201) { $0.object { $0.field("Id", id.description) } })
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
-  func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) { begin(&turn, on: &node) }
+  func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) { begin(&context, on: &node) }
 }

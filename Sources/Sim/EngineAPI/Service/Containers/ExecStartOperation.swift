@@ -28,8 +28,8 @@ struct ExecStartOperation: EngineOperation {
     framing = OutputFraming(isRaw: tty)
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let (text, now, detach) = (text, turn.now, isDetached)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    let (text, now, detach) = (text, context.now, isDetached)
     do throws(EngineError) {
       let known = try node.engine.exec(text)
       try node.changeEngine(at: now) { engine, out throws(EngineError) in
@@ -39,27 +39,27 @@ struct ExecStartOperation: EngineOperation {
       takesInput = known.spec.attachStdin && !detach
       // The detach keys were validated when the exec was created.
       if known.spec.tty { detachKeys = try? DetachKeys(known.spec.detachKeys) }
-      if !detach { hijack(&turn) }
+      if !detach { hijack(&context) }
     } catch {
       switch error {
       case .execHasRun, .execIsRunning:
         if detach {
-          turn.respond(.refusal(APIError(error)))
+          context.respond(.refusal(APIError(error)))
         } else {
-          hijack(&turn)
-          turn.send(framing.frame(Array((error.message + "\r\n").utf8), .output))
-          turn.finish()
+          hijack(&context)
+          context.send(framing.frame(Array((error.message + "\r\n").utf8), .output))
+          context.finish()
         }
-      default: turn.respond(.refusal(APIError(error)))
+      default: context.respond(.refusal(APIError(error)))
       }
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
-    let (text, now) = (text, turn.now)
+    let (text, now) = (text, context.now)
     switch news {
     case .input(let bytes):
       let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
@@ -67,24 +67,24 @@ struct ExecStartOperation: EngineOperation {
         // The process that reads the input may already have exited.
         if takesInput { try? engine.sendInput(toExec: text, typed.passed, at: now, into: &out) }
       }
-      if typed.isDetached { turn.finish() }
+      if typed.isDetached { context.finish() }
     case .inputEnded:
       node.updateEngine(at: now) { engine, out in
         if takesInput { try? engine.closeInput(ofExec: text, at: now, into: &out) }
       }
-    case .notice(.execStarted(exec)): if isDetached { turn.respond(.empty()) }
+    case .notice(.execStarted(exec)): if isDetached { context.respond(.empty()) }
     case .notice(.execOutput(exec, _, let bytes)) where isDetached:
       // The only output of a detached exec is the reason why it could not start.
-      turn.respond(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
-    case .notice(.execOutput(exec, let stream, let bytes)): turn.send(framing.frame(bytes, stream))
-    case .notice(.execEnded(exec, _)): if isDetached { turn.respond(.empty()) } else { turn.finish() }
+      context.respond(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
+    case .notice(.execOutput(exec, let stream, let bytes)): context.send(framing.frame(bytes, stream))
+    case .notice(.execEnded(exec, _)): if isDetached { context.respond(.empty()) } else { context.finish() }
     default: break
     }
   }
 
   /// Hijacks the connection. Unlike in attach, the common headers follow the connection's own.
-  private func hijack(_ turn: inout OperationTurn) {
+  private func hijack(_ context: inout OperationContext) {
     let head = framing.hijackHead(upgrades: upgrades, for: version)
-    turn.hijack(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)
+    context.hijack(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)
   }
 }

@@ -38,7 +38,7 @@ struct LogsOperation: EngineOperation {
     return unsentLines.isEmpty ? options.until : Instant.zero
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     selection.output = options.stdout
     selection.error = options.stderr
     selection.tail = options.lineLimit
@@ -50,38 +50,38 @@ struct LogsOperation: EngineOperation {
       unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection) }
       framing = OutputFraming(isRaw: known.config.value.tty)
       if options.details { attributes = node.engine.logAttributes(of: known.id) }
-      turn.beginStream(headers: [framing.contentType(for: version)])
+      context.beginStream(headers: [framing.contentType(for: version)])
       container = known.id
-      sendBatch(&turn, node)
-      let isOver = options.until.map { $0 <= turn.now } ?? false
+      sendBatch(&context, node)
+      let isOver = options.until.map { $0 <= context.now } ?? false
       if options.follow && known.state.isRunning && !isOver {
         isFollowing = true
-        node.updateEngine(at: turn.now) { engine, _ in engine.followLog(of: known.id) }
+        node.updateEngine(at: context.now) { engine, _ in engine.followLog(of: known.id) }
       } else if unsentLines.isEmpty {
-        turn.finish()
+        context.finish()
       }
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch news {
-    case .due where !unsentLines.isEmpty: sendBatch(&turn, node)
+    case .due where !unsentLines.isEmpty: sendBatch(&context, node)
     case .notice(.logged(container)) where isFollowing:
       queueNewLines(node)
-      sendBatch(&turn, node)
+      sendBatch(&context, node)
       return
     case .notice(.died(container, _)) where isFollowing, .notice(.removed(container)) where isFollowing, .due:
       queueNewLines(node)
-      sendBatch(&turn, node)
-      abandon(at: turn.now, on: &node)
+      sendBatch(&context, node)
+      abandon(at: context.now, on: &node)
     default: return
     }
-    if !isFollowing && unsentLines.isEmpty { turn.finish() }
+    if !isFollowing && unsentLines.isEmpty { context.finish() }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -95,17 +95,17 @@ struct LogsOperation: EngineOperation {
     unsentLines = unsentLines.lowerBound..<max(unsentLines.lowerBound, node.engine.logEnd(of: container))
   }
 
-  private mutating func sendBatch(_ turn: inout OperationTurn, _ node: SwarmNode) {
+  private mutating func sendBatch(_ context: inout OperationContext, _ node: SwarmNode) {
     guard let container else { return }
     let piece = unsentLines.prefix(LogsOperation.batchSize)
     unsentLines = piece.upperBound..<unsentLines.upperBound
-    send(node.engine.log(of: container, in: piece).filter { selection.includes($0) }, &turn)
+    send(node.engine.log(of: container, in: piece).filter { selection.includes($0) }, &context)
   }
 
-  private func send(_ lines: [LogLine], _ turn: inout OperationTurn) {
+  private func send(_ lines: [LogLine], _ context: inout OperationContext) {
     var bytes = DatedBytes()
     for line in lines { bytes.append(frame(line)) }
-    turn.send(bytes)
+    context.send(bytes)
   }
 
   private func frame(_ line: LogLine) -> DatedBytes {

@@ -22,7 +22,7 @@ struct StatsOperation: EngineOperation {
     self.isOneShot = isOneShot
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       if isStream && isOneShot {
         throw APIError(.invalidParameter, "cannot have stream=true and one-shot=true")
@@ -30,44 +30,44 @@ struct StatsOperation: EngineOperation {
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       let isRunning = known.state.isRunning && known.state.status != .restarting
       if !isStream && (isOneShot || !isRunning) {
-        let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: turn.now) : nil
-        let view = StatsView(name: isRunning ? nil : known, at: turn.now, now: sample, before: nil)
-        turn.respond(.json { $0.writeStats(view) })
+        let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: context.now) : nil
+        let view = StatsView(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
+        context.respond(.json { $0.writeStats(view) })
         return
       }
       container = known.id
-      turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-      takeSample(&turn, node)
+      context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+      takeSample(&context, node)
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch news {
-    case .due: takeSample(&turn, node)
-    case .notice(.removed(container)): turn.finish()
+    case .due: takeSample(&context, node)
+    case .notice(.removed(container)): context.finish()
     default: break
     }
   }
 
   /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
-  private mutating func takeSample(_ turn: inout OperationTurn, _ node: SwarmNode) {
-    guard let container, let known = node.engine.container(container) else { return turn.finish() }
+  private mutating func takeSample(_ context: inout OperationContext, _ node: SwarmNode) {
+    guard let container, let known = node.engine.container(container) else { return context.finish() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
-    let sample = isRunning ? try? node.engine.stats(of: .id(container), at: turn.now) : nil
+    let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
     if isStream || previous != nil {
       var writer = JSONWriter()
-      writer.writeStats(StatsView(name: known, at: turn.now, now: sample, before: previous))
-      turn.send(writer.line)
-      if !isStream { return turn.finish() }
+      writer.writeStats(StatsView(name: known, at: context.now, now: sample, before: previous))
+      context.send(writer.line)
+      if !isStream { return context.finish() }
     }
-    previous = sample.map { (turn.now, $0) }
-    nextDeadline = turn.now + .seconds(1)
-    if previous == nil && !isStream { turn.finish() }
+    previous = sample.map { (context.now, $0) }
+    nextDeadline = context.now + .seconds(1)
+    if previous == nil && !isStream { context.finish() }
   }
 }
 

@@ -18,38 +18,38 @@ struct WaitOperation: EngineOperation {
     self.condition = condition
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     let known: Container
     do throws(APIError) {
       known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
       return
     }
     container = known.id
     exitCode = known.state.exitCode
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    if condition == .notRunning && !known.state.isRunning { end(&turn) }
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    if condition == .notRunning && !known.state.isRunning { end(&context) }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = news, let container else { return }
     switch notice {
     case .died(container, let code):
       exitCode = code
-      if condition != .removed { end(&turn) }
-    case .removed(container): end(&turn)
+      if condition != .removed { end(&context) }
+    case .removed(container): end(&context)
     default: break
     }
   }
 
-  private func end(_ turn: inout OperationTurn) {
+  private func end(_ context: inout OperationContext) {
     var writer = JSONWriter()
     writer.object { $0.field("StatusCode", Int(exitCode)) }
-    turn.send(writer.line)
-    turn.finish()
+    context.send(writer.line)
+    context.finish()
   }
 }
 

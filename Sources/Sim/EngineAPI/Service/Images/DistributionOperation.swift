@@ -19,26 +19,26 @@ struct DistributionOperation: EngineOperation {
     (self.reference, self.login) = (reference.withDefaultTag, login)
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     let config = node.engine.config
-    nextDeadline = turn.now + config.costs.manifest.lowerBound
+    nextDeadline = context.now + config.costs.manifest.lowerBound
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch news {
     case .due:
       if call != nil { return }
       nextDeadline = nil
       let (reference, login) = (reference, login)
-      call = node.changeEngine(at: turn.now) { engine, _ in engine.callRegistry(reference, login: login) }
+      call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(reference, login: login) }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
         let image = try node.engine.image(reply, of: reference)
-        turn.respond(.json { $0.writeDistribution(of: image) })
+        context.respond(.json { $0.writeDistribution(of: image) })
       } catch {
-        turn.respond(.refusal(DistributionOperation.refusal(error)))
+        context.respond(.refusal(DistributionOperation.refusal(error)))
       }
     default: break
     }

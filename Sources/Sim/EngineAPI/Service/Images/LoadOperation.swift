@@ -7,9 +7,9 @@ import SwarmNode
 struct LoadOperation: EngineOperation {
   let archive: [UInt8]
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    let now = turn.now
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    let now = context.now
     do throws(ImageArchiveReader.LoadError) {
       for (image, names) in try ImageArchiveReader(archive, for: node.engine).images {
         node.updateEngine(at: now) { engine, out in
@@ -17,14 +17,14 @@ struct LoadOperation: EngineOperation {
           for name in names { engine.assignTag(image.id, name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
-        for name in names { turn.send(ProgressLine.streamText("Loaded image: \(name.familiar)\n")) }
-        if names.isEmpty { turn.send(ProgressLine.streamText("Loaded image ID: sha256:\(image.id)\n")) }
+        for name in names { context.send(ProgressLine.streamText("Loaded image: \(name.familiar)\n")) }
+        if names.isEmpty { context.send(ProgressLine.streamText("Loaded image ID: sha256:\(image.id)\n")) }
       }
     } catch {
-      turn.send(ProgressLine.failure(error.sentence))
+      context.send(ProgressLine.failure(error.sentence))
     }
-    turn.finish()
+    context.finish()
   }
 
-  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {}
+  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {}
 }

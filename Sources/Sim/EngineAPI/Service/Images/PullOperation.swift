@@ -27,41 +27,41 @@ struct PullOperation: EngineOperation {
     reporter = PullProgressReporter(reference, known: nil)
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if requestedReference.tag != nil || requestedReference.digest != nil { return pullNext(&turn, on: &node) }
-    call = node.changeEngine(at: turn.now) { [asked = requestedReference, login] engine, _ in engine.callRegistry(asked, login: login) }
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    if requestedReference.tag != nil || requestedReference.digest != nil { return pullNext(&context, on: &node) }
+    call = node.changeEngine(at: context.now) { [asked = requestedReference, login] engine, _ in engine.callRegistry(asked, login: login) }
   }
 
-  private mutating func pullNext(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  private mutating func pullNext(_ context: inout OperationContext, on node: inout SwarmNode) {
     if waiting.isEmpty {
-      sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &turn)
-      return turn.finish()
+      sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &context)
+      return context.finish()
     }
-    let (now, reference, login) = (turn.now, waiting.removeFirst(), login)
+    let (now, reference, login) = (context.now, waiting.removeFirst(), login)
     reporter = PullProgressReporter(reference, known: (try? node.engine.image(reference.familiar))?.id)
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch news {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       // Any other reply, such as an error, is ignored here because the pull will receive it too.
       if case .tags(let tags) = reply { waiting = tags.compactMap { try? ImageReference(requestedReference.familiarName, tag: $0) } }
-      pullNext(&turn, on: &node)
+      pullNext(&context, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:
       guard let state = node.engine.pull(id), state.image != nil else { return }
-      sendProgress(reporter.progress(state, at: turn.now), &turn)
+      sendProgress(reporter.progress(state, at: context.now), &context)
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
-      if let error { return fail(APIError(error), &turn) }
+      if let error { return fail(APIError(error), &context) }
       guard let image = try? node.engine.image(reporter.reference.familiar) else {
-        return fail(APIError(.noSuchImage(reporter.reference.familiar)), &turn)
+        return fail(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
       if reporter.isNew(image) { hasPulledNewImage = true }
-      sendProgress(reporter.completionLines(of: image), &turn)
-      pullNext(&turn, on: &node)
+      sendProgress(reporter.completionLines(of: image), &context)
+      pullNext(&context, on: &node)
     default: break
     }
   }
@@ -71,15 +71,15 @@ struct PullOperation: EngineOperation {
     node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
   }
 
-  private mutating func sendProgress(_ lines: [DatedBytes], _ turn: inout OperationTurn) {
-    if !hasBegun { turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
+  private mutating func sendProgress(_ lines: [DatedBytes], _ context: inout OperationContext) {
+    if !hasBegun { context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
     hasBegun = true
-    for line in lines { turn.send(line) }
+    for line in lines { context.send(line) }
   }
 
-  private func fail(_ error: APIError, _ turn: inout OperationTurn) {
-    if !hasBegun { return turn.respond(.refusal(error)) }
-    turn.send(ProgressLine.failure(error.message))
-    turn.finish()
+  private func fail(_ error: APIError, _ context: inout OperationContext) {
+    if !hasBegun { return context.respond(.refusal(error)) }
+    context.send(ProgressLine.failure(error.message))
+    context.finish()
   }
 }

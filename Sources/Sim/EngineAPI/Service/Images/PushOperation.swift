@@ -21,26 +21,26 @@ struct PushOperation: EngineOperation {
     (wanted, self.reference, self.login) = (reference, reference, login)
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let repository = "\(wanted.domain)/\(wanted.path)"
-    turn.send(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
-    if wanted.digest != nil { return fail("cannot push a digest reference", &turn) }
+    context.send(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
+    if wanted.digest != nil { return fail("cannot push a digest reference", &context) }
     let known = node.engine.tagged(wanted)
     if wanted.tag == nil {
       remaining = known.isEmpty ? [wanted.withDefaultTag] : known.reversed()
     } else if !known.isEmpty, !known.contains(wanted) {
-      return fail("tag does not exist: \(wanted.familiar)", &turn)
+      return fail("tag does not exist: \(wanted.familiar)", &context)
     } else {
       remaining = [wanted]
     }
-    pushNext(&turn, on: &node)
+    pushNext(&context, on: &node)
   }
 
-  private mutating func pushNext(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    guard let next = remaining.popLast() else { return turn.finish() }
+  private mutating func pushNext(_ context: inout OperationContext, on node: inout SwarmNode) {
+    guard let next = remaining.popLast() else { return context.finish() }
     reference = next
-    let (now, login) = (turn.now, login)
+    let (now, login) = (context.now, login)
     let digest = (try? node.engine.image(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
     do throws(EngineError) {
       let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
@@ -49,36 +49,36 @@ struct PushOperation: EngineOperation {
       push = begun
       image = node.engine.push(begun)?.image
     } catch {
-      fail(error.message, &turn)
+      fail(error.message, &context)
     }
   }
 
-  private func fail(_ sentence: String, _ turn: inout OperationTurn) {
-    turn.send(ProgressLine.failure(sentence))
-    turn.finish()
+  private func fail(_ sentence: String, _ context: inout OperationContext) {
+    context.send(ProgressLine.failure(sentence))
+    context.finish()
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = news else { return }
     let known = node.engine.push(push)?.known ?? []
-    node.updateEngine(at: turn.now) { engine, _ in engine.forgetPush(push) }
-    if let error { return fail(error.message, &turn) }
-    for layer in layers { turn.send(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
+    node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
+    if let error { return fail(error.message, &context) }
+    for layer in layers { context.send(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
     for layer in layers {
       let status = known.contains(layer.digest) ? "Layer already exists" : "Pushed"
-      turn.send(ProgressLine(status: status, layer: layer.name).bytes)
+      context.send(ProgressLine(status: status, layer: layer.name).bytes)
     }
     let (tag, size) = (reference.tag ?? "", DistributionOperation.manifestSize(of: image))
-    turn.send(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
-    turn.send(
+    context.send(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
+    context.send(
       ProgressLine.auxMessage { writer in
         writer.field("Tag", tag)
         writer.field("Digest", image.digest)
         writer.field("Size", size)
       })
-    pushNext(&turn, on: &node)
+    pushNext(&context, on: &node)
   }
 
   /// The layers' short names, topmost first, as pushes list them.

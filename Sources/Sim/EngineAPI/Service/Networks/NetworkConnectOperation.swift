@@ -23,7 +23,7 @@ struct NetworkConnectOperation: EngineOperation {
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       let (key, term) = (ContainerKey.typed(name), term)
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
@@ -39,35 +39,35 @@ struct NetworkConnectOperation: EngineOperation {
         if let record {
           try withAPIError { () throws(EngineError) in try node.engine.validateEndpoint(settings, on: record, atCreate: false) }
         }
-        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: turn.now)
-        attaching?.begin(turn.id, on: &node, at: turn.now)
+        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: context.now)
+        attaching?.begin(context.id, on: &node, at: context.now)
       } else {
-        try connect(key, to: term, at: turn.now, on: &node)
-        turn.respond(.empty())
+        try connect(key, to: term, at: context.now, on: &node)
+        context.respond(.empty())
       }
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(news, turn, on: &node) {
+    switch attaching?.handle(news, context, on: &node) {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
-    case .failed(let error): turn.respond(.refusal(APIError(.system, error.message)))
+    case .failed(let error): context.respond(.refusal(APIError(.system, error.message)))
     case .attached(let place, let address):
       if settings == nil { settings = EndpointSettings() }
       if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
       node.addAttachment(place)
       do throws(APIError) {
-        try connect(.id(place.container), to: place.network.description, at: turn.now, on: &node)
-        turn.respond(.empty())
+        try connect(.id(place.container), to: place.network.description, at: context.now, on: &node)
+        context.respond(.empty())
       } catch {
-        node.releaseAttachments(of: place.container, on: place.network, at: turn.now)
-        turn.respond(.refusal(error))
+        node.releaseAttachments(of: place.container, on: place.network, at: context.now)
+        context.respond(.refusal(error))
       }
     }
   }

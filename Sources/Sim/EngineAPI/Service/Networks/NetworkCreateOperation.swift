@@ -16,27 +16,27 @@ struct NetworkCreateOperation: EngineOperation {
 
   init(_ creation: NetworkCreation) { self.creation = creation }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.named(creation.name), for: turn.id, at: turn.now) {
-      createNetwork(&turn, on: &node)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworks(.named(creation.name), for: context.id, at: context.now) {
+      createNetwork(&context, on: &node)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if isAwaitingCreation {
-      turn.respond(EngineAnswer(completion.controlResult, as: .networkCreated))
+      context.respond(EngineAnswer(completion.controlResult, as: .networkCreated))
     } else if completion.networks.isEmpty {
-      createNetwork(&turn, on: &node)
+      createNetwork(&context, on: &node)
     } else {
-      turn.respond(.refusal(APIError(.network(.nameInUse(creation.name)))))
+      context.respond(.refusal(APIError(.network(.nameInUse(creation.name)))))
     }
   }
 
   private mutating func createNetwork(
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       if Engine.predefinedNetworkNames.contains(creation.name) {
@@ -49,21 +49,21 @@ struct NetworkCreateOperation: EngineOperation {
         let text = "legacy plugin \(creation.driver) of type NetworkDriver is not supported in swarm mode"
         throw node.swarmStatus.notManagerError ?? APIError(ControlError(.invalidArgument, text))
       }
-      let (spec, now) = (EngineNetworkSpec(creation), turn.now)
+      let (spec, now) = (EngineNetworkSpec(creation), context.now)
       if creation.isSwarmScoped {
         try withAPIError { () throws(EngineError) in try node.engine.validateNetwork(spec) }
         try checkCanCreateSwarmNetwork(node)
         isAwaitingCreation = true
-        node.sendControlRequest(creation.control, for: turn.id, at: turn.now)
+        node.sendControlRequest(creation.control, for: context.id, at: context.now)
         return
       }
       try creation.checkOptions(on: node.engine, at: now)
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createNetwork(spec, at: now, into: &out)
       }
-      turn.respond(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
+      context.respond(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 

@@ -17,8 +17,8 @@ struct NetworkDisconnectOperation: EngineOperation {
     self.force = force
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    let (term, container, now) = (term, container, turn.now)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    let (term, container, now) = (term, container, context.now)
     do throws(APIError) {
       if container.isEmpty { throw APIError(.emptyIdentifier) }
       let record = try? node.engine.network(term)
@@ -29,7 +29,7 @@ struct NetworkDisconnectOperation: EngineOperation {
           throw APIError(.notFound, "endpoint \(container) not found")
         }
         try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandbox(from: record.id) }
-        return turn.respond(.empty())
+        return context.respond(.empty())
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.disconnect(.typed(container), from: term, isForced: force, at: now, into: &out)
@@ -37,13 +37,13 @@ struct NetworkDisconnectOperation: EngineOperation {
       if let record, let known = try? node.engine.container(.typed(container)) {
         node.releaseAttachments(of: known.id, on: record.id, at: now)
       }
-      turn.respond(.empty())
+      context.respond(.empty())
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {}
 }

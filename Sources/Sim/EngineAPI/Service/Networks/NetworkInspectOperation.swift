@@ -31,54 +31,54 @@ struct NetworkInspectOperation: EngineOperation {
     self.isVerbose = isVerbose
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.everything, for: turn.id, at: turn.now) {
-      find(among: [], &turn, on: &node)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
+      find(among: [], &context, on: &node)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch news {
-    case .due: finish(&turn, on: node, tasks: [])
+    case .due: finish(&context, on: node, tasks: [])
     case .completion(let completion):
-      if view == nil { return find(among: completion.networks, &turn, on: &node) }
+      if view == nil { return find(among: completion.networks, &context, on: &node) }
       switch completion.controlResult {
       case .success(.nodes(let reports)):
         nodes = reports
-        if !isVerbose { return finish(&turn, on: node, tasks: []) }
+        if !isVerbose { return finish(&context, on: node, tasks: []) }
         var filter = TaskFilter()
         filter.runtimes = []
-        node.sendNodeRequest(.listTasks(filter), for: turn.id, at: turn.now)
-      case .success(.tasks(let tasks)): finish(&turn, on: node, tasks: tasks)
-      case .success, .failure: finish(&turn, on: node, tasks: [])
+        node.sendNodeRequest(.listTasks(filter), for: context.id, at: context.now)
+      case .success(.tasks(let tasks)): finish(&context, on: node, tasks: tasks)
+      case .success, .failure: finish(&context, on: node, tasks: [])
       }
     case .notice, .store, .input, .inputEnded: break
     }
   }
 
   private mutating func find(
-    among swarm: [Shared<Network>], _ turn: inout OperationTurn, on node: inout SwarmNode
+    among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     let local = node.networksByAge.map { NetworkView($0, inUseOn: node) }
     do throws(APIError) {
       let found = try NetworkLookup(local: local, swarm: swarm).inspect(term, scope: scope)
       guard found.scope == "swarm" && found.containers != nil && found.driver == "overlay" else {
-        return turn.respond(.network(found))
+        return context.respond(.network(found))
       }
       view = found
-      nextDeadline = turn.now + NetworkInspectOperation.patience
-      node.sendNodeRequest(.listNodes(NodeFilter()), for: turn.id, at: turn.now)
+      nextDeadline = context.now + NetworkInspectOperation.patience
+      node.sendNodeRequest(.listNodes(NodeFilter()), for: context.id, at: context.now)
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 
-  private mutating func finish(_ turn: inout OperationTurn, on node: SwarmNode, tasks: [Shared<SwarmTask>]) {
+  private mutating func finish(_ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]) {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)
     if isVerbose { view.addServices(tasks, nodes: nodes ?? [], on: node) }
-    turn.respond(.network(view))
+    context.respond(.network(view))
   }
 }

@@ -16,27 +16,27 @@ struct NetworkListOperation: EngineOperation {
     self.version = version
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if node.swarmStatus == .manager {
-      node.sendControlRequest(filter.control, for: turn.id, at: turn.now)
+      node.sendControlRequest(filter.control, for: context.id, at: context.now)
     } else {
-      respondWithList([], &turn, node)
+      respondWithList([], &context, node)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if case .completion(let completion) = news { respondWithList(completion.networks, &turn, node) }
+    if case .completion(let completion) = news { respondWithList(completion.networks, &context, node) }
   }
 
-  private func respondWithList(_ swarm: [Shared<Network>], _ turn: inout OperationTurn, _ node: SwarmNode) {
+  private func respondWithList(_ swarm: [Shared<Network>], _ context: inout OperationContext, _ node: SwarmNode) {
     var views = swarm.map { NetworkView($0.value) }
     for record in node.networksByAge where !views.contains(where: { $0.id == record.id.description }) {
       var view = version < APIVersion("1.28") ? NetworkView(record, inUseOn: node) : NetworkView(record)
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }
-    turn.respond(.networks(views.filter(filter.matches)))
+    context.respond(.networks(views.filter(filter.matches)))
   }
 }

@@ -18,20 +18,20 @@ struct NetworkPruneOperation: EngineOperation {
 
   init(_ filters: FilterArguments) { self.filters = filters }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       try filters.validate("label", "label!", "until")
-      until = try filters.until(at: turn.now)
+      until = try filters.until(at: context.now)
     } catch {
-      return turn.respond(.refusal(error))
+      return context.respond(.refusal(error))
     }
-    if !node.requestSwarmNetworks(NetworkFilter(), for: turn.id, at: turn.now) {
-      finish(&turn, on: &node)
+    if !node.requestSwarmNetworks(NetworkFilter(), for: context.id, at: context.now) {
+      finish(&context, on: &node)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if !isListed {
@@ -45,9 +45,9 @@ struct NetworkPruneOperation: EngineOperation {
       removed.append(tried.value.spec.annotations.name)
     }
     if let next = candidates.last {
-      node.sendControlRequest(.removeNetwork(next.value.id.description), for: turn.id, at: turn.now)
+      node.sendControlRequest(.removeNetwork(next.value.id.description), for: context.id, at: context.now)
     } else {
-      finish(&turn, on: &node)
+      finish(&context, on: &node)
     }
   }
 
@@ -55,9 +55,9 @@ struct NetworkPruneOperation: EngineOperation {
   private func matchesLabelFilters(_ labels: Labels) -> Bool { filters.hasLabels("label", labels) && filters.lacksLabels(labels) }
 
   private mutating func finish(
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    let now = turn.now
+    let now = context.now
     for record in node.networksByAge
     where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && isOld(record.created)
       && matchesLabelFilters(record.labels) && node.gatewaySandbox(on: record.id.description) == nil
@@ -68,6 +68,6 @@ struct NetworkPruneOperation: EngineOperation {
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
-    turn.respond(.json { writer in writer.object { $0.fieldOrNull("NetworksDeleted", removed) } })
+    context.respond(.json { writer in writer.object { $0.fieldOrNull("NetworksDeleted", removed) } })
   }
 }

@@ -14,36 +14,36 @@ struct NetworkRemoveOperation: EngineOperation {
 
   init(_ term: String) { self.term = term }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.everything, for: turn.id, at: turn.now) {
-      remove(among: [], &turn, on: &node)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
+      remove(among: [], &context, on: &node)
     }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     if isBeingRemoved {
-      turn.respond(EngineAnswer(completion.controlResult, as: .noContent))
+      context.respond(EngineAnswer(completion.controlResult, as: .noContent))
     } else {
-      remove(among: completion.networks, &turn, on: &node)
+      remove(among: completion.networks, &context, on: &node)
     }
   }
 
   private mutating func remove(
-    among swarm: [Shared<Network>], _ turn: inout OperationTurn, on node: inout SwarmNode
+    among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       let found = try NetworkLookup(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).unique(term)
-      let now = turn.now
+      let now = context.now
       if found.scope == "swarm" {
         // A worker reports the ingress network as not found.
         if let refusal = node.swarmStatus.notManagerError {
           throw found.isIngress ? APIError(.noSuchNetwork(term)) : refusal
         }
         isBeingRemoved = true
-        node.sendControlRequest(.removeNetwork(found.id), for: turn.id, at: now)
+        node.sendControlRequest(.removeNetwork(found.id), for: context.id, at: now)
         return
       }
       if let sandbox = node.gatewaySandbox(on: found.id) {
@@ -53,9 +53,9 @@ struct NetworkRemoveOperation: EngineOperation {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(found.id, at: now, into: &out)
       }
-      turn.respond(.empty(204))
+      context.respond(.empty(204))
     } catch {
-      turn.respond(.refusal(error))
+      context.respond(.refusal(error))
     }
   }
 }

@@ -67,14 +67,14 @@ struct SwarmNetworkAttacher: Sendable {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {
     switch news {
     case .due:
-      if turn.now >= deadline { return giveUp(turn, on: &node) }
+      if context.now >= deadline { return giveUp(context, on: &node) }
       nextDeadline = deadline
       if let attachment {
-        node.sendNodeRequest(.getTask(attachment.description), for: turn.id, at: turn.now)
+        node.sendNodeRequest(.getTask(attachment.description), for: context.id, at: context.now)
       }
     case .completion(let completion):
       switch completion.controlResult {
@@ -84,10 +84,10 @@ struct SwarmNetworkAttacher: Sendable {
         return failed(cause, error.message)
       case .success(.attached(let task)):
         attachment = task
-        nextDeadline = turn.now + SwarmNetworkAttacher.pollInterval
+        nextDeadline = context.now + SwarmNetworkAttacher.pollInterval
       case .success(.task(let task)):
-        if let outcome = join(task.value, on: &node, at: turn.now) { return outcome }
-        nextDeadline = min(deadline, turn.now + SwarmNetworkAttacher.pollInterval)
+        if let outcome = join(task.value, on: &node, at: context.now) { return outcome }
+        nextDeadline = min(deadline, context.now + SwarmNetworkAttacher.pollInterval)
       case .success: break
       }
     case .notice, .store, .input, .inputEnded: break
@@ -114,10 +114,10 @@ struct SwarmNetworkAttacher: Sendable {
 
   /// Fails on timeout. With no reply, the swarm is unreachable; with no address, none is free, so the task is released.
   private func giveUp(
-    _ turn: OperationTurn, on node: inout SwarmNode
+    _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {
     guard let attachment, let own = node.nodeID else { return failed(.system, "context deadline exceeded") }
-    node.sendNodeRequest(.detachNetwork(attachment: attachment, node: own), for: turn.id, at: turn.now)
+    node.sendNodeRequest(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
     return .failed(
       APIError(
         .system,

@@ -16,28 +16,28 @@ struct EventsOperation: EngineOperation {
 
   var nextDeadline: Instant? { isFollowing ? query.until : nil }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     if query.since == nil && query.until == nil {
       next = node.engine.eventEnd
     } else {
       next = query.since.map { node.engine.firstEvent(since: $0) } ?? 0
     }
-    sendNew(&turn, node)
-    if let until = query.until, until <= turn.now { return turn.finish() }
+    sendNew(&context, node)
+    if let until = query.until, until <= context.now { return context.finish() }
     isFollowing = true
-    node.updateEngine(at: turn.now) { engine, _ in engine.followEvents() }
+    node.updateEngine(at: context.now) { engine, _ in engine.followEvents() }
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch news {
-    case .notice(.eventsAdded): sendNew(&turn, node)
+    case .notice(.eventsAdded): sendNew(&context, node)
     case .due:
-      sendNew(&turn, node)
-      turn.finish()
-      abandon(at: turn.now, on: &node)
+      sendNew(&context, node)
+      context.finish()
+      abandon(at: context.now, on: &node)
     default: break
     }
   }
@@ -48,7 +48,7 @@ struct EventsOperation: EngineOperation {
     node.updateEngine(at: now) { engine, _ in engine.unfollowEvents() }
   }
 
-  private mutating func sendNew(_ turn: inout OperationTurn, _ node: SwarmNode) {
+  private mutating func sendNew(_ context: inout OperationContext, _ node: SwarmNode) {
     var lines = DatedBytes()
     for event in node.engine.events(from: next) {
       if let until = query.until, event.instant > until { continue }
@@ -56,7 +56,7 @@ struct EventsOperation: EngineOperation {
       if query.matches(view) { lines.append(view.line) }
     }
     next = node.engine.eventEnd
-    turn.send(lines)
+    context.send(lines)
   }
 }
 

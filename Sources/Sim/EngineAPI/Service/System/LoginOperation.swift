@@ -19,19 +19,19 @@ struct LoginOperation: EngineOperation {
     host = ["", "index.docker.io"].contains(name) ? "registry-1.docker.io" : name
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
-      return turn.respond(response(to: .unknownHost))
+      return context.respond(response(to: .unknownHost))
     }
     guard let login else {
       let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
-      return turn.respond(.refusal(APIError(.unauthorized, text)))
+      return context.respond(.refusal(APIError(.unauthorized, text)))
     }
-    call = node.changeEngine(at: turn.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
+    call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = news, id == call { turn.respond(response(to: reply)) }
+  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = news, id == call { context.respond(response(to: reply)) }
   }
 
   private func response(to reply: RegistryReply) -> EngineAnswer {

@@ -26,29 +26,29 @@ struct VolumeOperation: EngineOperation {
 
   init(_ wish: Action) { self.action = wish }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    if let refusal = node.swarmStatus.notManagerError { return turn.respond(.refusal(refusal)) }
-    node.sendControlRequest(action.request, for: turn.id, at: turn.now)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    if let refusal = node.swarmStatus.notManagerError { return context.respond(.refusal(refusal)) }
+    node.sendControlRequest(action.request, for: context.id, at: context.now)
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = news else { return }
     switch (action, completion.controlResult) {
     case (.list(let volumes), .success(.volumes(let cluster))):
-      turn.respond(.volumes(volumes, cluster.map(\.value), warnings: []))
+      context.respond(.volumes(volumes, cluster.map(\.value), warnings: []))
     case (.list(let volumes), .failure(let error)):
-      turn.respond(.volumes(volumes, [], warnings: [error.message]))
+      context.respond(.volumes(volumes, [], warnings: [error.message]))
     case (.create, .success(.created(let id, _))):
       isCreated = true
-      node.sendControlRequest(.getVolume(id), for: turn.id, at: turn.now)
+      node.sendControlRequest(.getVolume(id), for: context.id, at: context.now)
     case (_, .success(.volume(let volume))):
-      turn.respond(.json(isCreated ? 201 : 200) { writer in writer.object { $0.writeVolume(volume.value) } })
-    case (.remove(_, force: true), .failure(let error)) where error.status == 404: turn.respond(.empty(204))
-    case (.remove, .success): turn.respond(.empty(204))
-    case (.update, .success): turn.respond(.empty(200))
-    case (_, .failure(let error)): turn.respond(.refusal(error))
+      context.respond(.json(isCreated ? 201 : 200) { writer in writer.object { $0.writeVolume(volume.value) } })
+    case (.remove(_, force: true), .failure(let error)) where error.status == 404: context.respond(.empty(204))
+    case (.remove, .success): context.respond(.empty(204))
+    case (.update, .success): context.respond(.empty(200))
+    case (_, .failure(let error)): context.respond(.refusal(error))
     case (_, .success(let reply)): preconditionFailure("\(reply) answers nothing about volumes")
     }
   }

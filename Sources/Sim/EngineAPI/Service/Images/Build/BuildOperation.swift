@@ -27,7 +27,7 @@ struct BuildOperation: EngineOperation {
 
   private let wish: ImageBuild
   private let plan: BuildPlan
-  private let context: FileTree
+  private let contextFiles: FileTree
   private var arguments: BuildArguments
   /// The number of steps started so far.
   private var startedStepCount = 0
@@ -42,34 +42,34 @@ struct BuildOperation: EngineOperation {
   private var suppressedOutput = DatedBytes()
 
   init(_ wish: ImageBuild, _ context: BuildContext) {
-    (self.wish, plan, self.context) = (wish, context.plan, context.files)
+    (self.wish, plan, self.contextFiles) = (wish, context.plan, context.files)
     arguments = BuildArguments(Table(wish.arguments.map { ($0.key, $0.value) }))
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    for warning in plan.warnings { sendText(BuildOperation.red(warning), &turn) }
-    goOn(&turn, on: &node)
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    for warning in plan.warnings { sendText(BuildOperation.red(warning), &context) }
+    goOn(&context, on: &node)
   }
 
   mutating func handle(
-    _ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let wait, case .notice(let notice) = news else { return }
     switch wait {
-    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, story, step, &turn, on: &node)
+    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, story, step, &context, on: &node)
     case .run(let container, let command, let words):
       switch notice {
       case .output(container, let stream, let bytes):
         let text = String(decoding: bytes, as: UTF8.self)
-        sendText(stream == .error ? BuildOperation.red(text) : text, &turn)
+        sendText(stream == .error ? BuildOperation.red(text) : text, &context)
       case .died(container, let code):
         self.wait = nil
         do throws(BuildFault) {
-          try finishRun(container, command, words, code: code, &turn, on: &node)
-          goOn(&turn, on: &node)
+          try finishRun(container, command, words, code: code, &context, on: &node)
+          goOn(&context, on: &node)
         } catch {
-          fail(error, &turn, on: &node)
+          fail(error, &context, on: &node)
         }
       default: break
       }
@@ -77,24 +77,24 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func handlePullNotice(
-    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step, _ turn: inout OperationTurn,
+    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step, _ context: inout OperationContext,
     on node: inout SwarmNode
   ) {
     var story = known
     switch notice {
     case .pullProgressed(pull):
       guard let state = node.engine.pull(pull), state.image != nil else { return }
-      for line in story.progress(state, at: turn.now) { send(line, &turn) }
+      for line in story.progress(state, at: context.now) { send(line, &context) }
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
-      if let error { return fail(BuildFault(pulling: step, APIError(error).message), &turn, on: &node) }
+      if let error { return fail(BuildFault(pulling: step, APIError(error).message), &context, on: &node) }
       if let image = try? node.engine.image(story.reference.familiar) {
-        for line in story.successLines(image) { send(line, &turn) }
+        for line in story.successLines(image) { send(line, &context) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
-      goOn(&turn, on: &node)
+      goOn(&context, on: &node)
     default: break
     }
   }
@@ -113,60 +113,60 @@ struct BuildOperation: EngineOperation {
   // MARK: Steps
 
   private mutating func goOn(
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(BuildFault) {
       while wait == nil {
         if let next = work.first {
           work.removeFirst()
-          try execute(next, &turn, on: &node)
-          if work.isEmpty && wait == nil { endStep(&turn, on: node) }
+          try execute(next, &context, on: &node)
+          if work.isEmpty && wait == nil { endStep(&context, on: node) }
         } else if startedStepCount < plan.steps.count {
           let step = plan.steps[startedStepCount]
           if let name = step.stage, stages.contains(where: { $0.name == name }) {
             throw BuildFault("\(name) stage name already used")
           }
           startedStepCount += 1
-          sendText("Step \(startedStepCount)/\(plan.steps.count) : \(step.text)", &turn)
-          sendText("\n", &turn)
+          sendText("Step \(startedStepCount)/\(plan.steps.count) : \(step.text)", &context)
+          sendText("\n", &context)
           work = [step]
         } else {
-          return try finish(&turn, on: &node)
+          return try finish(&context, on: &node)
         }
       }
     } catch {
-      fail(error, &turn, on: &node)
+      fail(error, &context, on: &node)
     }
   }
 
-  private mutating func endStep(_ turn: inout OperationTurn, on node: SwarmNode) {
+  private mutating func endStep(_ context: inout OperationContext, on node: SwarmNode) {
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = wish.tags.compactMap { try? ImageReference($0) }
       if let behaviour = node.engine.behaviour(of: image, named: names) {
-        sendText(" ---> \(behaviour.sentence)\n", &turn)
+        sendText(" ---> \(behaviour.sentence)\n", &context)
       }
     }
-    sendText(" ---> \(image?.id.short ?? "")\n", &turn)
+    sendText(" ---> \(image?.id.short ?? "")\n", &context)
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
-    if !wish.isQuiet { turn.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
+    if !wish.isQuiet { context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
   }
 
   private mutating func execute(
-    _ step: BuildPlan.Step, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
     let instruction = step.instruction
     if let flag = instruction.buildKitOnlyFlag { throw BuildFault(modernFlag: flag) }
     switch instruction.kind {
-    case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &turn, on: &node)
-    case .arg(let pairs): try declareArguments(pairs, instruction, &turn, on: &node)
-    case .run(let command): try run(command, &turn, on: &node)
+    case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &context, on: &node)
+    case .arg(let pairs): try declareArguments(pairs, instruction, &context, on: &node)
+    case .run(let command): try run(command, &context, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
       let copy = try BuildCopy(sources, target, from, owner, isAddition: isAddition, change, instruction)
-      try self.copy(copy, step, &turn, on: &node)
+      try self.copy(copy, step, &context, on: &node)
     default:
       let said: String?
       do throws(ImageConfigEditor.InstructionError) {
@@ -176,9 +176,9 @@ struct BuildOperation: EngineOperation {
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
-        try commitConfigStep(change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &turn, on: &node)
+        try commitConfigStep(change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &context, on: &node)
       } else {
-        try commitConfigStep(change.shell + ["#(nop) ", note], &turn, on: &node)
+        try commitConfigStep(change.shell + ["#(nop) ", note], &context, on: &node)
       }
     }
   }
@@ -188,7 +188,7 @@ struct BuildOperation: EngineOperation {
   // MARK: Stages
 
   private mutating func beginStage(
-    _ name: String, _ stage: String?, _ platform: String?, _ step: BuildPlan.Step, _ turn: inout OperationTurn,
+    _ name: String, _ stage: String?, _ platform: String?, _ step: BuildPlan.Step, _ context: inout OperationContext,
     on node: inout SwarmNode
   ) throws(BuildFault) {
     var globals = ImageConfigEditor(ImageConfig())
@@ -206,7 +206,7 @@ struct BuildOperation: EngineOperation {
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
       base = earlier.image
     } else if expanded != "scratch" {
-      guard let found = try findOrPullImage(expanded, for: step, at: turn.now, on: &node) else { return }
+      guard let found = try findOrPullImage(expanded, for: step, at: context.now, on: &node) else { return }
       base = found
     }
     arguments.beginStage()
@@ -218,8 +218,8 @@ struct BuildOperation: EngineOperation {
     let triggers = change.config.triggers
     change.config.triggers = []
     if triggers.isEmpty { return }
-    sendText("# Executing \(triggers.count) build trigger\(triggers.count > 1 ? "s" : "")", &turn)
-    sendText("\n", &turn)
+    sendText("# Executing \(triggers.count) build trigger\(triggers.count > 1 ? "s" : "")", &context)
+    sendText("\n", &context)
     for text in triggers {
       do throws(DockerfileFault) {
         work.append(BuildPlan.Step(instruction: try Instruction(text), text: text))
@@ -252,7 +252,7 @@ struct BuildOperation: EngineOperation {
   private var pulled: [String] = []
 
   private mutating func declareArguments(
-    _ pairs: [Instruction.Pair], _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ pairs: [Instruction.Pair], _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
     var noted: [String] = []
     for pair in pairs {
@@ -267,12 +267,12 @@ struct BuildOperation: EngineOperation {
     }
     if stages.isEmpty { return }
     change.arguments = arguments.locals
-    try commitConfigStep(change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &turn, on: &node)
+    try commitConfigStep(change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
   }
 
   // MARK: Images
 
-  private mutating func reuseCachedImage(_ words: [String], _ turn: inout OperationTurn, _ node: SwarmNode) -> Bool {
+  private mutating func reuseCachedImage(_ words: [String], _ context: inout OperationContext, _ node: SwarmNode) -> Bool {
     if wish.ignoresCache || missesCache { return false }
     let known = node.engine.children(of: image?.id).first { child in
       child.step == words && child.config == change.config && wish.allowsCachedImage(child, node.engine)
@@ -281,7 +281,7 @@ struct BuildOperation: EngineOperation {
       missesCache = true
       return false
     }
-    sendText(" ---> Using cache\n", &turn)
+    sendText(" ---> Using cache\n", &context)
     setCurrentImage(known)
     return true
   }
@@ -290,10 +290,10 @@ struct BuildOperation: EngineOperation {
 
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func commitConfigStep(
-    _ words: [String], makes directory: String? = nil, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ words: [String], makes directory: String? = nil, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
-    if reuseCachedImage(words, &turn, node) { return }
-    let now = turn.now
+    if reuseCachedImage(words, &context, node) { return }
+    let now = context.now
     var layer: Image.Layer?
     if let directory {
       let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
@@ -305,9 +305,9 @@ struct BuildOperation: EngineOperation {
       }
       layer = Image.Layer(from: before, to: after)
     }
-    let container = try createStepContainer(words, &turn, on: &node)
+    let container = try createStepContainer(words, &context, on: &node)
     commit(layer, words, at: now, on: &node)
-    if wish.removes { removeStepContainer(container, &turn, on: &node) }
+    if wish.removes { removeStepContainer(container, &context, on: &node) }
   }
 
   private mutating func commit(
@@ -326,9 +326,9 @@ struct BuildOperation: EngineOperation {
 
   /// Creates the container for a step. A stage on `scratch` without an image gets only a fake container ID.
   private mutating func createStepContainer(
-    _ words: [String], environment: [String] = [], _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ words: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) -> ContainerID {
-    let now = turn.now
+    let now = context.now
     var container = ContainerID(hashOf: "\(startedStepCount) \(words.joined(separator: " "))")
     if let image {
       let spec = EngineContainerSpec(
@@ -341,24 +341,24 @@ struct BuildOperation: EngineOperation {
         throw BuildFault(error.message)
       }
     }
-    sendText(" ---> Running in \(container.short)\n", &turn)
+    sendText(" ---> Running in \(container.short)\n", &context)
     return container
   }
 
   private mutating func removeStepContainer(
-    _ container: ContainerID, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ container: ContainerID, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    let now = turn.now
+    let now = context.now
     node.updateEngine(at: now) { engine, out in
       try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out)
     }
-    sendText(" ---> Removed intermediate container \(container.short)\n", &turn)
+    sendText(" ---> Removed intermediate container \(container.short)\n", &context)
   }
 
   // MARK: Commands
 
   private mutating func run(
-    _ command: Instruction.Command, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ command: Instruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
     var words = change.commandArguments(of: command)
     if command.words.isEmpty { words = change.shell }
@@ -368,10 +368,10 @@ struct BuildOperation: EngineOperation {
     let counted = arguments.affectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
-    if reuseCachedImage(noted, &turn, node) { return }
+    if reuseCachedImage(noted, &context, node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
-    let container = try createStepContainer(words, environment: environment, &turn, on: &node)
-    let now = turn.now
+    let container = try createStepContainer(words, environment: environment, &context, on: &node)
+    let now = context.now
     do throws(APIError) {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         _ = try engine.attach(.id(container), at: now, into: &out)
@@ -387,37 +387,37 @@ struct BuildOperation: EngineOperation {
 
   private mutating func finishRun(
     _ container: ContainerID, _ command: Instruction.Command, _ words: [String], code: Int32,
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
     if code != 0 {
       let line = change.commandArguments(of: command).filter { !$0.isEmpty }.joined(separator: " ")
       throw BuildFault("The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
     }
-    let now = turn.now
+    let now = context.now
     let layer = node.changeEngine(at: now) { engine, _ in
       try? engine.layer(of: .id(container), at: now)
     }
     commit(layer, words, at: now, on: &node)
-    if wish.removes { removeStepContainer(container, &turn, on: &node) }
-    if work.isEmpty { endStep(&turn, on: node) }
+    if wish.removes { removeStepContainer(container, &context, on: &node) }
+    if work.isEmpty { endStep(&context, on: node) }
   }
 
   // MARK: Files
 
   private mutating func copy(
-    _ copy: BuildCopy, _ step: BuildPlan.Step, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ copy: BuildCopy, _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
-    var source = context
+    var source = contextFiles
     if let from = copy.from {
-      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: turn.now, on: &node) else { return }
+      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: context.now, on: &node) else { return }
       source = tree
     }
     let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
     var after = before
-    let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: turn.now)
+    let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: context.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
-    if reuseCachedImage(words, &turn, node) { return }
-    commit(Image.Layer(from: before, to: after), words, at: turn.now, on: &node)
+    if reuseCachedImage(words, &context, node) { return }
+    commit(Image.Layer(from: before, to: after), words, at: context.now, on: &node)
   }
 
   /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
@@ -446,15 +446,15 @@ struct BuildOperation: EngineOperation {
   // MARK: Finishing
 
   private mutating func finish(
-    _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildFault) {
     guard let image else { throw BuildFault("No image was generated. Is your Dockerfile empty?") }
     let unused = arguments.unused
     if !unused.isEmpty {
-      sendText("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &turn)
+      sendText("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &context)
     }
-    sendText("Successfully built \(image.id.short)\n", &turn)
-    let now = turn.now
+    sendText("Successfully built \(image.id.short)\n", &context)
+    let now = context.now
     for tag in wish.tags {
       guard let reference = try? ImageReference(tag) else { continue }
       do throws(APIError) {
@@ -464,25 +464,25 @@ struct BuildOperation: EngineOperation {
       } catch {
         throw BuildFault(error.message)
       }
-      sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &turn)
+      sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &context)
     }
-    if wish.isQuiet { turn.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
-    turn.finish()
+    if wish.isQuiet { context.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
+    context.finish()
   }
 
   private mutating func fail(
-    _ failure: BuildFault, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ failure: BuildFault, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &turn, on: &node) }
-    if wish.isQuiet { turn.send(suppressedOutput) }
-    turn.send(ProgressLine.failure(failure.sentence, code: failure.code))
-    turn.finish()
+    if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
+    if wish.isQuiet { context.send(suppressedOutput) }
+    context.send(ProgressLine.failure(failure.sentence, code: failure.code))
+    context.finish()
   }
 
-  private mutating func sendText(_ text: String, _ turn: inout OperationTurn) { send(ProgressLine.streamText(text), &turn) }
+  private mutating func sendText(_ text: String, _ context: inout OperationContext) { send(ProgressLine.streamText(text), &context) }
 
-  private mutating func send(_ line: DatedBytes, _ turn: inout OperationTurn) {
-    if wish.isQuiet { suppressedOutput.append(line) } else { turn.send(line) }
+  private mutating func send(_ line: DatedBytes, _ context: inout OperationContext) {
+    if wish.isQuiet { suppressedOutput.append(line) } else { context.send(line) }
   }
 
   private static func red(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }

@@ -105,13 +105,13 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Handles an engine event. Returns whether the command has exited.
-  mutating func handle(_ notice: EngineNotice, _ turn: inout OperationTurn) -> Bool {
+  mutating func handle(_ notice: EngineNotice, _ context: inout OperationContext) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:
-      turn.sendBuildEvents(.output(String(decoding: bytes, as: UTF8.self)))
+      context.sendBuildEvents(.output(String(decoding: bytes, as: UTF8.self)))
       printedBytes += bytes.count
       if printedBytes >= BuildKitRunStep.outputLimitBytes {
-        turn.sendBuildEvents(.output("\n[output clipped, log limit 2MiB reached]\n"))
+        context.sendBuildEvents(.output("\n[output clipped, log limit 2MiB reached]\n"))
       }
     case .died(let id, let code) where id == container: exitCode = code
     default: break

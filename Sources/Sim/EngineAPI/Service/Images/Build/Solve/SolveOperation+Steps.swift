@@ -9,19 +9,19 @@ import Workloads
 extension SolveOperation {
   /// Executes an instruction of the current stage, or starts its command.
   mutating func executeInstruction(
-    _ instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(SolveFault) {
     switch instruction.kind {
-    case .run(let command): try run(command, of: instruction, &turn, on: &node)
+    case .run(let command): try run(command, of: instruction, &context, on: &node)
     case .copy(let paths, let target, let from, let owner, let isAddition):
       let before = stage.files
       var copy = try BuildKitCopyStep(
         instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
       let source = try sources.files(of: try graph.source(from: from, in: number), with: copy.paths, node.engine)
-      try copy.copyFiles(from: source, at: turn.now)
+      try copy.copyFiles(from: source, at: context.now)
       let key = stage.key(after: copy.cacheKeyInputs)
-      if reuseCachedLayer(key, copy.history, &turn, on: &node) { return }
-      commit(Image.Layer(from: before, to: copy.files), key, copy.history, &turn, on: &node)
+      if reuseCachedLayer(key, copy.history, &context, on: &node) { return }
+      commit(Image.Layer(from: before, to: copy.files), key, copy.history, &context, on: &node)
     case .arg(let pairs):
       for pair in pairs {
         var value = stage.change.arguments.first { $0.name == pair.name }?.value
@@ -40,30 +40,30 @@ extension SolveOperation {
         return stage.recordHistory("EXPOSE [\(ports.joined(separator: " "))]")
       }
       guard case .workdir = instruction.kind else { return stage.recordHistory(history) }
-      try makeWorkingDirectory(history, &turn, on: &node)
+      try makeWorkingDirectory(history, &context, on: &node)
     }
   }
 
   private mutating func makeWorkingDirectory(
-    _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(SolveFault) {
     let config = stage.change.config
     let key = stage.key(after: [history, config.user])
-    if reuseCachedLayer(key, history, &turn, on: &node) { return }
+    if reuseCachedLayer(key, history, &context, on: &node) { return }
     let before = stage.files
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
     let nothing = FileCopy(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
-    _ = try nothing.copy("/", to: config.workingDirectory, into: &after, at: turn.now)
-    commit(Image.Layer(from: before, to: after), key, history, &turn, on: &node)
+    _ = try nothing.copy("/", to: config.workingDirectory, into: &after, at: context.now)
+    commit(Image.Layer(from: before, to: after), key, history, &context, on: &node)
   }
 
   // MARK: Commands
 
   private mutating func run(
-    _ command: Instruction.Command, of instruction: Instruction, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ command: Instruction.Command, of instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(SolveFault) {
-    var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: turn.now)
+    var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
     for text in instruction.values(of: "mount") {
       let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
       var files = FileTree()
@@ -74,20 +74,20 @@ extension SolveOperation {
       {
         files = kept
       }
-      try run.mount(mount, files, secret: order.secrets[mount.id], at: turn.now)
+      try run.mount(mount, files, secret: order.secrets[mount.id], at: context.now)
     }
-    if reuseCachedLayer(run.key, run.history, &turn, on: &node) { return }
+    if reuseCachedLayer(run.key, run.history, &context, on: &node) { return }
     // A command that fails to start also needs cleaning up.
     defer { running = run }
-    try run.start(order.options, at: turn.now, on: &node)
+    try run.start(order.options, at: context.now, on: &node)
   }
 
   /// Commits the result of the running command, if it has exited.
-  mutating func finishRun(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
-    guard let run = running, let layer = try run.result(at: turn.now, on: &node) else { return }
-    run.cleanUp(at: turn.now, on: &node)
+  mutating func finishRun(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) {
+    guard let run = running, let layer = try run.result(at: context.now, on: &node) else { return }
+    run.cleanUp(at: context.now, on: &node)
     running = nil
-    commit(layer, run.key, run.history, &turn, on: &node)
+    commit(layer, run.key, run.history, &context, on: &node)
   }
 
   // MARK: The cache
@@ -99,23 +99,23 @@ extension SolveOperation {
   }
 
   private mutating func reuseCachedLayer(
-    _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) -> Bool {
-    let now = turn.now
+    let now = context.now
     guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.use(key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
     stage.add(layer, key: key, history, madeAt: record.created)
-    turn.sendBuildEvents(.done(isCached: true))
+    context.sendBuildEvents(.done(isCached: true))
     return true
   }
 
   private mutating func commit(
-    _ layer: Image.Layer, _ key: String, _ history: String, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ layer: Image.Layer, _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    let now = turn.now
+    let now = context.now
     node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
     stage.add(layer, key: key, history, madeAt: now)
-    turn.sendBuildEvents(.done())
+    context.sendBuildEvents(.done())
   }
 }

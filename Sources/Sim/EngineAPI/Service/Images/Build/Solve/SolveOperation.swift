@@ -63,23 +63,23 @@ struct SolveOperation: EngineOperation {
     arguments = graph.arguments
   }
 
-  mutating func begin(_ turn: inout OperationTurn, on node: inout SwarmNode) {
-    begunAt = turn.now
-    turn.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+    begunAt = context.now
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
-      sources.requestImage(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: turn.now, on: &node)
+      sources.requestImage(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
       workQueue.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
       workQueue.append((.resolve(reference), lines))
     }
     workQueue.append((.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
-    goOn(&turn, on: &node)
+    goOn(&context, on: &node)
   }
 
-  mutating func handle(_ news: OperationNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
+  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {
     guard case .notice(let notice) = news else { return }
-    if sources.handle(notice) || running?.handle(notice, &turn) == true { goOn(&turn, on: &node) }
+    if sources.handle(notice) || running?.handle(notice, &context) == true { goOn(&context, on: &node) }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -87,16 +87,16 @@ struct SolveOperation: EngineOperation {
     running?.cleanUp(at: now, on: &node)
   }
 
-  private mutating func goOn(_ turn: inout OperationTurn, on node: inout SwarmNode) {
+  private mutating func goOn(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(SolveFault) {
-      try finishRun(&turn, on: &node)
-      while running == nil, !turn.isFinished {
+      try finishRun(&context, on: &node)
+      while running == nil, !context.isFinished {
         let next = workQueue.removeFirst()
         lines = next.lines
-        if let rest = try execute(next.chore, &turn, on: &node) { return pushFront(rest) }
+        if let rest = try execute(next.chore, &context, on: &node) { return pushFront(rest) }
       }
     } catch {
-      end(.failed(SolveFault(error.sentence, lines: lines)), &turn, on: &node)
+      end(.failed(SolveFault(error.sentence, lines: lines)), &context, on: &node)
     }
   }
 
@@ -104,41 +104,41 @@ struct SolveOperation: EngineOperation {
 
   /// Executes a work item. Returns the item to retry if it has to wait.
   private mutating func execute(
-    _ chore: WorkItem, _ turn: inout OperationTurn, on node: inout SwarmNode
+    _ chore: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(SolveFault) -> WorkItem? {
     switch chore {
-    case .tell(let news): for news in news { turn.sendBuildEvents(news) }
+    case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
       if try sources.isPulling(reference), sources.pull(of: reference, node.engine)?.image == nil { return chore }
-      turn.sendBuildEvents(.done())
-    case .fetch(let reference, let told): return try fetch(reference, told: told, &turn, node.engine)
-    case .beginStage(let number): try beginStage(number, &turn, node.engine)
-    case .enterStage: try enterStage(&turn, on: &node)
+      context.sendBuildEvents(.done())
+    case .fetch(let reference, let told): return try fetch(reference, told: told, &context, node.engine)
+    case .beginStage(let number): try beginStage(number, &context, node.engine)
+    case .enterStage: try enterStage(&context, on: &node)
     case .step(let instruction, let isTrigger):
       if let missing = try graph.sources(of: instruction, in: number).first(where: isUnannounced) {
         pushFront(chore)
-        announce(missing, as: "FROM", &turn, node.engine)
+        announce(missing, as: "FROM", &context, node.engine)
         break
       }
       if instruction.changesFiles {
-        turn.sendBuildEvents(.step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
+        context.sendBuildEvents(.step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
       }
-      try executeInstruction(instruction, &turn, on: &node)
+      try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
-    case .export: end(.built(try export(&turn, on: &node)), &turn, on: &node)
+    case .export: end(.built(try export(&context, on: &node)), &context, on: &node)
     }
     return nil
   }
 
-  private mutating func end(_ news: BuildNews, _ turn: inout OperationTurn, on node: inout SwarmNode) {
-    abandon(at: turn.now, on: &node)
-    turn.sendBuildEvents(news)
-    turn.finish()
+  private mutating func end(_ news: BuildNews, _ context: inout OperationContext, on node: inout SwarmNode) {
+    abandon(at: context.now, on: &node)
+    context.sendBuildEvents(news)
+    context.finish()
   }
 
   // MARK: Stages
 
-  private mutating func beginStage(_ number: Int, _ turn: inout OperationTurn, _ engine: Engine) throws(SolveFault) {
+  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine) throws(SolveFault) {
     let plan = graph.stages[number]
     do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
       throw SolveFault("failed to parse platform \(plan.platform): \(error.message)")
@@ -155,10 +155,10 @@ struct SolveOperation: EngineOperation {
     guard case .image = plan.base else { return }
     count.total += 1
     let title = nextStepTitle("FROM")
-    if isUnannounced(plan.base) { announce(plan.base, as: title, &turn, engine) }
+    if isUnannounced(plan.base) { announce(plan.base, as: title, &context, engine) }
   }
 
-  private mutating func enterStage(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) {
+  private mutating func enterStage(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) {
     stage = try sources.stage(graph.stages[number].base, node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
@@ -167,7 +167,7 @@ struct SolveOperation: EngineOperation {
     stage.change.hasCommand = false
     let triggers = stage.change.config.triggers
     stage.change.config.triggers = []
-    if !triggers.isEmpty, order.isPartial { return end(.needsWholeContext, &turn, on: &node) }
+    if !triggers.isEmpty, order.isPartial { return end(.needsWholeContext, &context, on: &node) }
     for text in triggers.reversed() {
       let instruction: Instruction
       do throws(DockerfileFault) { instruction = try Instruction(text) } catch { throw SolveFault(error.reason) }
@@ -191,48 +191,48 @@ struct SolveOperation: EngineOperation {
 
   /// Starts the progress step that reports an image's pull.
   private mutating func announce(
-    _ source: StageGraph.Source, as title: String, _ turn: inout OperationTurn, _ engine: Engine
+    _ source: StageGraph.Source, as title: String, _ context: inout OperationContext, _ engine: Engine
   ) {
     guard case .image(var reference) = source else { return }
     announced.append(source)
     let coming = sources.pull(of: reference, engine)?.image
     pushFront(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
     reference.digest = reference.digest ?? coming?.digest
-    turn.sendBuildEvents(.step("\(title) \(reference.canonical)"))
+    context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
   private func fetch(
-    _ reference: ImageReference, told: Int, _ turn: inout OperationTurn, _ engine: Engine
+    _ reference: ImageReference, told: Int, _ context: inout OperationContext, _ engine: Engine
   ) throws(SolveFault) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
-      sources.pull(of: reference, engine)?.progress(at: turn.now)
+      sources.pull(of: reference, engine)?.progress(at: context.now)
       ?? ((try? engine.image(reference.familiar))?.layers ?? []).map { ($0, .complete) }
     var told = told
     for (layer, state) in layers.dropFirst(told) {
       let (name, size) = ("sha256:" + layer.digest, Int(layer.downloadSize))
       if case .downloading(let bytes) = state {
-        turn.sendBuildEvents(.progress(name, current: Int(bytes), total: size, isDone: false))
+        context.sendBuildEvents(.progress(name, current: Int(bytes), total: size, isDone: false))
       }
       guard state == .complete || state == .alreadyExists else { break }
       told += 1
-      if state == .complete { turn.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name)) }
+      if state == .complete { context.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name)) }
     }
     if isOnItsWay { return .fetch(reference, told: told) }
-    turn.sendBuildEvents(.done())
+    context.sendBuildEvents(.done())
     return nil
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func export(_ turn: inout OperationTurn, on node: inout SwarmNode) throws(SolveFault) -> String {
+  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) -> String {
     for (key, value) in order.options("label") { _ = stage.change.setLabel(key, value) }
-    let (image, now) = (stage.image, turn.now)
+    let (image, now) = (stage.image, context.now)
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
       node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now) }
       return id
     }
-    turn.sendBuildEvents(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
+    context.sendBuildEvents(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
     node.updateEngine(at: now) { engine, out in
       if (try? engine.image(id)) == nil { engine.storeImage(image) }
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
@@ -243,22 +243,22 @@ struct SolveOperation: EngineOperation {
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.tag(id, as: reference, at: now, into: &out)
         }
-        turn.sendBuildEvents(.progress("naming to \(reference.canonical)"))
+        context.sendBuildEvents(.progress("naming to \(reference.canonical)"))
       } catch {
         throw SolveFault(error.message)
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
     if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
-      turn.sendBuildEvents(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
+      context.sendBuildEvents(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviour(of: image, named: []) { turn.sendBuildEvents(.progress(behaviour.sentence)) }
-    turn.sendBuildEvents(.done())
+    if let behaviour = node.engine.behaviour(of: image, named: []) { context.sendBuildEvents(.progress(behaviour.sentence)) }
+    context.sendBuildEvents(.done())
     return id
   }
 }
 
-extension OperationTurn {
+extension OperationContext {
   /// Sends build progress events to the client.
   mutating func sendBuildEvents(_ news: BuildNews...) {
     for news in news { send(DatedBytes(news.json.text + "\n")) }
