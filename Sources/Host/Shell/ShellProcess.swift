@@ -80,7 +80,7 @@ public struct ShellProcess: Sendable {
   }
 
   struct ExternalProcess: Sendable {
-    var strand: Int
+    var task: Int
     /// Whether the program has asked for standard input and has not reached its end.
     var wantsInput = false
   }
@@ -92,7 +92,7 @@ public struct ShellProcess: Sendable {
   /// The time at which the shell next needs a `.wake` input; nil if it has no timer.
   public internal(set) var nextDeadline: Instant?
 
-  var strands = Table<Int, Strand>()
+  var tasks = Table<Int, ShellTask>()
   var openFiles = OpenFileTable()
   var externals = Table<Int, ExternalProcess>()
   var lastProcessID: Int
@@ -106,7 +106,7 @@ public struct ShellProcess: Sendable {
   /// The memory accounting for the shell's processes.
   var memory = MemoryAccounting()
   /// Pending signals between tasks, which are delivered between time slices.
-  var signals: [(strand: Int, signal: Int)] = []
+  var signals: [(task: Int, signal: Int)] = []
 
   /// Creates a shell that will run a script.
   public init(script: String, arguments: [String] = [], name: String = "sh", _ configuration: Configuration = .init()) {
@@ -130,7 +130,7 @@ public struct ShellProcess: Sendable {
     lastProcessID = configuration.processID
     var variables = Variables(exported: configuration.environment)
     variables.set("PWD", configuration.directory)
-    var main = Strand(
+    var main = ShellTask(
       processID: configuration.processID, parent: nil, name: name, title: title, variables: variables,
       directory: configuration.directory)
     main.options.expandsBraces = configuration.isBash
@@ -138,11 +138,11 @@ public struct ShellProcess: Sendable {
     main.descriptors[0] = openFiles.add(.input)
     main.descriptors[1] = openFiles.add(.output(.output))
     main.descriptors[2] = openFiles.add(.output(.error))
-    strands[configuration.processID] = main
+    tasks[configuration.processID] = main
   }
 
-  private mutating func updateMainTask(_ change: (inout Strand) -> Void) {
-    strands.update(configuration.processID, change)
+  private mutating func updateMainTask(_ change: (inout ShellTask) -> Void) {
+    tasks.update(configuration.processID, change)
   }
 
   /// Gives a session its next script, in the variables, functions and directory that the last one left. The session
@@ -160,12 +160,12 @@ public struct ShellProcess: Sendable {
 
   /// Whether the shell and all of its children have ended.
   public var isFinished: Bool {
-    exitStatus != nil && strands.allSatisfy { if case .ended? = $0.value.wait { true } else { false } }
+    exitStatus != nil && tasks.allSatisfy { if case .ended? = $0.value.wait { true } else { false } }
   }
 
   /// The running processes with their command lines, the shell first, for `ps` and `docker top`.
   public var processes: [(processID: Int, command: String)] {
-    strands.compactMap { entry in
+    tasks.compactMap { entry in
       if case .ended? = entry.value.wait { return nil }
       return (entry.key, entry.value.title)
     }
@@ -173,11 +173,11 @@ public struct ShellProcess: Sendable {
 
   /// Whether the shell or a child shell is waiting for a command at its prompt.
   public var isAtPrompt: Bool {
-    strands.contains { if case .interactive? = $0.value.frames.last { true } else { false } }
+    tasks.contains { if case .interactive? = $0.value.frames.last { true } else { false } }
   }
 
   /// The shell's current working directory.
-  public var directory: String { strands[configuration.processID]?.directory ?? configuration.directory }
+  public var directory: String { tasks[configuration.processID]?.directory ?? configuration.directory }
 
   /// Delivers an input and runs the shell until it blocks or exhausts its work budget.
   ///

@@ -52,46 +52,46 @@ struct FilterRun: Sendable {
 
 extension ShellProcess {
   /// Starts the applet named by the first argument. Returns false if there is no such applet.
-  mutating func startApplet(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
+  mutating func startApplet(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
     guard let applet = applet(named: arguments[0]) else { return false }
     var call = Applet.Call(
-      name: arguments[0], arguments: Array(arguments.dropFirst()), directory: strand.directory,
-      variables: strand.variables, now: context.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
-      files: FileTree.none, terminals: configuration.hasTerminal ? terminals(of: strand) : [])
+      name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
+      variables: task.variables, now: context.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
+      files: FileTree.none, terminals: configuration.hasTerminal ? terminals(of: task) : [])
     swap(&call.files, &context.files)
     let start = applet.start(&call)
     swap(&call.files, &context.files)
-    let isWritten = flush(call.sink, of: arguments[0], &strand, &context)
-    if case .ended? = strand.wait { return true }
+    let isWritten = flush(call.sink, of: arguments[0], &task, &context)
+    if case .ended? = task.wait { return true }
     switch start {
-    case .done(let status): complete(&strand, isWritten ? status : max(status, 1), &context)
+    case .done(let status): complete(&task, isWritten ? status : max(status, 1), &context)
     case .filter(let filter, let sources):
-      strand.filter = FilterRun(name: arguments[0], filter, sources: sources)
-      strand.frames.append(.filter)
+      task.filter = FilterRun(name: arguments[0], filter, sources: sources)
+      task.frames.append(.filter)
     case .copy(let filter, let source, let target):
       var saved: [SavedDescriptor] = []
       for (descriptor, place) in [(0, source), (1, target)] {
         guard let place else { continue }
         let file =
-          openDevice(place.path, strand)
+          openDevice(place.path, task)
           ?? openFiles.add(.file(path: place.path, offset: place.offset, appends: false))
-        replace(descriptor, file, &strand, &saved)
+        replace(descriptor, file, &task, &saved)
       }
-      strand.frames.append(.restoreDescriptors(saved))
-      strand.filter = FilterRun(name: arguments[0], filter, sources: [])
-      strand.frames.append(.filter)
+      task.frames.append(.restoreDescriptors(saved))
+      task.filter = FilterRun(name: arguments[0], filter, sources: [])
+      task.frames.append(.filter)
     case .sleep(let duration):
-      strand.frames.append(.status(0))
-      strand.wait = .until(duration == .forever ? .distantFuture : context.now + duration)
-    case .yes(let line): strand.frames.append(.yes(Array(repeatElement(line, count: 64).joined())))
+      task.frames.append(.status(0))
+      task.wait = .until(duration == .forever ? .distantFuture : context.now + duration)
+    case .yes(let line): task.frames.append(.yes(Array(repeatElement(line, count: 64).joined())))
     case .run(let command, let variables):
       if let variables {
-        let names = Set(strand.variables.all.map(\.name) + variables.all.map(\.name)).sorted()
-        let saved = names.map { SavedVariable(name: $0, variable: strand.variables.saved($0)) }
-        strand.frames.append(.restoreVariables(saved))
-        strand.variables = variables
+        let names = Set(task.variables.all.map(\.name) + variables.all.map(\.name)).sorted()
+        let saved = names.map { SavedVariable(name: $0, variable: task.variables.saved($0)) }
+        task.frames.append(.restoreVariables(saved))
+        task.variables = variables
       }
-      strand.frames.append(.dispatch(command))
+      task.frames.append(.dispatch(command))
     }
     return true
   }
@@ -101,61 +101,61 @@ extension ShellProcess {
   }
 
   /// Returns the task's standard file descriptors that are connected to the shell's terminal.
-  private func terminals(of strand: Strand) -> Set<Int> {
-    Set((0...2).filter { strand.descriptors[$0].map(openFiles.isStandard) ?? false })
+  private func terminals(of task: ShellTask) -> Set<Int> {
+    Set((0...2).filter { task.descriptors[$0].map(openFiles.isStandard) ?? false })
   }
 
   /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
-  mutating func continueFilter(_ strand: inout Strand, _ context: inout ShellContext) {
-    guard var run = strand.filter else { return }
-    strand.filter = nil
+  mutating func continueFilter(_ task: inout ShellTask, _ context: inout ShellContext) {
+    guard var run = task.filter else { return }
+    task.filter = nil
     var sink = AppletOutput()
-    var wait: Strand.Wait?
+    var wait: ShellTask.Wait?
     var status: Int?
     let hasReadAll = run.next == run.sources.count
     if hasReadAll, run.filter.follows(afterOpening: run.opened) {
-      follow(&run, strand, context, &sink)
+      follow(&run, task, context, &sink)
       let hasFiles = run.lengths.contains { $0 != nil }
       wait = .until(hasFiles ? context.now + .seconds(1) : .distantFuture)
     } else if run.filter.needsNoMoreInput || hasReadAll {
       closeDevice(&run)
       if run.opened == 0, run.name == "tail" { sink.complain("tail: no files") }
       status = run.filter.finish(&sink).map { max($0, run.status) }
-    } else if let file = read(&run, strand, &context, &sink) {
+    } else if let file = read(&run, task, &context, &sink) {
       wait = .readable(file)
     }
     let commands = run.filter.takeCommands(isLast: status != nil)
     let name = run.name
     if status == nil && commands.isEmpty {
-      strand.filter = run
-      strand.frames.append(.filter)
-      strand.wait = wait
+      task.filter = run
+      task.frames.append(.filter)
+      task.wait = wait
     }
-    guard flush(sink, of: name, &strand, &context) else {
-      if status == nil && commands.isEmpty { unwind(&strand, to: strand.frames.count - 1) }
-      strand.wait = nil
-      return complete(&strand, 1, &context)
+    guard flush(sink, of: name, &task, &context) else {
+      if status == nil && commands.isEmpty { unwind(&task, to: task.frames.count - 1) }
+      task.wait = nil
+      return complete(&task, 1, &context)
     }
-    if case .ended? = strand.wait { return }
+    if case .ended? = task.wait { return }
     if !commands.isEmpty {
-      strand.frames.append(.xargs(XargsRun(commands, of: run, readsOn: status == nil)))
+      task.frames.append(.xargs(XargsRun(commands, of: run, readsOn: status == nil)))
     } else if let status {
-      complete(&strand, status, &context)
+      complete(&task, status, &context)
     }
   }
 
   /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
   private mutating func read(
-    _ run: inout FilterRun, _ strand: Strand, _ context: inout ShellContext, _ sink: inout AppletOutput
+    _ run: inout FilterRun, _ task: ShellTask, _ context: inout ShellContext, _ sink: inout AppletOutput
   ) -> Int? {
     let source = run.sources[run.next]
     if run.filter.hasPendingInput || !run.unread.isEmpty || run.isAtEnd {
       run.feedFilter(&sink)
       return nil
     }
-    if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, strand) }
+    if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, task) }
     guard source == "-" || run.device != nil else {
-      open(source, &run, strand, context, &sink)
+      open(source, &run, task, context, &sink)
       return nil
     }
     if !run.hasBegun {
@@ -163,7 +163,7 @@ extension ShellProcess {
       run.opened += 1
     }
     run.hasBegun = true
-    let file = run.device ?? strand.descriptors[0]
+    let file = run.device ?? task.descriptors[0]
     switch file.map({ openFiles.read($0, files: context.files, rng: &context.rng) }) ?? .end {
     case .bytes(let bytes):
       run.unread = ByteQueue(bytes)
@@ -183,9 +183,9 @@ extension ShellProcess {
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
-  private func open(_ source: String, _ run: inout FilterRun, _ strand: Strand, _ context: ShellContext, _ sink: inout AppletOutput) {
+  private func open(_ source: String, _ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
     do throws(FileError) {
-      let bytes = try context.files.read(strand.absolute(source))
+      let bytes = try context.files.read(task.absolute(source))
       run.filter.begin(source, &sink)
       run.opened += 1
       run.last = source
@@ -202,12 +202,12 @@ extension ShellProcess {
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
-  private func follow(_ run: inout FilterRun, _ strand: Strand, _ context: ShellContext, _ sink: inout AppletOutput) {
+  private func follow(_ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
     for (place, source) in run.sources.enumerated() {
       guard let known = run.lengths[place] else { continue }
-      let bytes = (try? context.files.read(strand.absolute(source))) ?? []
+      let bytes = (try? context.files.read(task.absolute(source))) ?? []
       run.lengths[place] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
@@ -217,7 +217,7 @@ extension ShellProcess {
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
-  private mutating func flush(_ sink: AppletOutput, of name: String, _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
+  private mutating func flush(_ sink: AppletOutput, of name: String, _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
     context.work += sink.work
     var isWritten = true
     for addition in sink.additions {
@@ -232,28 +232,28 @@ extension ShellProcess {
         if error == .noSpace { isWritten = false }
       }
     }
-    write(sink.err, to: 2, &strand, &context)
-    if !write(sink.out, to: 1, &strand, &context) { isWritten = false }
-    if !isWritten { reportDiskFull(name, &strand, &context) }
+    write(sink.err, to: 2, &task, &context)
+    if !write(sink.out, to: 1, &task, &context) { isWritten = false }
+    if !isWritten { reportDiskFull(name, &task, &context) }
     return isWritten
   }
 
   /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.
-  mutating func continueXargs(_ run: XargsRun, _ strand: inout Strand, _ context: inout ShellContext) {
+  mutating func continueXargs(_ run: XargsRun, _ task: inout ShellTask, _ context: inout ShellContext) {
     var run = run
-    if run.next > 0 && strand.status != 0 { run.hasFailed = true }
-    if run.next > 0 && strand.status == 127 { return complete(&strand, 127, &context) }
+    if run.next > 0 && task.status != 0 { run.hasFailed = true }
+    if run.next > 0 && task.status == 127 { return complete(&task, 127, &context) }
     if run.next < run.commands.count {
       let command = run.commands[run.next]
       run.next += 1
-      strand.frames.append(.xargs(run))
-      strand.frames.append(.dispatch(command))
+      task.frames.append(.xargs(run))
+      task.frames.append(.dispatch(command))
     } else if let before = run.before {
-      strand.filter = before.value
-      if run.hasFailed { strand.filter?.status = XargsRun.failure }
-      strand.frames.append(.filter)
+      task.filter = before.value
+      if run.hasFailed { task.filter?.status = XargsRun.failure }
+      task.frames.append(.filter)
     } else {
-      complete(&strand, run.hasFailed ? XargsRun.failure : 0, &context)
+      complete(&task, run.hasFailed ? XargsRun.failure : 0, &context)
     }
   }
 }

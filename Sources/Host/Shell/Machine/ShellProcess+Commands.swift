@@ -4,76 +4,76 @@ import SimBase
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program of the host.
   mutating func dispatch(
-    _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext, skippingFunctions: Bool = false
+    _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext, skippingFunctions: Bool = false
   ) {
     let name = arguments[0]
-    strand.title = arguments.joined(separator: " ")
-    if !skippingFunctions, let body = strand.functions[name] {
-      strand.frames += [.call(positional: strand.positional, locals: []), .begin(body)]
-      strand.positional = Array(arguments.dropFirst())
+    task.title = arguments.joined(separator: " ")
+    if !skippingFunctions, let body = task.functions[name] {
+      task.frames += [.call(positional: task.positional, locals: []), .begin(body)]
+      task.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &strand, &context) }
-    if name.contains("/") { return runPath(arguments, &strand, &context) }
+    if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &task, &context) }
+    if name.contains("/") { return runPath(arguments, &task, &context) }
     if !configuration.programs.contains(name) {
-      if startApplet(arguments, &strand, &context) { return }
-      if let path = context.files.program(named: name, on: strand.variables["PATH"] ?? "") {
-        return runPath([path] + arguments.dropFirst(), &strand, &context)
+      if startApplet(arguments, &task, &context) { return }
+      if let path = context.files.program(named: name, on: task.variables["PATH"] ?? "") {
+        return runPath([path] + arguments.dropFirst(), &task, &context)
       }
     }
-    runExternal(arguments, &strand, &context)
+    runExternal(arguments, &task, &context)
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
-  private mutating func runPath(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
-    let path = strand.absolute(arguments[0])
+  private mutating func runPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+    let path = task.absolute(arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
     let binaries = ["/bin", "/usr/bin", "/sbin", "/usr/sbin", "/usr/local/bin"]
     if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
-        complain("\(arguments[0]): Permission denied", strand, &context)
-        return complete(&strand, 126, &context)
+        complain("\(arguments[0]): Permission denied", task, &context)
+        return complete(&task, 126, &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
         return runScript(
-          String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &strand, &context)
+          String(decoding: bytes, as: UTF8.self), name: arguments[0], Array(arguments.dropFirst()), &task, &context)
       }
     }
     if context.files.isDirectory(path) {
-      complain("\(arguments[0]): Permission denied", strand, &context)
-      return complete(&strand, 126, &context)
+      complain("\(arguments[0]): Permission denied", task, &context)
+      return complete(&task, 126, &context)
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
-      if let builtin = Builtin(rawValue: base), builtin.isAlsoAFile { return run(builtin, bare, &strand, &context) }
-      if !configuration.programs.contains(base), startApplet(bare, &strand, &context) { return }
+      if let builtin = Builtin(rawValue: base), builtin.isAlsoAFile { return run(builtin, bare, &task, &context) }
+      if !configuration.programs.contains(base), startApplet(bare, &task, &context) { return }
     }
-    runExternal(arguments, &strand, &context)
+    runExternal(arguments, &task, &context)
   }
 
-  mutating func runExternal(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
+  mutating func runExternal(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     lastExternal += 1
-    externals[lastExternal] = ExternalProcess(strand: strand.processID)
+    externals[lastExternal] = ExternalProcess(task: task.processID)
     let id = ExternalID(number: lastExternal)
     let command = ExternalCommand(
-      arguments: arguments, environment: strand.variables.environment, directory: strand.directory,
-      isLast: isRunningLastCommand(strand))
+      arguments: arguments, environment: task.variables.environment, directory: task.directory,
+      isLast: isRunningLastCommand(task))
     context.out.post(.run(id, command))
-    strand.wait = .external(id)
+    task.wait = .external(id)
   }
 
   /// Returns whether the task's current command is its last, and no parent that waits for it has more to run.
-  private func isRunningLastCommand(_ strand: Strand) -> Bool {
-    guard strand.frames.allSatisfy(\.isCleanupOnly) else { return false }
-    guard let parent = strand.parent.flatMap({ strands[$0] }) else { return true }
+  private func isRunningLastCommand(_ task: ShellTask) -> Bool {
+    guard task.frames.allSatisfy(\.isCleanupOnly) else { return false }
+    guard let parent = task.parent.flatMap({ tasks[$0] }) else { return true }
     switch parent.frames.last {
-    case .children(let children) where children.contains(strand.processID):
+    case .children(let children) where children.contains(task.processID):
       var rest = parent
       rest.frames.removeLast()
       return isRunningLastCommand(rest)
-    case .collect(_, let child, _), .limited(let child, _, _): return child != strand.processID
+    case .collect(_, let child, _), .limited(let child, _, _): return child != task.processID
     default: return true
     }
   }
@@ -81,12 +81,12 @@ extension ShellProcess {
   // MARK: Child shells
 
   /// Runs `sh` with a script from `-c`, from a file or from standard input.
-  mutating func runShell(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) {
+  mutating func runShell(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     var rest = arguments.dropFirst()
     var script: String?
     var takesScript = false
     var readsInput = false
-    var options = Strand.Options()
+    var options = ShellTask.Options()
     options.expandsBraces = arguments[0].split(separator: "/").last == "bash"
     while let word = rest.first, word.hasPrefix("-") || word.hasPrefix("+"), word.count > 1 {
       rest.removeFirst()
@@ -104,38 +104,38 @@ extension ShellProcess {
     var name = arguments[0]
     if takesScript {
       guard let text = rest.popFirst() else {
-        complain("-c requires an argument", strand, &context)
-        return complete(&strand, 2, &context)
+        complain("-c requires an argument", task, &context)
+        return complete(&task, 2, &context)
       }
       script = text
       if let first = rest.popFirst() { name = first }
     } else if !readsInput, let path = rest.popFirst() {
       name = path
       do throws(FileError) {
-        script = String(decoding: try context.files.read(strand.absolute(path)), as: UTF8.self)
+        script = String(decoding: try context.files.read(task.absolute(path)), as: UTF8.self)
       } catch {
-        complain("can't open '\(path)': \(error.sentence)", strand, &context)
-        return complete(&strand, error == .notFound ? 127 : 126, &context)
+        complain("can't open '\(path)': \(error.sentence)", task, &context)
+        return complete(&task, error == .notFound ? 127 : 126, &context)
       }
     }
-    becomeShell(script, name: name, Array(rest), options, &strand, &context)
+    becomeShell(script, name: name, Array(rest), options, &task, &context)
   }
 
   private mutating func runScript(
-    _ script: String, name: String, _ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext
+    _ script: String, name: String, _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext
   ) {
-    var options = Strand.Options()
+    var options = ShellTask.Options()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
-    becomeShell(script, name: name, arguments, options, &strand, &context)
+    becomeShell(script, name: name, arguments, options, &task, &context)
   }
 
   /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
   private mutating func becomeShell(
-    _ script: String?, name: String, _ arguments: [String], _ options: Strand.Options, _ strand: inout Strand,
+    _ script: String?, name: String, _ arguments: [String], _ options: ShellTask.Options, _ task: inout ShellTask,
     _ context: inout ShellContext
   ) {
     let frame = script.map { context.parse($0) } ?? .interactive(pending: "", hasPrompted: false)
-    func reset(_ shell: inout Strand) {
+    func reset(_ shell: inout ShellTask) {
       shell.shellID = shell.processID
       shell.name = name
       shell.positional = arguments
@@ -144,59 +144,59 @@ extension ShellProcess {
       shell.variables = Variables(exported: shell.variables.environment)
       shell.isTested = false
     }
-    if strand.frames.count == 1, case .leave = strand.frames[0] {
-      strand.frames = [frame]
-      reset(&strand)
-    } else if canFork(&strand, &context) {
-      let child = spawn(below: &strand, [frame], title: strand.title)
-      strands.update(child, reset)
-      strand.frames.append(.children([child]))
+    if task.frames.count == 1, case .leave = task.frames[0] {
+      task.frames = [frame]
+      reset(&task)
+    } else if canFork(&task, &context) {
+      let child = spawn(below: &task, [frame], title: task.title)
+      tasks.update(child, reset)
+      task.frames.append(.children([child]))
     }
   }
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func exec(
-    _ arguments: [String], _ saved: [SavedDescriptor], _ strand: inout Strand, _ context: inout ShellContext
+    _ arguments: [String], _ saved: [SavedDescriptor], _ task: inout ShellTask, _ context: inout ShellContext
   ) {
     for one in saved { if let file = one.file { openFiles.release(file) } }
-    if arguments.isEmpty { return complete(&strand, 0, &context) }
+    if arguments.isEmpty { return complete(&task, 0, &context) }
     // Frames are dropped without being undone, because control never returns to them.
-    for frame in strand.frames {
+    for frame in task.frames {
       switch frame {
       case .restoreDescriptors(let others): for one in others { if let file = one.file { openFiles.release(file) } }
       case .collect(let reader, _, _): openFiles.release(reader)
       default: break
       }
     }
-    strand.frames = [.leave, .dispatch(arguments)]
-    strand.functions = Table()
+    task.frames = [.leave, .dispatch(arguments)]
+    task.functions = Table()
     // Traps are reset, but ignored signals stay ignored.
-    strand.traps = Table(strand.traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
+    task.traps = Table(task.traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
   }
 
   // MARK: Output
 
   /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
-  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ strand: inout Strand, _ context: inout ShellContext) -> Bool {
-    guard !bytes.isEmpty, let file = strand.descriptors[descriptor] else { return true }
+  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
+    guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
     context.work += WorkBudget.copyCost(bytes.count)
     if openFiles.isStandard(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
-    if case .noReader = outcome, strand.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &strand, &context) }
+    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &task, &context) }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
-  mutating func reportDiskFull(_ name: String, _ strand: inout Strand, _ context: inout ShellContext) {
-    write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &strand, &context)
+  mutating func reportDiskFull(_ name: String, _ task: inout ShellTask, _ context: inout ShellContext) {
+    write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &task, &context)
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
-  mutating func complain(_ message: String, _ strand: Strand, _ context: inout ShellContext) {
-    guard let file = strand.descriptors[2] else { return }
-    let name = strand.name.split(separator: "/").last.map(String.init) ?? strand.name
+  mutating func complain(_ message: String, _ task: ShellTask, _ context: inout ShellContext) {
+    guard let file = task.descriptors[2] else { return }
+    let name = task.name.split(separator: "/").last.map(String.init) ?? task.name
     let text = Array("\(name): \(message)\n".utf8)
     _ = openFiles.write(text, to: file, at: context.now, files: &context.files, into: &context.out)
   }
@@ -220,20 +220,20 @@ extension ShellProcess {
 
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func redirect(
-    _ redirections: [ResolvedRedirection], _ strand: inout Strand, _ context: inout ShellContext
+    _ redirections: [ResolvedRedirection], _ task: inout ShellTask, _ context: inout ShellContext
   ) -> [SavedDescriptor]? {
     var saved: [SavedDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
-        let file = try open(one, strand, &context)
-        replace(one.descriptor, file, &strand, &saved)
+        let file = try open(one, task, &context)
+        replace(one.descriptor, file, &task, &saved)
         if case .both = one.kind, let file {
           openFiles.retain(file)
-          replace(2, file, &strand, &saved)
+          replace(2, file, &task, &saved)
         }
       } catch {
-        restore(saved, &strand)
-        complain(error.message, strand, &context)
+        restore(saved, &task)
+        complain(error.message, task, &context)
         return nil
       }
     }
@@ -242,22 +242,22 @@ extension ShellProcess {
 
   private struct RedirectionError: Error { var message: String }
 
-  func replace(_ descriptor: Int, _ file: Int?, _ strand: inout Strand, _ saved: inout [SavedDescriptor]) {
-    saved.append(SavedDescriptor(descriptor: descriptor, file: strand.descriptors[descriptor]))
-    strand.descriptors[descriptor] = file
+  func replace(_ descriptor: Int, _ file: Int?, _ task: inout ShellTask, _ saved: inout [SavedDescriptor]) {
+    saved.append(SavedDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
+    task.descriptors[descriptor] = file
   }
 
   /// Restores saved file descriptors, in reverse order.
-  mutating func restore(_ saved: [SavedDescriptor], _ strand: inout Strand) {
+  mutating func restore(_ saved: [SavedDescriptor], _ task: inout ShellTask) {
     for one in saved.reversed() {
-      if let file = strand.descriptors[one.descriptor] { openFiles.release(file) }
-      strand.descriptors[one.descriptor] = one.file
+      if let file = task.descriptors[one.descriptor] { openFiles.release(file) }
+      task.descriptors[one.descriptor] = one.file
     }
   }
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func open(
-    _ one: ResolvedRedirection, _ strand: Strand, _ context: inout ShellContext
+    _ one: ResolvedRedirection, _ task: ShellTask, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int? {
     switch one.kind {
     case .here: return openFiles.openHereDocument(Array(one.target.utf8))
@@ -266,27 +266,27 @@ extension ShellProcess {
       if one.target == "-" { return nil }
       guard let number = Int(one.target) else {
         // `>&file`, as in `&>file`.
-        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), strand, &context)
+        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), task, &context)
       }
-      guard let file = strand.descriptors[number] else {
+      guard let file = task.descriptors[number] else {
         throw RedirectionError(message: "\(one.target): Bad file descriptor")
       }
       openFiles.retain(file)
       return file
-    case .read: return try open(one.target, reads: true, truncates: false, appends: false, strand, &context)
-    case .write: return try open(one.target, reads: false, truncates: true, appends: false, strand, &context)
-    case .readWrite: return try open(one.target, reads: false, truncates: false, appends: false, strand, &context)
-    case .append: return try open(one.target, reads: false, truncates: false, appends: true, strand, &context)
+    case .read: return try open(one.target, reads: true, truncates: false, appends: false, task, &context)
+    case .write: return try open(one.target, reads: false, truncates: true, appends: false, task, &context)
+    case .readWrite: return try open(one.target, reads: false, truncates: false, appends: false, task, &context)
+    case .append: return try open(one.target, reads: false, truncates: false, appends: true, task, &context)
     case .both(let append):
-      return try open(one.target, reads: false, truncates: !append, appends: append, strand, &context)
+      return try open(one.target, reads: false, truncates: !append, appends: append, task, &context)
     }
   }
 
   private mutating func open(
-    _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ strand: Strand, _ context: inout ShellContext
+    _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ task: ShellTask, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int {
-    let path = strand.absolute(name)
-    if let device = openDevice(path, strand) { return device }
+    let path = task.absolute(name)
+    if let device = openDevice(path, task) { return device }
     do throws(FileError) {
       if reads {
         _ = try context.files.read(path)
@@ -306,8 +306,8 @@ extension ShellProcess {
   }
 
   /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
-  mutating func openDevice(_ path: String, _ strand: Strand) -> Int? {
-    func same(_ descriptor: Int) -> Int? { strand.descriptors[descriptor] }
+  mutating func openDevice(_ path: String, _ task: ShellTask) -> Int? {
+    func same(_ descriptor: Int) -> Int? { task.descriptors[descriptor] }
     let twin: Int?
     switch path {
     case "/dev/null": return openFiles.add(.null)
@@ -323,7 +323,7 @@ extension ShellProcess {
   }
 }
 
-extension Strand.Options {
+extension ShellTask.Options {
   /// Sets a shell option by its letter. Returns false for an unknown option.
   @discardableResult
   mutating func set(_ letter: Character, _ isOn: Bool) -> Bool {

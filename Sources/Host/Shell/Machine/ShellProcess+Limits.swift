@@ -43,7 +43,7 @@ extension ShellProcess {
     Resource("x", "locks", "file locks"),
   ]
 
-  mutating func runUlimit(_ arguments: [String], _ strand: inout Strand, _ context: inout ShellContext) -> Int {
+  mutating func runUlimit(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
     var reader = OptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.next() { letters.append(letter) }
@@ -51,23 +51,23 @@ extension ShellProcess {
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
     func refuse(_ text: String) -> Int {
-      complain(text, strand, &context)
+      complain(text, task, &context)
       return 1
     }
     guard let first = meant.first else { return refuse("ulimit: unrecognized option: \(letters.last ?? "")") }
     guard let word = reader.operands.first else {
       for resource in meant {
-        let limit = strand.limits[resource.name] ?? resource.usual
+        let limit = task.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft
         let title = meant.count > 1 ? "\(resource.title.padded(to: 32))(-\(resource.letter)) " : ""
-        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &strand, &context)
+        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &task, &context)
       }
       return 0
     }
     guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * first.unit }) else {
       return refuse("invalid number '\(word)'")
     }
-    var limit = strand.limits[first.name] ?? first.usual
+    var limit = task.limits[first.name] ?? first.usual
     if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
       !configuration.user.capabilities.contains(.raiseLimits)
     {
@@ -75,7 +75,7 @@ extension ShellProcess {
     }
     if isSoft || !isHard { limit.soft = value }
     if isHard || !isSoft { limit.hard = value }
-    strand.limits[first.name] = limit
+    task.limits[first.name] = limit
     return 0
   }
 }

@@ -65,7 +65,7 @@ extension ShellProcess {
   }
 
   private struct ProcessMemory {
-    var strand: Int
+    var task: Int
     var isApplet: Bool
     var held: Int
   }
@@ -74,11 +74,11 @@ extension ShellProcess {
   private func measureMemory() -> (held: Int, largest: ProcessMemory?) {
     var largest: ProcessMemory?
     var held = 0
-    for (id, strand) in strands {
-      if case .ended? = strand.wait { continue }
+    for (id, task) in tasks {
+      if case .ended? = task.wait { continue }
       for part in [
-        ProcessMemory(strand: id, isApplet: false, held: strand.memoryUsage + openFiles.bufferedByteCount(for: strand)),
-        ProcessMemory(strand: id, isApplet: true, held: strand.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
+        ProcessMemory(task: id, isApplet: false, held: task.memoryUsage + openFiles.bufferedByteCount(for: task)),
+        ProcessMemory(task: id, isApplet: true, held: task.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
       ] {
         held += part.held
         if part.held > largest?.held ?? -1 { largest = part }
@@ -89,24 +89,24 @@ extension ShellProcess {
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
   private mutating func kill(_ part: ProcessMemory, _ context: inout ShellContext) {
-    guard var strand = strands.removeValue(part.strand) else { return }
+    guard var task = tasks.removeValue(part.task) else { return }
     memory.hasKilled = true
-    if part.isApplet, let place = strand.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
-      unwind(&strand, to: place)
-      strand.wait = nil
-      if !strand.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &strand, &context) }
-      complete(&strand, 128 + Signal.kill, &context)
+    if part.isApplet, let place = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
+      unwind(&task, to: place)
+      task.wait = nil
+      if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &task, &context) }
+      complete(&task, 128 + Signal.kill, &context)
     } else {
-      terminate(of: Signal.kill, &strand, &context)
+      terminate(of: Signal.kill, &task, &context)
     }
-    storeTask(strand)
+    storeTask(task)
   }
 }
 
-extension Strand {
+extension ShellTask {
   /// The memory use of the process in bytes, excluding a running applet.
   var memoryUsage: Int {
-    frames.reduce(variables.memoryUsage + (hasOwnPositional ? Strand.byteCount(positional) : 0)) { $0 + $1.memoryUsage }
+    frames.reduce(variables.memoryUsage + (hasOwnPositional ? ShellTask.byteCount(positional) : 0)) { $0 + $1.memoryUsage }
   }
 
   static func byteCount(_ words: [String]) -> Int { words.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
@@ -116,13 +116,13 @@ extension ExecutionFrame {
   /// The memory use in bytes of the strings in this frame.
   fileprivate var memoryUsage: Int {
     switch self {
-    case .expand(let expansion), .collect(_, _, let expansion): Strand.byteCount(expansion.answers)
-    case .forEach(_, let values, _): Strand.byteCount(values)
+    case .expand(let expansion), .collect(_, _, let expansion): ShellTask.byteCount(expansion.answers)
+    case .forEach(_, let values, _): ShellTask.byteCount(values)
     case .call(let positional, let locals):
-      locals.reduce(Strand.byteCount(positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
+      locals.reduce(ShellTask.byteCount(positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
     case .restoreVariables(let saved): saved.reduce(0) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
-    case .dispatch(let words): Strand.byteCount(words)
-    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + Strand.byteCount($1) }
+    case .dispatch(let words): ShellTask.byteCount(words)
+    case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + ShellTask.byteCount($1) }
     case .read(let read): read.text.count
     case .interactive(let pending, _): pending.utf8.count
     default: 0
@@ -132,9 +132,9 @@ extension ExecutionFrame {
 
 extension OpenFileTable {
   /// Returns the bytes buffered for a task in unbounded pipes: command substitution output and here-documents.
-  func bufferedByteCount(for strand: Strand) -> Int {
-    var readers = strand.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
-    if strand.parent == nil, let input = strand.descriptors[0] { readers.append(input) }
+  func bufferedByteCount(for task: ShellTask) -> Int {
+    var readers = task.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
+    if task.parent == nil, let input = task.descriptors[0] { readers.append(input) }
     return readers.reduce(0) { $0 + unreadByteCount($1) }
   }
 }

@@ -17,19 +17,19 @@ extension ShellProcess {
     case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
     case .ended(let id, let status): handleExternalExit(id, status: status, &context)
     case .notFound(let id):
-      guard let external = externals[id.number], var strand = strands.removeValue(external.strand) else { return }
+      guard let external = externals[id.number], var task = tasks.removeValue(external.task) else { return }
       externals[id.number] = nil
-      strand.wait = nil
-      let name = String(strand.title.prefix { $0 != " " })
-      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), strand, &context)
-      complete(&strand, 127, &context)
-      storeTask(strand)
+      task.wait = nil
+      let name = String(task.title.prefix { $0 != " " })
+      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), task, &context)
+      complete(&task, 127, &context)
+      storeTask(task)
     }
   }
 
   private mutating func deliver(_ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ context: inout ShellContext) {
-    guard let external = externals[id.number], let strand = strands[external.strand],
-      let file = strand.descriptors[stream == .output ? 1 : 2]
+    guard let external = externals[id.number], let task = tasks[external.task],
+      let file = task.descriptors[stream == .output ? 1 : 2]
     else { return }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
     if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
@@ -37,16 +37,16 @@ extension ShellProcess {
 
   private mutating func handleExternalExit(_ id: ExternalID, status: Int, _ context: inout ShellContext) {
     guard let external = externals.removeValue(id.number) else { return }
-    guard var strand = strands.removeValue(external.strand) else { return }
-    strand.wait = nil
-    complete(&strand, status, &context)
-    storeTask(strand)
+    guard var task = tasks.removeValue(external.task) else { return }
+    task.wait = nil
+    complete(&task, status, &context)
+    storeTask(task)
   }
 
   /// Returns a task to the table after it has run, unless it is a child that has ended.
-  mutating func storeTask(_ strand: Strand) {
-    if case .ended? = strand.wait, strand.processID != configuration.processID { return }
-    strands[strand.processID] = strand
+  mutating func storeTask(_ task: ShellTask) {
+    if case .ended? = task.wait, task.processID != configuration.processID { return }
+    tasks[task.processID] = task
   }
 
   mutating func runAll(_ context: inout ShellContext) {
@@ -57,18 +57,18 @@ extension ShellProcess {
       hasRun = false
       deliverSignals(&context)
       for id in takeRunQueue() {
-        guard canRun(id, at: context.now), var strand = strands.removeValue(id) else { continue }
-        let wasWait = strand.wait
-        strand.wait = nil
+        guard canRun(id, at: context.now), var task = tasks.removeValue(id) else { continue }
+        let wasWait = task.wait
+        task.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
-          let status = reap(children, &strand)
+          let status = reap(children, &task)
           // `wait` without arguments returns 0, whatever the children's statuses were.
-          strand.status = isForAll ? 0 : status
+          task.status = isForAll ? 0 : status
         }
-        let used = run(&strand, &context, limit: min(ShellProcess.slice, budget))
+        let used = run(&task, &context, limit: min(ShellProcess.slice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
-        storeTask(strand)
+        storeTask(task)
         chargeWork(&context)
         hasRun = true
         if budgetUsage.work >= configuration.work {
@@ -91,7 +91,7 @@ extension ShellProcess {
 
   /// Returns the task IDs in run order: ascending, starting after the task that last exhausted the work budget.
   private mutating func takeRunQueue() -> [Int] {
-    let order = strands.keys
+    let order = tasks.keys
     guard let first = nextToRun else { return order }
     nextToRun = nil
     return order.filter { $0 >= first } + order.filter { $0 < first }
@@ -99,8 +99,8 @@ extension ShellProcess {
 
   private var earliestTimer: Instant? {
     var first: Instant?
-    for (_, strand) in strands {
-      switch strand.wait {
+    for (_, task) in tasks {
+      switch task.wait {
       case .until(let alarm), .child(_, let alarm): if alarm != .distantFuture { first = earliest(first, alarm) }
       default: break
       }
@@ -109,10 +109,10 @@ extension ShellProcess {
   }
 
   private func canRun(_ id: Int, at now: Instant) -> Bool {
-    guard strands.contains(id) else { return false }
-    func isRunning(_ child: Int) -> Bool { strands[existing: id].running.contains(child) }
+    guard tasks.contains(id) else { return false }
+    func isRunning(_ child: Int) -> Bool { tasks[existing: id].running.contains(child) }
     // Borrow the task instead of copying it: a shell may have thousands of blocked tasks.
-    return switch strands[existing: id].wait {
+    return switch tasks[existing: id].wait {
     case nil: true
     case .until(let alarm): alarm <= now
     case .readable(let file): openFiles.isReadable(file)
@@ -124,22 +124,22 @@ extension ShellProcess {
   }
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
-  private mutating func run(_ strand: inout Strand, _ context: inout ShellContext, limit: Int) -> Int {
+  private mutating func run(_ task: inout ShellTask, _ context: inout ShellContext, limit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < limit, context.work < WorkBudget.timeSlice, strand.wait == nil, signals.isEmpty {
+    while used < limit, context.work < WorkBudget.timeSlice, task.wait == nil, signals.isEmpty {
       used += 1
-      if let signal = strand.pendingSignals.first {
-        strand.pendingSignals.removeFirst()
-        runTrapHandler(signal, &strand, &context)
-      } else if let frame = strand.frames.popLast() {
-        executeFrame(frame, &strand, &context)
-        if strand.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &strand, &context) }
+      if let signal = task.pendingSignals.first {
+        task.pendingSignals.removeFirst()
+        runTrapHandler(signal, &task, &context)
+      } else if let frame = task.frames.popLast() {
+        executeFrame(frame, &task, &context)
+        if task.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &task, &context) }
       } else {
-        exitTask(&strand, &context)
+        exitTask(&task, &context)
       }
-      if let output = strand.descriptors[1], strand.wait == nil, !openFiles.isWritable(output) {
-        strand.wait = .room(output)
+      if let output = task.descriptors[1], task.wait == nil, !openFiles.isWritable(output) {
+        task.wait = .room(output)
       }
     }
     return used
@@ -149,7 +149,7 @@ extension ShellProcess {
   private mutating func forwardStandardInput(_ context: inout ShellContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
-      guard let file = strands[external.strand]?.descriptors[0] else { continue }
+      guard let file = tasks[external.task]?.descriptors[0] else { continue }
       let id = ExternalID(number: number)
       switch openFiles.read(file, files: context.files, rng: &context.rng) {
       case .bytes(let bytes):
@@ -171,97 +171,97 @@ extension ShellProcess {
     let due = signals
     signals = []
     for (id, signal) in due {
-      guard var strand = strands.removeValue(id) else { continue }
-      if case .ended? = strand.wait {
-        storeTask(strand)
+      guard var task = tasks.removeValue(id) else { continue }
+      if case .ended? = task.wait {
+        storeTask(task)
         continue
       }
-      receive(signal, &strand, &context)
-      storeTask(strand)
+      receive(signal, &task, &context)
+      storeTask(task)
     }
   }
 
-  private mutating func receive(_ signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
-    if signal == Signal.kill { return terminate(of: signal, &strand, &context) }
-    if let command = strand.traps[signal] {
+  private mutating func receive(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+    if signal == Signal.kill { return terminate(of: signal, &task, &context) }
+    if let command = task.traps[signal] {
       if command.isEmpty { return }
-      strand.pendingSignals.append(signal)
+      task.pendingSignals.append(signal)
       // A trapped signal interrupts `wait` and `read`; a foreground command is allowed to finish first.
-      switch strand.wait {
-      case .waitBuiltin: strand.wait = nil
-      case .readable where strand.frames.last.map({ if case .read = $0 { true } else { false } }) ?? false:
-        strand.wait = nil
-        strand.frames.removeLast()
+      switch task.wait {
+      case .waitBuiltin: task.wait = nil
+      case .readable where task.frames.last.map({ if case .read = $0 { true } else { false } }) ?? false:
+        task.wait = nil
+        task.frames.removeLast()
       default: return
       }
-      strand.status = 128 + signal
+      task.status = 128 + signal
       return
     }
-    if let place = strand.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      interrupt(signal, above: place, &strand, &context)
+    if let place = task.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
+      interrupt(signal, above: place, &task, &context)
       return
     }
-    let isFirst = configuration.isFirstProcess && strand.parent == nil
-    if isFirst && !runsSignalHandlingProgram(strand) || !Signal.isFatal(signal) { return }
-    terminate(of: signal, &strand, &context)
+    let isFirst = configuration.isFirstProcess && task.parent == nil
+    if isFirst && !runsSignalHandlingProgram(task) || !Signal.isFatal(signal) { return }
+    terminate(of: signal, &task, &context)
   }
 
   /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
   public func signalRecipient(for signal: Int) -> ExternalID? {
-    guard let strand = strands[configuration.processID], case .external(let id)? = strand.wait,
-      strand.frames.allSatisfy(\.isExhausted), strand.traps[signal] == nil
+    guard let task = tasks[configuration.processID], case .external(let id)? = task.wait,
+      task.frames.allSatisfy(\.isExhausted), task.traps[signal] == nil
     else { return nil }
     return id
   }
 
   /// Returns whether the task was replaced by a program that handles signals: as its initial command, by `exec`, or as
   /// a script's last command.
-  private func runsSignalHandlingProgram(_ strand: Strand) -> Bool {
-    guard case .external? = strand.wait else { return false }
-    let program = strand.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
-    return configuration.mortalPrograms.contains(program) && strand.frames.allSatisfy(\.isExhausted)
+  private func runsSignalHandlingProgram(_ task: ShellTask) -> Bool {
+    guard case .external? = task.wait else { return false }
+    let program = task.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
+    return configuration.mortalPrograms.contains(program) && task.frames.allSatisfy(\.isExhausted)
   }
 
   /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
-  private mutating func interrupt(_ signal: Int, above place: Int, _ strand: inout Strand, _ context: inout ShellContext) {
+  private mutating func interrupt(_ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
     guard signal == Signal.interrupt else { return }
-    if case .external(let id)? = strand.wait {
+    if case .external(let id)? = task.wait {
       externals[id.number] = nil
       context.out.post(.signal(id, signal))
     }
-    for child in strand.running { signals.append((child, signal)) }
-    unwind(&strand, to: place)
-    strand.frames.append(.interactive(pending: "", hasPrompted: false))
-    strand.wait = nil
-    strand.status = 128 + signal
-    if configuration.isTerminal { write([newlineByte], to: 1, &strand, &context) }
+    for child in task.running { signals.append((child, signal)) }
+    unwind(&task, to: place)
+    task.frames.append(.interactive(pending: "", hasPrompted: false))
+    task.wait = nil
+    task.status = 128 + signal
+    if configuration.isTerminal { write([newlineByte], to: 1, &task, &context) }
   }
 
   /// Runs the trap for a signal, preserving `$?`.
-  private mutating func runTrapHandler(_ signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
-    guard let command = strand.traps[signal], !command.isEmpty else { return }
+  private mutating func runTrapHandler(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+    guard let command = task.traps[signal], !command.isEmpty else { return }
     let (commands, error) = ShellParser.parseScript(command)
-    strand.frames.append(.status(strand.status))
-    strand.frames.append(.script(commands, next: 0, error: error))
+    task.frames.append(.status(task.status))
+    task.frames.append(.script(commands, next: 0, error: error))
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func terminate(of signal: Int, _ strand: inout Strand, _ context: inout ShellContext) {
-    if case .external(let id)? = strand.wait {
+  mutating func terminate(of signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+    if case .external(let id)? = task.wait {
       externals[id.number] = nil
       context.out.post(.signal(id, signal))
     }
-    for child in strand.running { signals.append((child, signal)) }
-    strand.traps[0] = nil
-    strand.wait = nil
-    finish(&strand, 128 + signal, &context)
+    for child in task.running { signals.append((child, signal)) }
+    task.traps[0] = nil
+    task.wait = nil
+    finish(&task, 128 + signal, &context)
   }
 
   // MARK: Children
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
   mutating func spawn(
-    below parent: inout Strand, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
+    below parent: inout ShellTask, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
   ) -> Int {
     lastProcessID += 1
     var child = parent.child(processID: lastProcessID)
@@ -269,43 +269,43 @@ extension ShellProcess {
     if let title { child.title = title }
     for (descriptor, file) in descriptors { child.descriptors[descriptor] = file }
     for file in child.descriptors.values { openFiles.retain(file) }
-    strands[child.processID] = child
+    tasks[child.processID] = child
     parent.running.append(child.processID)
     return child.processID
   }
 
   /// Reaps children that have ended and returns the exit status of the last.
-  mutating func reap(_ children: [Int], _ strand: inout Strand) -> Int {
+  mutating func reap(_ children: [Int], _ task: inout ShellTask) -> Int {
     var status = 0
-    for child in children { status = strand.ended.removeValue(child) ?? 127 }
+    for child in children { status = task.ended.removeValue(child) ?? 127 }
     return status
   }
 
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
-  mutating func exitTask(_ strand: inout Strand, _ context: inout ShellContext) {
-    if let command = strand.traps.removeValue(0), !command.isEmpty {
+  mutating func exitTask(_ task: inout ShellTask, _ context: inout ShellContext) {
+    if let command = task.traps.removeValue(0), !command.isEmpty {
       let (commands, error) = ShellParser.parseScript(command)
-      strand.frames = [.leave, .status(strand.status), .script(commands, next: 0, error: error)]
+      task.frames = [.leave, .status(task.status), .script(commands, next: 0, error: error)]
       return
     }
-    finish(&strand, strand.status, &context)
+    finish(&task, task.status, &context)
   }
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
-  mutating func finish(_ strand: inout Strand, _ status: Int, _ context: inout ShellContext) {
-    unwind(&strand, to: 0)
-    strand.status = status
-    strand.wait = .ended
-    if strand.parent == nil {
+  mutating func finish(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
+    unwind(&task, to: 0)
+    task.status = status
+    task.wait = .ended
+    if task.parent == nil {
       exitStatus = status
       context.out.post(.exit(status))
       if configuration.isSession { return }
     }
-    for file in strand.descriptors.values { openFiles.release(file) }
-    strand.descriptors = Table()
-    if let parent = strand.parent {
-      let child = strand.processID
-      strands.update(parent) { parent in
+    for file in task.descriptors.values { openFiles.release(file) }
+    task.descriptors = Table()
+    if let parent = task.parent {
+      let child = task.processID
+      tasks.update(parent) { parent in
         parent.running.removeAll { $0 == child }
         parent.ended[child] = status
       }

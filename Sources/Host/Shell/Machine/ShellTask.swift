@@ -3,7 +3,7 @@ import SimBase
 /// One process of a shell: the shell itself, a subshell, a pipeline's stage or a background job.
 ///
 /// Its remaining work is a stack of frames. Its descriptors refer to the `OpenFileTable` that all tasks share.
-struct Strand: Sendable {
+struct ShellTask: Sendable {
   /// The condition that a blocked task is waiting for.
   enum Wait: Sendable {
     case until(Instant)
@@ -86,22 +86,22 @@ struct Strand: Sendable {
   }
 
   /// Returns the initial state of a subshell: a copy with no frames, no children and default traps.
-  func child(processID child: Int) -> Strand {
-    var strand = Strand(
+  func child(processID child: Int) -> ShellTask {
+    var task = ShellTask(
       processID: child, parent: processID, name: name, title: title, variables: variables.inherited,
       directory: directory)
-    strand.shellID = shellID
-    strand.functions = functions
-    strand.positional = positional
-    strand.hasOwnPositional = false
-    strand.descriptors = descriptors
-    strand.options = options
-    strand.limits = limits
-    strand.status = status
-    strand.lastBackground = lastBackground
-    strand.traps = Table(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
-    strand.isTested = isInCondition
-    return strand
+    task.shellID = shellID
+    task.functions = functions
+    task.positional = positional
+    task.hasOwnPositional = false
+    task.descriptors = descriptors
+    task.options = options
+    task.limits = limits
+    task.status = status
+    task.lastBackground = lastBackground
+    task.traps = Table(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
+    task.isTested = isInCondition
+    return task
   }
 
   /// Whether the current command is being tested as a condition, so that `set -e` does not apply.
