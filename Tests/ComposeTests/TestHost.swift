@@ -31,18 +31,18 @@ final class TestHost: CLIHost {
 
   func isTerminal(_ stream: CLIStream) -> Bool { terminalSize != nil }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
-    guard let text = files[path] else { throw FileTrouble(reason: "no such file or directory") }
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+    guard let text = files[path] else { throw HostFileError(reason: "no such file or directory") }
     return Array(text.utf8)
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     files[path] = String(decoding: bytes, as: UTF8.self)
   }
 
-  func makeFolder(_ path: String) throws(FileTrouble) {}
+  func makeFolder(_ path: String) throws(HostFileError) {}
   func mode(_ path: String) -> UInt16? { fileExists(path) ? 0o644 : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {}
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {}
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
 

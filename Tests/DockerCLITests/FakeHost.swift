@@ -37,15 +37,15 @@ final class FakeHost: CLIHost {
     terminals.contains(stream == .input ? 0 : stream == .output ? 1 : 2)
   }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
-    guard let bytes = files[path] else { throw FileTrouble(reason: "no such file or directory") }
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+    guard let bytes = files[path] else { throw HostFileError(reason: "no such file or directory") }
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { files[path] = bytes }
-  func makeFolder(_ path: String) throws(FileTrouble) {}
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { files[path] = bytes }
+  func makeFolder(_ path: String) throws(HostFileError) {}
   func mode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) { modes[path] = mode }
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { files.keys.contains { $0.hasPrefix(path + "/") } }
   func fileExists(_ path: String) -> Bool { files[path] != nil || files.keys.contains { $0.hasPrefix(path + "/") } }
   func list(_ folder: String) -> [String] {

@@ -44,15 +44,15 @@ struct TextTests {
       ("2GiB", "2147483648"), ("x", "invalid size: 'x'"), ("5x", "invalid suffix: 'x'"), ("", "invalid size: ''"),
     ])
   func readSizes(text: String, result: String) {
-    do throws(FlagTrouble) { #expect(String(try parsedSize(text)) == result) } catch { #expect(error.reason == result) }
+    do throws(FlagError) { #expect(String(try parsedSize(text)) == result) } catch { #expect(error.reason == result) }
   }
 
   @Test("numbers that would overflow are rejected")
   func absurdNumbers() {
     #expect(humanAge(nil, now: Timestamp(unixNanoseconds: 0)) == "292 years")
-    #expect(throws: FlagTrouble("invalid size: '99999999999999999999g'")) { try parsedSize("99999999999999999999g") }
+    #expect(throws: FlagError("invalid size: '99999999999999999999g'")) { try parsedSize("99999999999999999999g") }
     for text in ["99999999999999", "99999999999999/2", "1/0"] {
-      #expect(throws: FlagTrouble("failed to parse \(text) as a rational number")) { try parsedCPUs(text) }
+      #expect(throws: FlagError("failed to parse \(text) as a rational number")) { try parsedCPUs(text) }
     }
     #expect((try? parsedCPUs("1/4")) == 250_000_000)
     #expect((try? parsedCPUs("0.5")) == 500_000_000)
@@ -81,7 +81,7 @@ struct TextTests {
   @Test("a command string is split into arguments as a shell would split it")
   func words() throws {
     #expect(try shellWords("sh -c \"echo 'a b'\" x\\ y ''") == ["sh", "-c", "echo 'a b'", "x y", ""])
-    #expect(throws: FlagTrouble("EOF found when expecting closing quote")) { try shellWords("'a") }
+    #expect(throws: FlagError("EOF found when expecting closing quote")) { try shellWords("'a") }
   }
 
   @Test("base64 encoding round-trips")
@@ -138,13 +138,13 @@ struct TemplateTests {
       ("{{.l.x}}", "template: :1:4: executing \"\" at <.l.x>: can't evaluate field x in type []interface {}"),
       ("x\n {{upper 3}}", "template: :2:9: executing \"\" at <3>: expected string; found 3"),
     ])
-  func troubles(text: String, message: String) { #expect(run(text, ["l": [1]]) == message) }
+  func failures(text: String, message: String) { #expect(run(text, ["l": [1]]) == message) }
 }
 
 @Suite("YAML")
 struct YAMLTests {
   private func read(_ text: String) -> String {
-    do throws(YAMLTrouble) { return try JSON(yaml: Array(text.utf8)).text } catch { return error.message }
+    do throws(YAMLError) { return try JSON(yaml: Array(text.utf8)).text } catch { return error.message }
   }
 
   @Test(

@@ -30,17 +30,17 @@ final class MemoryHost: CLIHost {
 
   func isTerminal(_ stream: CLIStream) -> Bool { terminals.contains(stream) }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
-    guard let bytes = files[path] else { throw FileTrouble(reason: "no such file or directory") }
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+    guard let bytes = files[path] else { throw HostFileError(reason: "no such file or directory") }
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     if let slash = path.lastIndex(of: "/") { try makeFolder(String(path[..<slash])) }
     files[path] = bytes
   }
 
-  func makeFolder(_ path: String) throws(FileTrouble) {
+  func makeFolder(_ path: String) throws(HostFileError) {
     var whole = ""
     for part in path.split(separator: "/") {
       whole += "/" + part
@@ -49,7 +49,7 @@ final class MemoryHost: CLIHost {
   }
 
   func mode(_ path: String) -> UInt16? { fileExists(path) ? modes[path] ?? (isFolder(path) ? 0o755 : 0o644) : nil }
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) { modes[path] = mode }
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { modes[path] = mode }
   func isFolder(_ path: String) -> Bool { folders.contains(path) }
   func fileExists(_ path: String) -> Bool { files[path] != nil || isFolder(path) }
 

@@ -14,7 +14,7 @@ struct PersonaFileTests {
     try #require(try PersonaFile(name: "web.yml", text: text).entries().first)
   }
 
-  private func trouble(_ text: String) -> String? {
+  private func failure(_ text: String) -> String? {
     do { _ = try PersonaFile(name: "web.yml", text: text).entries() } catch { return error.description }
     return nil
   }
@@ -125,17 +125,17 @@ struct PersonaFileTests {
       ("image: a\nfiles: {etc: x}", "web.yml:2: `files.etc`: a file's path begins with '/'."),
       ("image: a\nimage: b", "web.yml:2: not YAML: the key `image` stands there twice."),
     ])
-  func troubles(text: String, sentence: String) { #expect(trouble(text) == sentence) }
+  func failures(text: String, sentence: String) { #expect(failure(text) == sentence) }
 
   @Test("an unknown key is reported with the list of valid keys")
   func unknownKey() {
     #expect(
-      trouble("image: a\ncomand: [x]")?.hasPrefix("web.yml:2: `comand`: there is no such key; there are image, tags,")
+      failure("image: a\ncomand: [x]")?.hasPrefix("web.yml:2: `comand`: there is no such key; there are image, tags,")
         == true)
     #expect(
-      trouble("image: a\nfrom: nobody")?.hasPrefix("web.yml:2: `from`: no built-in image is called so; there are")
+      failure("image: a\nfrom: nobody")?.hasPrefix("web.yml:2: `from`: no built-in image is called so; there are")
         == true)
-    #expect(trouble("image: [")?.contains(": not YAML: did not find expected node content") == true)
+    #expect(failure("image: [")?.contains(": not YAML: did not find expected node content") == true)
   }
 
   @Test("two persona files cannot define the same image")

@@ -19,7 +19,7 @@ struct ServiceFileTests {
     return site
   }
 
-  private func trouble(_ text: String) -> String? {
+  private func failure(_ text: String) -> String? {
     do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).entries() } catch { return error.description }
     return nil
   }
@@ -215,7 +215,7 @@ struct ServiceFileTests {
       ("80: {page: x, crash: {exit: 1}}", "`serves.80.crash`: `after` is missing: the number of the last answer."),
       ("80: {folder: www}", "`serves.80.folder`: a folder's path begins with '/'."),
     ])
-  func troubles(text: String, sentence: String) { #expect(trouble("serves:\n  \(text)") == "web.yml:3: " + sentence) }
+  func failures(text: String, sentence: String) { #expect(failure("serves:\n  \(text)") == "web.yml:3: " + sentence) }
 
   @Test(
     "a queue worker's templates cannot refer to an HTTP request",
@@ -227,7 +227,7 @@ struct ServiceFileTests {
         "`works.says`: there is no {form:x} here; known here are {job}; braces that are to stay need a blank: { form:x }."
       ),
     ])
-  func workerTroubles(text: String, sentence: String) {
-    #expect(trouble("works:\n  \(text)") == "web.yml:3: " + sentence)
+  func workerFailures(text: String, sentence: String) {
+    #expect(failure("works:\n  \(text)") == "web.yml:3: " + sentence)
   }
 }

@@ -70,24 +70,24 @@ private struct Pair {
 
   @Test("a client is told in Go's words what is wrong with a server, or with itself") func refusals() throws {
     let verification = "tls: failed to verify certificate: x509: "
-    func trouble(_ client: DockerCredentials, _ peer: String) throws -> String? {
+    func failure(_ client: DockerCredentials, _ peer: String) throws -> String? {
       let pair = try Pair(server: TLSTests.server, client: client, peer: peer)
       pair.carry()
       return pair.client.failure?.reason
     }
     let own = TLSTests.authority.client
     #expect(
-      try trouble(own, "10.0.0.1") == verification
+      try failure(own, "10.0.0.1") == verification
         + "certificate is valid for 127.0.0.1, 192.168.99.100, not 10.0.0.1")
     #expect(
-      try trouble(own, "node2") == verification + "certificate is valid for docker, localhost, node1, not node2")
-    #expect(try trouble(own, "node1") == nil)
+      try failure(own, "node2") == verification + "certificate is valid for docker, localhost, node1, not node2")
+    #expect(try failure(own, "node1") == nil)
     #expect(
-      try trouble(DockerAuthority(.seed(4)).client, "node1") == verification
+      try failure(DockerAuthority(.seed(4)).client, "node1") == verification
         + "certificate signed by unknown authority")
     var nobody = own
     (nobody.certificate, nobody.privateKey) = ("", "")
-    #expect(try trouble(nobody, "node1") == "remote error: tls: certificate required")
+    #expect(try failure(nobody, "node1") == "remote error: tls: certificate required")
   }
 
   @Test(

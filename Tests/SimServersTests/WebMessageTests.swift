@@ -70,12 +70,12 @@ import Testing
   ])
   func `a request that is wrong says with what to refuse it`(text: String, status: Int) {
     var reader = WebMessageReader(isAnswer: false)
-    let trouble = #expect(throws: WebMessageError.self) { try reader.parse(Array(text.utf8)) }
-    #expect(trouble?.status == status)
+    let failure = #expect(throws: WebMessageError.self) { try reader.parse(Array(text.utf8)) }
+    #expect(failure?.status == status)
     #expect(throws: WebMessageError.self) { try reader.parse([]) }
   }
 
-  @Test func `trouble after a good request takes nothing from it`() throws {
+  @Test func `failure after a good request takes nothing from it`() throws {
     var reader = WebMessageReader(isAnswer: false)
     #expect(try reader.parse(Array("GET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n".utf8)).count == 1)
     #expect(throws: WebMessageError.notHTTP) { try reader.parse([]) }

@@ -12,7 +12,7 @@ import Testing
       case .head(let head): summary += "\(head.status ?? 0) "
       case .body(let bytes): summary += String(decoding: bytes, as: UTF8.self)
       case .end: summary += "."
-      case .trouble(let trouble): return summary + "\(trouble)"
+      case .failure(let failure): return summary + "\(failure)"
       }
     }
     return summary + (reader.mayEnd ? "" : "…")

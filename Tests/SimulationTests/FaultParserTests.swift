@@ -59,8 +59,8 @@ import Testing
       ("block worker1 web", "there is no node web"),
     ])
   func refusals(text: String, words: String) throws {
-    let trouble = #expect(throws: FaultParser.ParseError.self) { try faults(text) }
-    #expect(trouble?.reason.includes(words) == true)
+    let failure = #expect(throws: FaultParser.ParseError.self) { try faults(text) }
+    #expect(failure?.reason.includes(words) == true)
   }
 
   @Test("target selectors compose: counts, percentages, majorities and minorities of other selectors") func composed()

@@ -13,7 +13,7 @@ private func show(_ node: YAMLNode) -> String {
 
 private func read(_ bytes: [UInt8]) -> [String] {
   var documents: [String] = []
-  do throws(YAMLTrouble) {
+  do throws(YAMLError) {
     var stream = try YAMLStream(bytes)
     while let node = try stream.next() { documents.append(show(node)) }
   } catch {
@@ -123,6 +123,6 @@ struct YAMLTests {
     #expect(try scalar("!!int '3'") == .int(3))
     #expect(try scalar("!!binary aGFsbG8=") == .text("hallo"))
     #expect(try scalar("!own 12") == .text("12"))
-    #expect(throws: YAMLTrouble("cannot decode !!str `abc` as a !!int", line: 1)) { try scalar("!!int abc") }
+    #expect(throws: YAMLError("cannot decode !!str `abc` as a !!int", line: 1)) { try scalar("!!int abc") }
   }
 }

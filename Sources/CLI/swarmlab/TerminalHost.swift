@@ -36,29 +36,29 @@ final class TerminalHost: CLIHost {
     return nil
   }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     do {
       if let bytes = substitutes[path] { return bytes }
       return try Files.read(path)
     } catch {
-      throw FileTrouble(reason: TerminalHost.reason(error))
+      throw HostFileError(reason: TerminalHost.reason(error))
     }
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     do { try Files.makeFolder(Files.folder(of: path), mode: 0o777) } catch {
-      throw FileTrouble(reason: TerminalHost.reason(error))
+      throw HostFileError(reason: TerminalHost.reason(error))
     }
-    do { try OutputFile(path: path).write(bytes) } catch { throw FileTrouble(reason: error.reason) }
+    do { try OutputFile(path: path).write(bytes) } catch { throw HostFileError(reason: error.reason) }
   }
 
-  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     try makeFolder(Files.folder(of: path))
-    do { try OutputFile(path: path).replace(with: bytes) } catch { throw FileTrouble(reason: error.reason) }
+    do { try OutputFile(path: path).replace(with: bytes) } catch { throw HostFileError(reason: error.reason) }
   }
 
-  func makeFolder(_ path: String) throws(FileTrouble) {
-    do { try Files.makeFolder(path) } catch { throw FileTrouble(reason: TerminalHost.reason(error)) }
+  func makeFolder(_ path: String) throws(HostFileError) {
+    do { try Files.makeFolder(path) } catch { throw HostFileError(reason: TerminalHost.reason(error)) }
   }
 
   func mode(_ path: String) -> UInt16? {
@@ -66,9 +66,9 @@ final class TerminalHost: CLIHost {
     return stat(path, &facts) == 0 ? UInt16(truncatingIfNeeded: facts.st_mode & 0o7777) : nil
   }
 
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {
     if OutputFile(path: path).isSpecial { return }
-    if chmod(path, mode_t(mode)) != 0 { throw FileTrouble(reason: LabError.systemMessage(of: errno)) }
+    if chmod(path, mode_t(mode)) != 0 { throw HostFileError(reason: LabError.systemMessage(of: errno)) }
   }
 
   func fileExists(_ path: String) -> Bool { Files.exists(path) }
@@ -113,8 +113,8 @@ final class TerminalHost: CLIHost {
 
   func relayTerminal(with stream: any EngineStream) { TerminalBridge.relay(stream) }
 
-  func remove(_ path: String) throws(FileTrouble) {
-    do { try Files.remove(path) } catch { throw FileTrouble(reason: TerminalHost.reason(error)) }
+  func remove(_ path: String) throws(HostFileError) {
+    do { try Files.remove(path) } catch { throw HostFileError(reason: TerminalHost.reason(error)) }
   }
 
   var isInterrupted: Bool { Interrupt.isRaised }

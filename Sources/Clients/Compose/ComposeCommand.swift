@@ -34,7 +34,7 @@ struct ComposeCommand: Sendable {
 
 extension Option.Kind {
   /// A string flag that may be repeated; its value is not split at commas.
-  static let texts = Option.Kind.custom("stringArray", .many) { (_, _) throws(FlagTrouble) in }
+  static let texts = Option.Kind.custom("stringArray", .many) { (_, _) throws(FlagError) in }
 }
 
 /// One invocation of a Compose command, with its flags, arguments, session and project options.

@@ -80,7 +80,7 @@ public enum ComposeCommandLine {
   }
 
   private static func parsed(_ words: [String], by parser: CommandParser) throws(CLIError) -> CommandParser.Outcome {
-    do throws(FlagTrouble) { return try parser.parse(words) } catch { throw error.failure }
+    do throws(FlagError) { return try parser.parse(words) } catch { throw error.failure }
   }
 }
 

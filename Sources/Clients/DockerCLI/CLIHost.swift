@@ -14,23 +14,23 @@ public protocol CLIHost: AnyObject {
   /// The terminal's size, or nil if there is no terminal.
   var terminalSize: (columns: Int, rows: Int)? { get }
   /// Reads a file. Errors use the wording of Go's `os` package, such as `no such file or directory`.
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8]
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8]
   /// Writes a file as a shell's `>` does, creating its parent directories as needed.
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble)
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
   /// Atomically replaces a file or a link by a new file that only its owner can read.
-  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble)
+  func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError)
   /// Creates a directory and its parents. An existing directory is left unchanged.
-  func makeFolder(_ path: String) throws(FileTrouble)
+  func makeFolder(_ path: String) throws(HostFileError)
   /// Returns the permission bits of a file or directory, or nil if it does not exist.
   func mode(_ path: String) -> UInt16?
   /// Sets a file's or folder's permission bits.
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble)
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError)
   /// Returns whether a file or directory exists at `path`.
   func fileExists(_ path: String) -> Bool
   /// Returns whether `path` is a directory or a symbolic link to one.
   func isFolder(_ path: String) -> Bool
   /// Removes a file, or a directory recursively. A host that cannot delete truncates the files instead.
-  func remove(_ path: String) throws(FileTrouble)
+  func remove(_ path: String) throws(HostFileError)
   /// Whether the host has printed a line of its own, which progress bars must not draw over.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
@@ -66,7 +66,7 @@ extension CLIHost {
   ) throws(EngineUnreachableError) -> any EngineClient { try client(for: host) }
 
   /// Writes the file in place, for hosts whose writes cannot fail halfway.
-  public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { try writeFile(path, bytes) }
+  public func replaceFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { try writeFile(path, bytes) }
 
   /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
   public func resolved(_ path: String) -> String { path }
@@ -76,7 +76,7 @@ extension CLIHost {
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
   package func contents(of path: String) throws(CLIError) -> [UInt8] {
-    do throws(FileTrouble) { return try readFile(absolute(path)) } catch {
+    do throws(HostFileError) { return try readFile(absolute(path)) } catch {
       throw CLIError("\(isFolder(absolute(path)) ? "read" : "open") \(path): \(error.reason)")
     }
   }
@@ -84,7 +84,7 @@ extension CLIHost {
   public var hasPrintedNotice: Bool { false }
 
   /// Truncates a file, or all files in a directory. Readers treat an empty file as missing.
-  public func remove(_ path: String) throws(FileTrouble) {
+  public func remove(_ path: String) throws(HostFileError) {
     if isFolder(path) {
       for name in list(path) { try remove(path + "/" + name) }
     } else if fileExists(path) {
@@ -115,7 +115,7 @@ public enum CLIStream: Sendable {
 }
 
 /// An error from reading or writing a file, with the operating system's message.
-public struct FileTrouble: Error, Sendable, Equatable {
+public struct HostFileError: Error, Sendable, Equatable {
   /// The operating system's message, such as `no such file or directory`.
   public var reason: String
   public init(reason: String) { self.reason = reason }

@@ -31,7 +31,7 @@ public enum DockerCommandLine {
     let parser = CommandParser(
       options: CommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
     let outcome: CommandParser.Outcome
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       outcome = try parser.parse(words)
     } catch {
       throw CLIError(
@@ -110,7 +110,7 @@ public enum DockerCommandLine {
     let parser = CommandParser(
       options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
     let outcome: CommandParser.Outcome
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       outcome = try parser.parse(words)
     } catch {
       throw CLIError("\(error.reason)\n\n\(usage)\n\nRun '\(path) --help' for more information", status: 125)

@@ -90,20 +90,20 @@ final class ReplayingCLIHost: CLIHost {
   var workingDirectory: String { command.directory }
   func environment(_ name: String) -> String? { command.environment[name] }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard case .bytes(let bytes?)? = recordedLookup({ .bytes(place.read(absolute(path))) }) else {
-      throw FileTrouble(reason: isFolder(path) ? "is a directory" : "no such file or directory")
+      throw HostFileError(reason: isFolder(path) ? "is a directory" : "no such file or directory")
     }
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { recordAction(.save(path: absolute(path), bytes)) }
-  func makeFolder(_ path: String) throws(FileTrouble) {}
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { recordAction(.save(path: absolute(path), bytes)) }
+  func makeFolder(_ path: String) throws(HostFileError) {}
   func mode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
     return fileExists(path) ? 0o644 : nil
   }
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {}
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {}
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }

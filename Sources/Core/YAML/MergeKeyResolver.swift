@@ -5,14 +5,14 @@ struct MergeKeyResolver {
   private var repeated: [(key: String, line: Int, first: Int)] = []
 
   /// Returns the document with its merge keys resolved. Throws an error that lists all duplicate keys.
-  static func resolve(_ root: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
+  static func resolve(_ root: YAMLNode) throws(YAMLError) -> YAMLNode {
     var merging = MergeKeyResolver()
     let node = try merging.resolve(root)
-    if !merging.repeated.isEmpty { throw YAMLTrouble(repeated: merging.repeated) }
+    if !merging.repeated.isEmpty { throw YAMLError(repeated: merging.repeated) }
     return node
   }
 
-  private mutating func resolve(_ node: YAMLNode) throws(YAMLTrouble) -> YAMLNode {
+  private mutating func resolve(_ node: YAMLNode) throws(YAMLError) -> YAMLNode {
     var node = node
     switch node.content {
     case .scalar: break
@@ -40,7 +40,7 @@ struct MergeKeyResolver {
     return repeated.count == count
   }
 
-  private mutating func merged(_ pairs: [YAMLNode.Pair]) throws(YAMLTrouble) -> [YAMLNode.Pair] {
+  private mutating func merged(_ pairs: [YAMLNode.Pair]) throws(YAMLError) -> [YAMLNode.Pair] {
     var own: [YAMLNode.Pair] = []
     var sources: [YAMLNode] = []
     for var pair in pairs {
@@ -56,7 +56,7 @@ struct MergeKeyResolver {
     for pair in own { if let key = pair.key.text { known[key] = true } }
     for source in sources {
       guard case .mapping(let others) = try resolve(source).content else {
-        throw YAMLTrouble("map merge requires map or sequence of maps as the value", line: source.line)
+        throw YAMLError("map merge requires map or sequence of maps as the value", line: source.line)
       }
       for pair in others where pair.key.text.map({ known[$0] == nil }) ?? true {
         if let key = pair.key.text { known[key] = true }

@@ -35,7 +35,7 @@ extension Scanner {
   // MARK: Plain
 
   /// Scans an unquoted scalar. `endsLine` tells whether the next token is on a new line.
-  mutating func plainScalar() throws(YAMLTrouble) -> (token: Token, endsLine: Bool) {
+  mutating func plainScalar() throws(YAMLError) -> (token: Token, endsLine: Bool) {
     let start = source.mark
     var end = start
     var text: [UInt8] = []
@@ -71,7 +71,7 @@ extension Scanner {
 
   // MARK: In quotes
 
-  mutating func quotedScalar() throws(YAMLTrouble) -> Token {
+  mutating func quotedScalar() throws(YAMLError) -> Token {
     let start = source.mark
     let quote = source[0]
     source.skip()
@@ -114,7 +114,7 @@ extension Scanner {
     "P": "\u{2029}",
   ]
 
-  private mutating func escape(to text: inout [UInt8], since start: Mark) throws(YAMLTrouble) {
+  private mutating func escape(to text: inout [UInt8], since start: Mark) throws(YAMLError) {
     let letter = Unicode.Scalar(source[1])
     if let meaning = Scanner.escapes[letter] {
       text += Array(String(meaning).utf8)
@@ -145,7 +145,7 @@ extension Scanner {
 
   /// Scans a block scalar: `|` keeps line breaks and `>` folds them. The header may have `-` or `+` to strip or keep
   /// trailing breaks, and a digit for the indentation.
-  mutating func blockScalar(folds: Bool) throws(YAMLTrouble) -> Token {
+  mutating func blockScalar(folds: Bool) throws(YAMLError) -> Token {
     let start = source.mark
     source.skip()
     let (chomping, depth) = try blockHeader(since: start)
@@ -172,7 +172,7 @@ extension Scanner {
     return Token(kind: .scalar(String(decoding: text, as: UTF8.self), isPlain: false), start: start, end: end)
   }
 
-  private mutating func blockHeader(since start: Mark) throws(YAMLTrouble) -> (chomping: UInt8?, depth: Int?) {
+  private mutating func blockHeader(since start: Mark) throws(YAMLError) -> (chomping: UInt8?, depth: Int?) {
     var chomping: UInt8?
     var depth: Int?
     for _ in 0..<2 {
@@ -196,7 +196,7 @@ extension Scanner {
   /// Skips indentation and empty lines. If `column` is nil, the first non-empty line sets it.
   private mutating func blockBreaks(
     column: inout Int?, since start: Mark
-  ) throws(YAMLTrouble) -> (breaks: [UInt8], end: Mark) {
+  ) throws(YAMLError) -> (breaks: [UInt8], end: Mark) {
     var breaks: [UInt8] = []
     var end = source.mark
     var deepest = 0

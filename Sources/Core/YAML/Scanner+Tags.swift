@@ -2,7 +2,7 @@
 
 extension Scanner {
   /// Scans an anchor (`&name`) or an alias (`*name`).
-  mutating func anchor() throws(YAMLTrouble) -> Token {
+  mutating func anchor() throws(YAMLError) -> Token {
     let start = source.mark
     let isAlias = source[0] == UInt8(ascii: "*")
     source.skip()
@@ -22,7 +22,7 @@ extension Scanner {
   // MARK: Tags
 
   /// `!suffix`, `!handle!suffix` or `!<whole>`.
-  mutating func tag() throws(YAMLTrouble) -> Token {
+  mutating func tag() throws(YAMLError) -> Token {
     let start = source.mark
     var handle = ""
     var suffix: String
@@ -45,7 +45,7 @@ extension Scanner {
     return Token(kind: .tag(handle: handle, suffix: suffix), start: start, end: source.mark)
   }
 
-  private mutating func tagHandle(since start: Mark) throws(YAMLTrouble) -> String {
+  private mutating func tagHandle(since start: Mark) throws(YAMLError) -> String {
     if source[0] != UInt8(ascii: "!") { throw scanError("did not find expected '!'", since: start) }
     source.skip()
     let name = word()
@@ -57,7 +57,7 @@ extension Scanner {
   /// Scans a tag URI, decoding percent escapes.
   private mutating func tagURI(
     after head: String = "", isOptional: Bool = false, since start: Mark
-  ) throws(YAMLTrouble) -> String {
+  ) throws(YAMLError) -> String {
     var text = Array(head.utf8)
     while source.isWordCharacter || ";/?:@&=+$,.!~*'()[]%".utf8.contains(source[0]), source[0] != 0 {
       guard source[0] == UInt8(ascii: "%") else {
@@ -77,7 +77,7 @@ extension Scanner {
   // MARK: Directives
 
   /// `%YAML 1.1` or `%TAG handle prefix`.
-  mutating func directive() throws(YAMLTrouble) -> Token {
+  mutating func directive() throws(YAMLError) -> Token {
     let start = source.mark
     source.skip()
     let name = word()
@@ -110,7 +110,7 @@ extension Scanner {
     return Token(kind: kind, start: start, end: end)
   }
 
-  private mutating func version(since start: Mark) throws(YAMLTrouble) -> Int {
+  private mutating func version(since start: Mark) throws(YAMLError) -> Int {
     var (number, length) = (0, 0)
     while let digit = source.digit() {
       length += 1

@@ -33,7 +33,7 @@ struct Scanner {
   // MARK: For the parser
 
   /// Returns the next token without consuming it.
-  mutating func peek() throws(YAMLTrouble) -> Token {
+  mutating func peek() throws(YAMLError) -> Token {
     if !isReady { while try needsMore() { try fetch() } }
     isReady = true
     return tokens[head]
@@ -50,7 +50,7 @@ struct Scanner {
     }
   }
 
-  private mutating func needsMore() throws(YAMLTrouble) -> Bool {
+  private mutating func needsMore() throws(YAMLError) -> Bool {
     if tokens.count - head <= 2 { return true }
     guard let place = possibleKeys.firstIndex(where: { $0.isPossible && $0.token == taken }) else { return false }
     return try isStillPossible(place)
@@ -58,7 +58,7 @@ struct Scanner {
 
   // MARK: Finding tokens
 
-  private mutating func fetch() throws(YAMLTrouble) {
+  private mutating func fetch() throws(YAMLError) {
     let before = source.mark
     skipToToken()
     closeBlocks(downTo: source.mark.column, at: before)
@@ -140,8 +140,8 @@ struct Scanner {
   }
 
   /// Returns an error at the current position, within a construct that began at `context`.
-  func scanError(_ problem: String, since context: Mark) -> YAMLTrouble {
-    YAMLTrouble(scanning: problem, since: context, at: source.mark)
+  func scanError(_ problem: String, since context: Mark) -> YAMLError {
+    YAMLError(scanning: problem, since: context, at: source.mark)
   }
 
   // MARK: Levels
@@ -162,14 +162,14 @@ struct Scanner {
     }
   }
 
-  private mutating func openFlow(_ kind: Token.Kind) throws(YAMLTrouble) {
+  private mutating func openFlow(_ kind: Token.Kind) throws(YAMLError) {
     try savePossibleKey()
     possibleKeys.append(PossibleKey())
     mayBeginKey = true
     append(kind)
   }
 
-  private mutating func closeFlow(_ kind: Token.Kind) throws(YAMLTrouble) {
+  private mutating func closeFlow(_ kind: Token.Kind) throws(YAMLError) {
     try dropPossibleKey()
     if isInFlow { possibleKeys.removeLast() }
     mayBeginKey = false
@@ -177,7 +177,7 @@ struct Scanner {
   }
 
   /// Closes all open blocks and discards any candidate key.
-  private mutating func leaveBlocks() throws(YAMLTrouble) {
+  private mutating func leaveBlocks() throws(YAMLError) {
     closeBlocks(downTo: -1, at: source.mark)
     try dropPossibleKey()
     mayBeginKey = false
@@ -186,7 +186,7 @@ struct Scanner {
   // MARK: Keys and entries
 
   /// Returns whether a candidate key is still valid: a key must fit on one line and within 1,024 characters.
-  private mutating func isStillPossible(_ place: Int) throws(YAMLTrouble) -> Bool {
+  private mutating func isStillPossible(_ place: Int) throws(YAMLError) -> Bool {
     let key = possibleKeys[place]
     guard key.isPossible else { return false }
     if key.mark.line == source.mark.line, key.mark.index + 1024 >= source.mark.index { return true }
@@ -195,7 +195,7 @@ struct Scanner {
     return false
   }
 
-  private mutating func savePossibleKey() throws(YAMLTrouble) {
+  private mutating func savePossibleKey() throws(YAMLError) {
     guard mayBeginKey else { return }
     try dropPossibleKey()
     possibleKeys[possibleKeys.count - 1] = PossibleKey(
@@ -203,13 +203,13 @@ struct Scanner {
       token: taken + tokens.count - head, mark: source.mark)
   }
 
-  private mutating func dropPossibleKey() throws(YAMLTrouble) {
+  private mutating func dropPossibleKey() throws(YAMLError) {
     let key = possibleKeys[possibleKeys.count - 1]
     if key.isPossible, key.isRequired { throw scanError("could not find expected ':'", since: key.mark) }
     possibleKeys[possibleKeys.count - 1].isPossible = false
   }
 
-  private mutating func blockEntry() throws(YAMLTrouble) {
+  private mutating func blockEntry() throws(YAMLError) {
     if !isInFlow {
       if !mayBeginKey {
         throw scanError("block sequence entries are not allowed in this context", since: source.mark)
@@ -221,7 +221,7 @@ struct Scanner {
     append(.blockEntry)
   }
 
-  private mutating func explicitKey() throws(YAMLTrouble) {
+  private mutating func explicitKey() throws(YAMLError) {
     if !isInFlow {
       if !mayBeginKey { throw scanError("mapping keys are not allowed in this context", since: source.mark) }
       openBlock(.blockMappingStart, at: source.mark)
@@ -232,7 +232,7 @@ struct Scanner {
   }
 
   /// Scans a `:`, turning the preceding candidate into a key.
-  private mutating func value() throws(YAMLTrouble) {
+  private mutating func value() throws(YAMLError) {
     let place = possibleKeys.count - 1
     if try isStillPossible(place) {
       let key = possibleKeys[place]

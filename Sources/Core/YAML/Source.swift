@@ -17,13 +17,13 @@ struct Source {
   private(set) var mark = Mark()
 
   /// Takes UTF-8, and UTF-16 as editors on Windows save it.
-  init(_ raw: [UInt8]) throws(YAMLTrouble) {
+  init(_ raw: [UInt8]) throws(YAMLError) {
     let saved = SavedText(raw)
     if let line = saved.firstGuessedLine {
       // go-yaml has a distinct message for each kind of encoding error.
-      if saved.encoding.isUTF16 { throw YAMLTrouble("incomplete UTF-16 character", line: line) }
+      if saved.encoding.isUTF16 { throw YAMLError("incomplete UTF-16 character", line: line) }
       try Source.check(raw)
-      throw YAMLTrouble("invalid length of a UTF-8 sequence", line: line)
+      throw YAMLError("invalid length of a UTF-8 sequence", line: line)
     }
     let text = Array(saved.text.utf8)
     try Source.check(text)
@@ -120,22 +120,22 @@ struct Source {
   private static func width(_ lead: UInt8) -> Int { lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4 }
 
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
-  private static func check(_ bytes: [UInt8]) throws(YAMLTrouble) {
+  private static func check(_ bytes: [UInt8]) throws(YAMLError) {
     var (line, place) = (1, 0)
     while place < bytes.count {
       let lead = bytes[place]
-      if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLTrouble("invalid leading UTF-8 octet", line: line) }
+      if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLError("invalid leading UTF-8 octet", line: line) }
       let width = width(lead)
-      if place + width > bytes.count { throw YAMLTrouble("incomplete UTF-8 octet sequence", line: line) }
+      if place + width > bytes.count { throw YAMLError("incomplete UTF-8 octet sequence", line: line) }
       var value = width == 1 ? UInt32(lead) : UInt32(lead) & (0x7F >> UInt32(width))
       for octet in bytes[place + 1..<place + width] {
-        if octet & 0xC0 != 0x80 { throw YAMLTrouble("invalid trailing UTF-8 octet", line: line) }
+        if octet & 0xC0 != 0x80 { throw YAMLError("invalid trailing UTF-8 octet", line: line) }
         value = value << 6 | UInt32(octet & 0x3F)
       }
       switch value {
       case 0x0A: line += 1
       case 0x09, 0x0D, 0x20...0x7E, 0x85, 0xA0...0xD7FF, 0xE000...0xFFFD, 0x10000...0x10FFFF: break
-      default: throw YAMLTrouble("control characters are not allowed", line: line)
+      default: throw YAMLError("control characters are not allowed", line: line)
       }
       place += width
     }

@@ -10,7 +10,7 @@ package struct YAMLField {
   /// The documents of a file that are not empty.
   package static func documents(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
     var documents: [YAMLField] = []
-    do throws(YAMLTrouble) {
+    do throws(YAMLError) {
       var stream = try YAMLStream(Array(text.utf8))
       while let node = try stream.next() { documents.append(YAMLField(node: node, path: "", file: file)) }
     } catch {

@@ -51,7 +51,7 @@ public struct YAMLNode: Sendable, Equatable {
   public var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
 
   /// Resolves a scalar to a typed value; nil for a sequence or mapping. Throws if the value does not match its tag.
-  public func scalar() throws(YAMLTrouble) -> YAMLScalar? {
+  public func scalar() throws(YAMLError) -> YAMLScalar? {
     guard case .scalar(let text, let isPlain) = content else { return nil }
     guard let tag else { return isPlain ? YAMLScalar(plain: text) : .text(text) }
     guard let value = YAMLScalar(text, tag: tag) else {
@@ -59,7 +59,7 @@ public struct YAMLNode: Sendable, Equatable {
         tag == "!!binary"
         ? "!!binary value contains invalid base64 data"
         : "cannot decode \(YAMLScalar(plain: text).tag) `\(text)` as a \(tag)"
-      throw YAMLTrouble(problem, line: line)
+      throw YAMLError(problem, line: line)
     }
     return value
   }

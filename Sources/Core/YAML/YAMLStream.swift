@@ -16,15 +16,15 @@ public struct YAMLStream {
   private var anchors = Table<String, (number: Int, node: YAMLNode?)>()
   private var anchorCount = 0
   /// A semantic error, deferred until the whole document has been checked for syntax errors.
-  private var deferredError: YAMLTrouble?
+  private var deferredError: YAMLError?
   /// How many values there are, and how many of them an alias repeated.
   private var (weight, repeatedWeight) = (0, 0)
 
   /// Takes a text's bytes: UTF-8 or UTF-16.
-  public init(_ bytes: [UInt8]) throws(YAMLTrouble) { scanner = Scanner(try Source(bytes)) }
+  public init(_ bytes: [UInt8]) throws(YAMLError) { scanner = Scanner(try Source(bytes)) }
 
   /// The first document, which is all that docker reads; nil where there is none.
-  public static func first(in bytes: [UInt8]) throws(YAMLTrouble) -> YAMLNode? {
+  public static func first(in bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
     var stream = try YAMLStream(bytes)
     return try stream.next()
   }
@@ -32,7 +32,7 @@ public struct YAMLStream {
   // MARK: Documents
 
   /// The next document, its merge keys filled in; nil at the end.
-  public mutating func next() throws(YAMLTrouble) -> YAMLNode? {
+  public mutating func next() throws(YAMLError) -> YAMLNode? {
     var token = try scanner.peek()
     while !isAtStart, token.kind == .documentEnd { token = try advanceAndPeek() }
     if token.kind == .streamEnd { return nil }
@@ -44,17 +44,17 @@ public struct YAMLStream {
       try directives()
       _ = try advanceAndPeek()
       hasMark = true
-    default: if !isAtStart { throw YAMLTrouble(parsing: "did not find expected <document start>", at: token.start) }
+    default: if !isAtStart { throw YAMLError(parsing: "did not find expected <document start>", at: token.start) }
     }
     isAtStart = false
     let isEmpty = try isAtDocumentsEnd()
     let root = try hasMark && isEmpty ? empty(at: token.start) : node()
     if try scanner.peek().kind == .documentEnd { scanner.advance() }
-    if let troubleOfMeaning = deferredError { throw troubleOfMeaning }
+    if let failureOfMeaning = deferredError { throw failureOfMeaning }
     return try MergeKeyResolver.resolve(root)
   }
 
-  private mutating func isAtDocumentsEnd() throws(YAMLTrouble) -> Bool {
+  private mutating func isAtDocumentsEnd() throws(YAMLError) -> Bool {
     switch try scanner.peek().kind {
     case .version, .tagPrefix, .documentStart, .documentEnd, .streamEnd: true
     default: false
@@ -62,28 +62,28 @@ public struct YAMLStream {
   }
 
   /// Parses the `%` directives up to the `---` that must follow them.
-  private mutating func directives() throws(YAMLTrouble) {
+  private mutating func directives() throws(YAMLError) {
     var hasVersion = false
     var handles: [String] = []
     var token = try scanner.peek()
     while token.kind != .documentStart {
       switch token.kind {
       case .version(let major, let minor):
-        if hasVersion { throw YAMLTrouble(parsing: "found duplicate %YAML directive", at: token.start) }
-        if (major, minor) != (1, 1) { throw YAMLTrouble(parsing: "found incompatible YAML document", at: token.start) }
+        if hasVersion { throw YAMLError(parsing: "found duplicate %YAML directive", at: token.start) }
+        if (major, minor) != (1, 1) { throw YAMLError(parsing: "found incompatible YAML document", at: token.start) }
         hasVersion = true
       case .tagPrefix(let handle, let prefix):
-        if handles.contains(handle) { throw YAMLTrouble(parsing: "found duplicate %TAG directive", at: token.start) }
+        if handles.contains(handle) { throw YAMLError(parsing: "found duplicate %TAG directive", at: token.start) }
         handles.append(handle)
         tagPrefixes[handle] = prefix
-      default: throw YAMLTrouble(parsing: "did not find expected <document start>", at: token.start)
+      default: throw YAMLError(parsing: "did not find expected <document start>", at: token.start)
       }
       token = try advanceAndPeek()
     }
   }
 
   /// Consumes the current token and returns the next one.
-  private mutating func advanceAndPeek() throws(YAMLTrouble) -> Token {
+  private mutating func advanceAndPeek() throws(YAMLError) -> Token {
     scanner.advance()
     return try scanner.peek()
   }
@@ -93,13 +93,13 @@ public struct YAMLStream {
   // MARK: Values
 
   /// Parses a node with its anchor and tag. A sequence that is a mapping value may be at its key's indentation.
-  private mutating func node(inFlow: Bool = false, mayStandBelowKey: Bool = false) throws(YAMLTrouble) -> YAMLNode {
+  private mutating func node(inFlow: Bool = false, mayStandBelowKey: Bool = false) throws(YAMLError) -> YAMLNode {
     depth += 1
     defer { depth -= 1 }
     var token = try scanner.peek()
     let start = token.start
     if depth > YAMLStream.depthLimit {
-      throw YAMLTrouble(parsing: "exceeded max depth of \(YAMLStream.depthLimit)", at: start)
+      throw YAMLError(parsing: "exceeded max depth of \(YAMLStream.depthLimit)", at: start)
     }
     if case .alias(let name) = token.kind {
       scanner.advance()
@@ -111,7 +111,7 @@ public struct YAMLStream {
         anchor = name
       } else if case .tag(let handle, let suffix) = token.kind, tag == nil {
         guard let prefix = handle.isEmpty ? "" : tagPrefixes[handle] else {
-          throw YAMLTrouble(parsing: "found undefined tag handle", since: start, at: token.start)
+          throw YAMLError(parsing: "found undefined tag handle", since: start, at: token.start)
         }
         tag = YAMLStream.short(prefix + suffix)
       } else {
@@ -137,7 +137,7 @@ public struct YAMLStream {
 
   private mutating func content(
     _ token: Token, start: Mark, inFlow: Bool, mayStandBelowKey: Bool, mayBeEmpty: Bool
-  ) throws(YAMLTrouble) -> YAMLNode.Content {
+  ) throws(YAMLError) -> YAMLNode.Content {
     switch token.kind {
     case .blockEntry where mayStandBelowKey: return .sequence(try bareSequence())
     case .scalar(let text, let isPlain):
@@ -149,34 +149,34 @@ public struct YAMLStream {
     case .blockMappingStart where !inFlow: return .mapping(try blockMapping(since: token.start))
     default:
       if mayBeEmpty { return .scalar("", isPlain: true) }
-      throw YAMLTrouble(parsing: "did not find expected node content", since: start, at: token.start)
+      throw YAMLError(parsing: "did not find expected node content", since: start, at: token.start)
     }
   }
 
   /// Resolves an alias. Expansion is limited, because a few nested aliases could exhaust memory.
-  private mutating func value(of name: String, at mark: Mark) throws(YAMLTrouble) -> YAMLNode {
+  private mutating func value(of name: String, at mark: Mark) throws(YAMLError) -> YAMLNode {
     guard let anchor = anchors[name] else {
-      throw YAMLTrouble("unknown anchor '\(name)' referenced", line: mark.line + 1)
+      throw YAMLError("unknown anchor '\(name)' referenced", line: mark.line + 1)
     }
     guard let node = anchor.node else {
-      deferredError = deferredError ?? YAMLTrouble("anchor '\(name)' value contains itself", line: mark.line + 1)
+      deferredError = deferredError ?? YAMLError("anchor '\(name)' value contains itself", line: mark.line + 1)
       return empty(at: mark)
     }
     if depth + node.height > YAMLStream.depthLimit {
-      throw YAMLTrouble("exceeded max depth of \(YAMLStream.depthLimit)", line: mark.line + 1)
+      throw YAMLError("exceeded max depth of \(YAMLStream.depthLimit)", line: mark.line + 1)
     }
     weight += node.weight
     repeatedWeight += node.weight
     let share = 0.99 - 0.89 * min(max(Double(weight - 400_000) / 3_600_000, 0), 1)
     if repeatedWeight > 100, weight > 1000, Double(repeatedWeight) > share * Double(weight) {
-      throw YAMLTrouble("document contains excessive aliasing", line: mark.line + 1)
+      throw YAMLError("document contains excessive aliasing", line: mark.line + 1)
     }
     return node
   }
 
   // MARK: Blocks
 
-  private mutating func blockSequence(since start: Mark) throws(YAMLTrouble) -> [YAMLNode] {
+  private mutating func blockSequence(since start: Mark) throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try advanceAndPeek()
     while token.kind == .blockEntry {
@@ -187,14 +187,14 @@ public struct YAMLStream {
       token = try scanner.peek()
     }
     if token.kind != .blockEnd {
-      throw YAMLTrouble(parsing: "did not find expected '-' indicator", since: start, at: token.start)
+      throw YAMLError(parsing: "did not find expected '-' indicator", since: start, at: token.start)
     }
     scanner.advance()
     return elements
   }
 
   /// Parses a sequence at the same indentation as its key, which has no start or end token.
-  private mutating func bareSequence() throws(YAMLTrouble) -> [YAMLNode] {
+  private mutating func bareSequence() throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try scanner.peek()
     while token.kind == .blockEntry {
@@ -207,7 +207,7 @@ public struct YAMLStream {
     return elements
   }
 
-  private mutating func blockMapping(since start: Mark) throws(YAMLTrouble) -> [YAMLNode.Pair] {
+  private mutating func blockMapping(since start: Mark) throws(YAMLError) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
     var token = try advanceAndPeek()
     while token.kind == .key {
@@ -217,27 +217,27 @@ public struct YAMLStream {
       token = try scanner.peek()
     }
     if token.kind != .blockEnd {
-      throw YAMLTrouble(parsing: "did not find expected key", since: start, at: token.start)
+      throw YAMLError(parsing: "did not find expected key", since: start, at: token.start)
     }
     scanner.advance()
     return pairs
   }
 
   /// Parses the possibly empty key or value that follows a key or value token.
-  private mutating func blockPart(after token: Token) throws(YAMLTrouble) -> YAMLNode {
+  private mutating func blockPart(after token: Token) throws(YAMLError) -> YAMLNode {
     let isEmpty = [.key, .value, .blockEnd].contains(try advanceAndPeek().kind)
     return try isEmpty ? empty(at: token.end) : node(mayStandBelowKey: true)
   }
 
   // MARK: Brackets
 
-  private mutating func flowSequence(since start: Mark) throws(YAMLTrouble) -> [YAMLNode] {
+  private mutating func flowSequence(since start: Mark) throws(YAMLError) -> [YAMLNode] {
     var elements: [YAMLNode] = []
     var token = try advanceAndPeek()
     while token.kind != .flowSequenceEnd {
       if !elements.isEmpty {
         if token.kind != .flowEntry {
-          throw YAMLTrouble(parsing: "did not find expected ',' or ']'", since: start, at: token.start)
+          throw YAMLError(parsing: "did not find expected ',' or ']'", since: start, at: token.start)
         }
         token = try advanceAndPeek()
         if token.kind == .flowSequenceEnd { break }
@@ -254,13 +254,13 @@ public struct YAMLStream {
     return elements
   }
 
-  private mutating func flowMapping(since start: Mark) throws(YAMLTrouble) -> [YAMLNode.Pair] {
+  private mutating func flowMapping(since start: Mark) throws(YAMLError) -> [YAMLNode.Pair] {
     var pairs: [YAMLNode.Pair] = []
     var token = try advanceAndPeek()
     while token.kind != .flowMappingEnd {
       if !pairs.isEmpty {
         if token.kind != .flowEntry {
-          throw YAMLTrouble(parsing: "did not find expected ',' or '}'", since: start, at: token.start)
+          throw YAMLError(parsing: "did not find expected ',' or '}'", since: start, at: token.start)
         }
         token = try advanceAndPeek()
         if token.kind == .flowMappingEnd { break }
@@ -277,7 +277,7 @@ public struct YAMLStream {
     return pairs
   }
 
-  private mutating func flowPair(_ key: Token, end: Token.Kind) throws(YAMLTrouble) -> YAMLNode.Pair {
+  private mutating func flowPair(_ key: Token, end: Token.Kind) throws(YAMLError) -> YAMLNode.Pair {
     var token = try advanceAndPeek()
     let isBare = [.value, .flowEntry, end].contains(token.kind)
     let name = try isBare ? empty(at: token.start) : node(inFlow: true)

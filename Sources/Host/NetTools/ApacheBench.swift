@@ -135,7 +135,7 @@ struct ApacheBench: NetProgram {
         switch part {
         case .head(let head): exchange.head = head
         case .body(let bytes): exchange.body += bytes.count
-        case .end, .trouble: return true
+        case .end, .failure: return true
         }
       }
       return false

@@ -58,7 +58,7 @@ extension Curl {
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.complain("{ [\(bytes.count) bytes data]") }
         deliver(bytes, &out)
       case .end: return finishResponse(place, now, &out)
-      case .trouble(let trouble): return fail(trouble == .notHTTP ? .notHTTP : .malformed, now, &out)
+      case .failure(let failure): return fail(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
       }
     }
   }

@@ -169,7 +169,7 @@ struct GNUWget: NetProgram {
         count += bytes.count
         if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       case .end: return finishResponse(place, now, &out)
-      case .trouble: return retryOrGiveUp("Read error in headers.", place, now, &out)
+      case .failure: return retryOrGiveUp("Read error in headers.", place, now, &out)
       }
     }
   }

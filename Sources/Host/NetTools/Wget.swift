@@ -113,9 +113,9 @@ struct Wget: NetProgram {
       if !options.isQuiet, let line = meter.update(at: now) { out.complain(line) }
       return true
     case .end: finishDownload(place, now, &out)
-    case .trouble(.notHTTP), .trouble(.headTooLarge):
+    case .failure(.notHTTP), .failure(.headTooLarge):
       fail("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
-    case .trouble: fail(meter.isRunning ? "bad chunk length" : "bad header line", &out)
+    case .failure: fail(meter.isRunning ? "bad chunk length" : "bad header line", &out)
     }
     return false
   }

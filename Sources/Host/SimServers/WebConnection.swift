@@ -7,7 +7,7 @@ extension WebServer {
     /// The next thing that the server must handle on a connection.
     enum PendingWork {
       case request(WebMessage)
-      case trouble(WebMessageError)
+      case failure(WebMessageError)
       case end
       case nothing
     }
@@ -17,7 +17,7 @@ extension WebServer {
     var port: UInt16 = 0
     var reader = WebMessageReader(isAnswer: false)
     private var waiting: [WebMessage] = []
-    private var trouble: WebMessageError?
+    private var failure: WebMessageError?
     /// Whether the client has closed its sending side.
     var isEnding = false
     var isIdleSince: Instant
@@ -36,12 +36,12 @@ extension WebServer {
     }
 
     private mutating func read(_ bytes: [UInt8]) {
-      if trouble != nil { return }
+      if failure != nil { return }
       do throws(WebMessageError) {
         let messages = try reader.parse(bytes)
         if waiting.isEmpty { waiting = messages } else { waiting += messages }
       } catch {
-        trouble = error
+        failure = error
       }
     }
 
@@ -50,9 +50,9 @@ extension WebServer {
     mutating func next() -> PendingWork {
       if waiting.isEmpty { read([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }
-      if let trouble { return .trouble(trouble) }
+      if let failure { return .failure(failure) }
       if !isEnding { return .nothing }
-      return reader.isBetweenMessages ? .end : .trouble(.malformed)
+      return reader.isBetweenMessages ? .end : .failure(.malformed)
     }
 
     /// Returns whether the pipelined requests exceed 1,000 in number or `limit` bytes of bodies.

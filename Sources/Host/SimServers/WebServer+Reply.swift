@@ -48,13 +48,13 @@ extension WebServer {
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ trouble: WebMessageError, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    _ failure: WebMessageError, _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
     let filling = Filling(
       place: place, now: now, request: broken, remote: connections[existing: socket].remote, number: served)
-    sendErrorPage(trouble.status, filling, socket, into: &out)
+    sendErrorPage(failure.status, filling, socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.

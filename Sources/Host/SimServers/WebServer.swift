@@ -118,8 +118,8 @@ struct WebServer: Sendable {
       case .request(let request):
         served += 1
         handleRequest(request, socket, in: place, at: now, into: &out)
-      case .trouble(let trouble):
-        rejectMalformedRequest(trouble, socket, in: place, at: now, into: &out)
+      case .failure(let failure):
+        rejectMalformedRequest(failure, socket, in: place, at: now, into: &out)
         return
       case .end:
         if removeConnection(socket, into: &out) { out.post(.close(socket)) }

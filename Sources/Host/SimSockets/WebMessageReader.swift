@@ -16,7 +16,7 @@ public struct WebMessageReader: Sendable {
     /// The message is complete.
     case end
     /// The input is not valid HTTP. No more parts follow.
-    case trouble(WebMessageError)
+    case failure(WebMessageError)
   }
 
   private enum Stage: Sendable, Hashable {
@@ -51,7 +51,7 @@ public struct WebMessageReader: Sendable {
   private var status = 0
   private var bodySize = 0
   private var message = WebMessage(start: "")
-  private var trouble: WebMessageError?
+  private var failure: WebMessageError?
   private var expectsContinue = false
 
   public init(isAnswer: Bool, answersHead: Bool = false) {
@@ -66,7 +66,7 @@ public struct WebMessageReader: Sendable {
   /// Valid messages that precede an error are returned first, and the next call throws. Call again with no bytes until
   /// the result is empty.
   public mutating func parse(_ bytes: [UInt8]) throws(WebMessageError) -> [WebMessage] {
-    if let trouble { throw trouble }
+    if let failure { throw failure }
     add(bytes)
     var messages: [WebMessage] = []
     do throws(WebMessageError) {
@@ -80,11 +80,11 @@ public struct WebMessageReader: Sendable {
           messages.append(message)
           message = WebMessage(start: "")
           if leaves { break reading }
-        case .trouble(let trouble): throw trouble
+        case .failure(let failure): throw failure
         }
       }
     } catch {
-      trouble = error
+      failure = error
       if messages.isEmpty { throw error }
     }
     dropRead()
@@ -94,7 +94,7 @@ public struct WebMessageReader: Sendable {
   /// Parses more bytes and returns the parts of the next message, up to its end. The body is not buffered, which suits
   /// callers that print a truncated or endless body, or only count its bytes.
   public mutating func parseParts(_ bytes: [UInt8]) -> [Part] {
-    if trouble != nil { return [] }
+    if failure != nil { return [] }
     add(bytes)
     var parts: [Part] = []
     do throws(WebMessageError) {
@@ -105,8 +105,8 @@ public struct WebMessageReader: Sendable {
       }
       dropRead()
     } catch {
-      trouble = error
-      parts.append(.trouble(error))
+      failure = error
+      parts.append(.failure(error))
     }
     return parts
   }

@@ -49,7 +49,7 @@ package final class TLSHandler: ChannelDuplexHandler {
       if start.readableBytes < 5 { return }
       bytes = start
       beginning = nil
-      if case .failure(let trouble) = session { return refuse("501 Not Implemented", trouble.reason, context) }
+      if case .failure(let failure) = session { return refuse("501 Not Implemented", failure.reason, context) }
       if TLSHandler.httpBeginnings.contains(String(buffer: start.getSlice(at: start.readerIndex, length: 5) ?? start)) {
         return refuse("400 Bad Request", "Client sent an HTTP request to an HTTPS server.", context)
       }

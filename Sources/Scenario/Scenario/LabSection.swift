@@ -33,10 +33,10 @@ extension LabDocument {
       found = sections.filter { $0.title.lowercased().includes(wanted) }
     }
     if found.count == 1 { return found[0] }
-    let trouble = found.isEmpty ? "there is no step '\(step)'" : "'\(step)' fits \(found.count) steps"
+    let failure = found.isEmpty ? "there is no step '\(step)'" : "'\(step)' fits \(found.count) steps"
     let steps =
       sections.enumerated().map { "\($0.offset + 1)  \($0.element.title)" } + checks.map { "\($0.name)  (exercise)" }
-    let lines = ["\(trouble). Name one of these:"] + (steps + ["end"]).map { "  " + $0 }
+    let lines = ["\(failure). Name one of these:"] + (steps + ["end"]).map { "  " + $0 }
     throw UnknownStepError(message: lines.joined(separator: "\n").printable)
   }
 }

@@ -39,7 +39,7 @@ final class HostedNode {
   /// The engine's event count at the last `syncWithHost`.
   private var syncedEventCount = 0
   /// The write error that was last logged, or nil if the data root is up to date.
-  private var trouble: LabError?
+  private var failure: LabError?
 
   private var node: SwarmNode { served.world.node(host) }
 
@@ -167,10 +167,10 @@ final class HostedNode {
   func persist() {
     do throws(LabError) {
       try root.persist(node, in: served.world)
-      trouble = nil
+      failure = nil
     } catch {
-      if error != trouble { log(.error, "the data root is not up to date: \(error)") }
-      trouble = error
+      if error != failure { log(.error, "the data root is not up to date: \(error)") }
+      failure = error
     }
   }
 

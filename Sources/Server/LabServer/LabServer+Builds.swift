@@ -56,9 +56,9 @@ private struct NodeBuildEngine: BuildEngine {
     }
     // Defer until the current turn has ended, because the callback may submit new inputs.
     answer.changed = { answer in server.loop.assumeIsolated().execute { forward(answer) } }
-    server.storeBody(request.body) { trouble in
+    server.storeBody(request.body) { failure in
       if isOver { return }
-      if let trouble { return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(trouble)") }
+      if let failure { return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(failure)") }
       let number = server.registerRequest(.local(answer), request)
       id = number
       server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)

@@ -20,11 +20,11 @@ extension LabServer: HTTPService {
 
   private func dispatch(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
     if handleBuildKitRequest(request, from: connection, on: node) { return }
-    storeBody(request.body) { [self] trouble in
+    storeBody(request.body) { [self] failure in
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.drop() }
-      if let trouble { return connection.refuse(500, "nothing was changed, for it could not be kept: \(trouble)") }
+      if let failure { return connection.refuse(500, "nothing was changed, for it could not be kept: \(failure)") }
       let change = rewinder?.record(request)
       if connection.endpoint.pages == nil, !plan.isConfined { syncLaptopFiles(before: request, on: node) }
       var request = DateRewriting.rewrite(request, with: epoch)

@@ -207,7 +207,7 @@ extension LabServer: DashboardHost {
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
   func persistAndAnswer(_ connection: HTTPConnection) {
-    if let trouble = persist(synced: true) { return refuse(connection, 500, "the clock is set, but \(trouble)") }
+    if let failure = persist(synced: true) { return refuse(connection, 500, "the clock is set, but \(failure)") }
     ports?.refresh()
     answer(connection, clockJSON)
   }
@@ -284,7 +284,7 @@ extension LabServer: DashboardHost {
     case .impossible(let reason): return refuse(connection, 409, reason)
     case .possible(let judged): outcome = judged
     }
-    if let trouble = persist(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(trouble)") }
+    if let failure = persist(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(failure)") }
     ports?.refresh()
     onceListening { [self] in
       answer(

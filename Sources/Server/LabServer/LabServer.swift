@@ -295,12 +295,12 @@ package final class LabServer {
     }
     if kept.isEmpty { return }
     refreshPorts(of: kept)
-    persistInBackground { [self] trouble in
+    persistInBackground { [self] failure in
       let epoch = self.epoch
       for output in kept {
         let left = (heldOutputCounts[output.request] ?? 1) - 1
         heldOutputCounts[output.request] = left == 0 ? nil : left
-        sendOutput(output, epoch, trouble)
+        sendOutput(output, epoch, failure)
       }
     }
   }
@@ -316,7 +316,7 @@ package final class LabServer {
   }
 
   /// Sends an output to its client, if still connected. An error means that the change could not be persisted.
-  private func sendOutput(_ output: EngineOutput, _ epoch: Epoch, _ trouble: LabError? = nil) {
+  private func sendOutput(_ output: EngineOutput, _ epoch: Epoch, _ failure: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):
@@ -324,8 +324,8 @@ package final class LabServer {
         rewinder?.withdraw(change)
       }
       forget(id)
-      if let trouble, head.status < 400 {
-        reply.refuse(500, "it is done, but cannot be kept: \(trouble)")
+      if let failure, head.status < 400 {
+        reply.refuse(500, "it is done, but cannot be kept: \(failure)")
       } else {
         reply.answer(head, body.rendered(with: epoch))
       }
@@ -333,7 +333,7 @@ package final class LabServer {
     case .bytes(_, let bytes): reply.send(bytes.rendered(with: epoch))
     case .end(let id):
       forget(id)
-      if let trouble { reply.fail("it is done, but cannot be kept: \(trouble)") } else { reply.end() }
+      if let failure { reply.fail("it is done, but cannot be kept: \(failure)") } else { reply.end() }
     case .closed(let id):
       forget(id)
       reply.drop()
@@ -426,7 +426,7 @@ package final class LabServer {
     defer {
       do { try real?.close() } catch { log("real containers could not be stopped: \(error)") }
     }
-    if let trouble = persist(synced: true) { throw trouble }
+    if let failure = persist(synced: true) { throw failure }
   }
 }
 
@@ -454,9 +454,9 @@ extension LabServer {
     if isForming { return goOn(nil) }
     guard let store, hasBegun else { return goOn(persist(synced: synced)) }
     storeClockSettings()
-    store.persist(synced: synced, on: loop) { [self] trouble in
-      if let trouble { logStoreError(trouble) } else { storeError = nil }
-      goOn(trouble)
+    store.persist(synced: synced, on: loop) { [self] failure in
+      if let failure { logStoreError(failure) } else { storeError = nil }
+      goOn(failure)
       loop.assumeIsolated().execute { store.releaseMemory() }
     }
   }
@@ -469,18 +469,18 @@ extension LabServer {
   }
 
   /// Rejects a modifying request that could not be journaled. Returns false for inputs that cannot be rejected.
-  private func refuse(_ input: JournalInput, because trouble: LabError) -> Bool {
+  private func refuse(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.withdraw(change) }
     forget(id)
-    reply.refuse(500, "nothing was changed, for it could not be kept: \(trouble)")
+    reply.refuse(500, "nothing was changed, for it could not be kept: \(failure)")
     return true
   }
 
-  private func logStoreError(_ trouble: LabError) {
-    if trouble == storeError { return }
-    storeError = trouble
-    log("the lab cannot be written down: \(trouble) Changes are refused until it can.")
+  private func logStoreError(_ failure: LabError) {
+    if failure == storeError { return }
+    storeError = failure
+    log("the lab cannot be written down: \(failure) Changes are refused until it can.")
   }
 }
 

@@ -118,7 +118,7 @@ public struct ServerProcess: Sendable {
     if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.formSwarm(plan)
-      if let trouble = server.persist(synced: true) { throw trouble }
+      if let failure = server.persist(synced: true) { throw failure }
       try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }

@@ -158,11 +158,11 @@ package final class PublishedPorts {
       return logOnce(spot, "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
-      let (socket, trouble) = try bind(spot, on: address)
+      let (socket, failure) = try bind(spot, on: address)
       let listener = Listener("\(address):\(socket.number)")
       listeners[spot] = listener
-      if let trouble {
-        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(trouble))")
+      if let failure {
+        logOnce(spot, "answers on \(listener.place): \(address):\(spot.number) cannot be had (\(failure))")
       }
       serve(socket, spot, listener)
     } catch {
@@ -171,21 +171,21 @@ package final class PublishedPorts {
   }
 
   /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
-  private func bind(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, trouble: String?) {
+  private func bind(_ spot: ListenerKey, on address: String) throws(IOError) -> (ListeningSocket, failure: String?) {
     var numbers: [UInt16] = [spot.number, 0]
     if spot.number < 10_000 { numbers.insert(20_000 + spot.number, at: 1) }
     // On 127.0.0.1, the port's own number is reserved for the listener that all nodes share.
     if spot.node != nil && address == Loopback.localhost { numbers = [0] }
-    var trouble: IOError?
+    var failure: IOError?
     for number in numbers {
       do throws(IOError) {
-        return (try ListeningSocket(on: address, number, isUDP: spot.isUDP), trouble.map { systemText($0.errnoCode) })
+        return (try ListeningSocket(on: address, number, isUDP: spot.isUDP), failure.map { systemText($0.errnoCode) })
       } catch {
         if ![EADDRINUSE, EACCES, EPERM].contains(error.errnoCode) { throw error }
-        trouble = trouble ?? error
+        failure = failure ?? error
       }
     }
-    throw trouble ?? IOError(errnoCode: EADDRINUSE, reason: "bind")
+    throw failure ?? IOError(errnoCode: EADDRINUSE, reason: "bind")
   }
 
   private func serve(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {

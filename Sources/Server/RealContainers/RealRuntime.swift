@@ -149,13 +149,13 @@ public struct RealNode: Sendable {
   private func keepSweeping() async {
     // Create the sidecar image now, so that the first container does not wait for it.
     Task { try? await withStartSlot { try await plugImage.id() } }
-    var lastTrouble = ""
+    var lastFailure = ""
     while !isClosed {
       do {
         if needsSweep { try await sweep() }
       } catch {
-        if lastTrouble != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
-        (lastTrouble, needsSweep) = ("\(error)", true)
+        if lastFailure != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
+        (lastFailure, needsSweep) = ("\(error)", true)
       }
       await sleepFor(milliseconds: 500)
     }

@@ -28,7 +28,7 @@ extension LiveSession {
       case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
       case .file(let file):
         tell("\(file.place.name): \(file.path)")
-        if let trouble = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(trouble).") }
+        if let failure = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(failure).") }
       case .check(let check): try solve(check, by: runner, tell)
       case .solution, .wrong: continue
       }

@@ -21,7 +21,7 @@ import SimBase
 /// | `more` | | the page has drawn the last `terminals` message; no other is sent before this (flow control) |
 ///
 /// A `pane` of 1 means the machine's second terminal. The server's messages have one of these types, in `is`:
-/// `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (switch to a machine), `clicked` and `trouble`.
+/// `terminals`, `choices`, `reply`, `book`, `progress`, `turn` (switch to a machine), `clicked` and `failure`.
 package final class TerminalServer {
   private let session: LiveSession
   private let write: ([UInt8]) -> Void

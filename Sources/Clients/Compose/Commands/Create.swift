@@ -19,7 +19,7 @@ enum CreateFlags {
     Option("quiet-pull", nil, .bool, "Pull without printing progress information"),
     Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
     Option(
-      "scale", nil, .custom("scale", .many) { (_, _) throws(FlagTrouble) in },
+      "scale", nil, .custom("scale", .many) { (_, _) throws(FlagError) in },
       "Scale SERVICE to NUM instances. Overrides the scale setting in the Compose file if present."),
     Option("yes", "y", .bool, "Assume \"yes\" as answer to all prompts and run non-interactively"),
   ]

@@ -43,7 +43,7 @@ enum Port {
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let port: UInt64
-      do throws(FlagTrouble) { port = try goUnsigned(call.arguments[1], bits: 16) } catch { throw error.failure }
+      do throws(FlagError) { port = try goUnsigned(call.arguments[1], bits: 16) } catch { throw error.failure }
       let project = try call.projectName().lowercased()
       let replica = try call.engine.replica(
         of: call.arguments[0], in: project, number: Int(call.flags.int("index")))

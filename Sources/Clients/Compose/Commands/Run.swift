@@ -106,7 +106,7 @@ enum Run {
     let command = Array(call.arguments.dropFirst())
     if !command.isEmpty { service.set("command", list(command)) }
     if flags.isSet("entrypoint") {
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         service.set("entrypoint", list(try shellWords(flags.text("entrypoint"), hasComments: false)))
       } catch {
         throw error.failure

@@ -30,16 +30,16 @@ struct ContainerStopper {
     _ replicas: [ComposeContainer], _ method: String, _ deed: String, _ query: Query, done: String, failed: String
   ) throws(CLIError) {
     let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(deed)", query) })
-    var trouble: CLIError?
+    var failure: CLIError?
     for (replica, answer) in zip(replicas, answers) {
       if case .failure(let error) = answer, !error.isNotFound, !(method == "DELETE" && error.httpStatus == 409) {
         progress.reportContainer(replica.name, failed, .failed)
-        trouble = trouble ?? error
+        failure = failure ?? error
       } else {
         progress.reportContainer(replica.name, done, .done)
       }
     }
-    if let trouble { throw trouble }
+    if let failure { throw failure }
   }
 }
 

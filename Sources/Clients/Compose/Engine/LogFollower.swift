@@ -93,7 +93,7 @@ final class LogFollower {
         finish(&source)
         hasRead = true
       }
-      if let trouble = source.frames.trouble { throw trouble }
+      if let failure = source.frames.failure { throw failure }
     }
     sources = left
     // Events are read last, so that a container's output is printed before its exit message.
@@ -121,7 +121,7 @@ final class LogFollower {
     for var source in sources {
       while let bytes = source.stream.read() { print(bytes, of: &source) }
       finish(&source)
-      if let trouble = source.frames.trouble { throw trouble }
+      if let failure = source.frames.failure { throw failure }
     }
     sources = []
   }

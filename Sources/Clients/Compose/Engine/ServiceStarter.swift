@@ -27,12 +27,12 @@ struct ServiceStarter {
     let replicas = try engine.replicas(ComposeContainerQuery(project: project.name, hasHash: false))
     for wave in project.waves {
       // Services in one group are independent, so a failure is thrown only after the others have started.
-      var trouble: CLIError?
+      var failure: CLIError?
       for name in wave {
-        guard let service = project.services[name], trouble?.status != 130 else { continue }
-        do throws(CLIError) { try start(service, among: replicas) } catch { trouble = trouble ?? error }
+        guard let service = project.services[name], failure?.status != 130 else { continue }
+        do throws(CLIError) { try start(service, among: replicas) } catch { failure = failure ?? error }
       }
-      if let trouble { throw trouble }
+      if let failure { throw failure }
     }
     if !waitsForAll { return }
     var all = Table<String, Dependency>()

@@ -39,13 +39,13 @@ struct ComposeFileMerger {
   }
 
   private func documents(_ bytes: [UInt8], _ path: String) throws(CLIError) -> [(JSON, ModelResets)] {
-    do throws(YAMLTrouble) {
+    do throws(YAMLError) {
       var stream = try YAMLStream(bytes)
       var result: [(JSON, ModelResets)] = []
       while let root = try stream.next() {
         var resets = ModelResets()
         let node = resets.strippingTags(from: root, at: ModelPath())
-        if let trouble = resets.trouble { throw YAMLTrouble(trouble, problem: trouble, line: nil) }
+        if let failure = resets.failure { throw YAMLError(failure, problem: failure, line: nil) }
         result.append((try JSON(node), resets))
       }
       return result
@@ -59,7 +59,7 @@ struct ComposeFileMerger {
   /// Returns the file's top-level `name`. This is read before the file is loaded, so YAML syntax errors are reported
   /// here first.
   static func declaredProjectName(_ bytes: [UInt8], _ path: String) throws(CLIError) -> String? {
-    do throws(YAMLTrouble) {
+    do throws(YAMLError) {
       guard let root = try YAMLStream.first(in: bytes) else { return nil }
       switch root.content {
       case .mapping(let pairs): return pairs.first { $0.key.text == "name" }?.value.text
@@ -75,15 +75,15 @@ struct ComposeFileMerger {
     }
   }
 
-  private static func unmarshalError(_ root: YAMLNode, _ what: String) -> YAMLTrouble {
+  private static func unmarshalError(_ root: YAMLNode, _ what: String) -> YAMLError {
     let problem = "cannot unmarshal \(what) into cli.named"
-    return YAMLTrouble("yaml: unmarshal errors:\n  line \(root.line): \(problem)", problem: problem, line: root.line)
+    return YAMLError("yaml: unmarshal errors:\n  line \(root.line): \(problem)", problem: problem, line: root.line)
   }
 
   /// Returns Compose's error message for the first duplicate key.
-  static func duplicateKeyMessage(_ trouble: YAMLTrouble, in path: String) -> String {
-    let lines = trouble.message.split(separator: "\n").dropFirst()
-    return "failed to parse \(path): \((lines.first.map(String.init) ?? trouble.message).trimmed())"
+  static func duplicateKeyMessage(_ failure: YAMLError, in path: String) -> String {
+    let lines = failure.message.split(separator: "\n").dropFirst()
+    return "failed to parse \(path): \((lines.first.map(String.init) ?? failure.message).trimmed())"
   }
 
   private mutating func add(_ raw: JSON, _ resets: ModelResets, from path: String) throws(CLIError) {
@@ -217,7 +217,7 @@ func parentFolder(_ path: String) -> String { "/" + path.split(separator: "/").d
 struct ModelResets {
   private(set) var paths: [ModelPath] = []
   /// The error message for the first mapping key that is not a string.
-  private(set) var trouble: String?
+  private(set) var failure: String?
 
   /// Returns the node without `!reset` and `!override` tags, and records their paths.
   mutating func strippingTags(from node: YAMLNode, at path: ModelPath) -> YAMLNode {
@@ -228,9 +228,9 @@ struct ModelResets {
     case .mapping(let pairs):
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {
-        if let key = try? pair.key.scalar(), trouble == nil, !key.isText {
+        if let key = try? pair.key.scalar(), failure == nil, !key.isText {
           let place = path.parts.isEmpty ? "at top level" : "in \(path)"
-          trouble = "non-string key \(place): \(pair.key.text ?? "")"
+          failure = "non-string key \(place): \(pair.key.text ?? "")"
         }
         let place = path.next(pair.key.text ?? "")
         let tag = pair.value.tag

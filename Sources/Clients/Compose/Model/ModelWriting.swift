@@ -78,7 +78,7 @@ struct ModelWriter {
       return Int64(exactly: number).map { .int($0) } ?? .double(number)
     case "bytes":
       if let size = value.int { return .string(String(size)) }
-      do throws(FlagTrouble) { return .string(String(try parsedSize(value.string ?? ""))) } catch {
+      do throws(FlagError) { return .string(String(try parsedSize(value.string ?? ""))) } catch {
         throw error.failure
       }
     case "span":
@@ -119,7 +119,7 @@ struct ModelWriter {
 
   private func commandArguments(_ value: JSON) throws(CLIError) -> [String] {
     guard let text = value.string else { return value.texts }
-    do throws(FlagTrouble) { return try shellWords(text, hasComments: false) } catch {
+    do throws(FlagError) { return try shellWords(text, hasComments: false) } catch {
       throw CLIError("invalid command line string")
     }
   }

@@ -32,7 +32,7 @@ struct ProjectLoader {
 
   static func read(_ path: String, _ session: Session) throws(CLIError) -> [UInt8] {
     if path == "-" { return session.readAllInput() }
-    do throws(FileTrouble) { return try session.host.readFile(path) } catch {
+    do throws(HostFileError) { return try session.host.readFile(path) } catch {
       throw CLIError("open \(path): \(error.reason)")
     }
   }

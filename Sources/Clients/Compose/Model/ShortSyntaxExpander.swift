@@ -107,7 +107,7 @@ enum ShortSyntaxExpander {
   /// stays one entry, and the engine picks a port from the range.
   static func parsePorts(_ text: String) throws(CLIError) -> [JSON] {
     let mapping: PortMapping
-    do throws(FlagTrouble) { mapping = try PortMapping(text) } catch {
+    do throws(FlagError) { mapping = try PortMapping(text) } catch {
       // Compose capitalises these messages differently from the docker CLI.
       let reason = error.reason
       throw CLIError(

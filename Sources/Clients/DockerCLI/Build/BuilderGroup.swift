@@ -17,7 +17,7 @@ extension CommandTree {
       return deprecated + "            \(install)            https://docs.docker.com/go/buildx/\n"
     }
     let isWanted: Bool
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       isWanted = try goBool(choice)
     } catch {
       throw CLIError("DOCKER_BUILDKIT environment variable expects boolean value: \(error.reason)")

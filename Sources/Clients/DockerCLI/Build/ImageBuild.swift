@@ -45,7 +45,7 @@ package enum ImageBuild {
     if let held = printer.held { session.write(held) }
     let file = call.flags.text("iidfile")
     guard !file.isEmpty, let id = printer.builtID else { return }
-    do throws(FileTrouble) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
+    do throws(HostFileError) { try session.host.writeFile(session.host.absolute(file), Array(id.utf8)) } catch {
       throw CLIError("open \(file): \(error.reason)")
     }
   }
@@ -114,7 +114,7 @@ enum BuildOptions {
 
 extension Option.Kind {
   /// An image reference.
-  static let tag = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
+  static let tag = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
     _ = try ImageReference(flag: text)
   }
 }

@@ -113,7 +113,7 @@ package enum ContainerCopy {
 
   /// Extracts one archive item to the local file system.
   package static func extract(_ item: TarArchive.Item, at path: String, _ host: any CLIHost) throws(CLIError) {
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       switch item.kind {
       case .directory:
         try host.makeFolder(path)
@@ -194,7 +194,7 @@ extension TarArchive {
       }
       return
     }
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       add(Item(path: name, kind: .file(try host.readFile(path)), mode: host.mode(path) ?? 0o644))
     } catch {
       throw CLIError("open \(path): \(error.reason)")

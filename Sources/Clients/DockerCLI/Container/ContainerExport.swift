@@ -46,7 +46,7 @@ struct ArchiveOutput {
       if path.isEmpty { session.host.write(more, to: .output) } else { bytes += more }
     }
     if path.isEmpty { return }
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       try session.host.replaceFile(session.host.resolved(session.host.absolute(path)), bytes)
     } catch {
       throw CLIError("\(refusal): open \(path): \(error.reason)")

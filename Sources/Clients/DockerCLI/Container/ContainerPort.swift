@@ -25,7 +25,7 @@ enum ContainerPort {
       let wanted = call.arguments[1]
       let (port, transport) = wanted.cut("/") ?? (wanted, "tcp")
       let number: UInt64
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         number = try goUnsigned(port, bits: 16)
       } catch {
         throw CLIError("Error: invalid port (\(port)): \(error.reason)")

@@ -121,7 +121,7 @@ enum ContainerRun {
     for warning in answer["Warnings"].array ?? [] { session.warn("WARNING: \(warning.string ?? "")") }
     let id = answer["Id"].string ?? ""
     if !idFile.isEmpty {
-      do throws(FileTrouble) {
+      do throws(HostFileError) {
         try session.host.writeFile(session.host.absolute(idFile), Array(id.utf8))
       } catch {
         throw CLIError("failed to create the container ID file: open \(idFile): \(error.reason)")

@@ -148,30 +148,30 @@ extension RunOptions {
 
 extension Option.Kind {
   /// Names of standard streams.
-  static let streams = Option.Kind.custom("list", .many) { (text, _) throws(FlagTrouble) in
+  static let streams = Option.Kind.custom("list", .many) { (text, _) throws(FlagError) in
     if ["stdin", "stdout", "stderr"].contains(text.lowercased()) { return }
-    throw FlagTrouble("valid streams are STDIN, STDOUT and STDERR")
+    throw FlagError("valid streams are STDIN, STDOUT and STDERR")
   }
 
   /// A GPU request: a count, `all`, or `key=value` fields that the engine validates.
-  static let gpus = Option.Kind.custom("gpu-request", .many) { (text, _) throws(FlagTrouble) in
+  static let gpus = Option.Kind.custom("gpu-request", .many) { (text, _) throws(FlagError) in
     if text == "all" || text.includes("=") || Int(text) != nil { return }
-    throw FlagTrouble("invalid count (\(text)): value must be either \"all\" or an integer: invalid syntax")
+    throw FlagError("invalid count (\(text)): value must be either \"all\" or an integer: invalid syntax")
   }
 
   /// A size in bytes, or -1 for no limit.
-  static let swapBytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagTrouble) in
+  static let swapBytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagError) in
     if text != "-1" { _ = try parsedSize(text) }
   }
 
   /// A sysctl; only those that are namespaced per container are accepted.
-  static let sysctls = Option.Kind.custom("map", .many) { (text, _) throws(FlagTrouble) in
+  static let sysctls = Option.Kind.custom("map", .many) { (text, _) throws(FlagError) in
     let known = [
       "kernel.msgmax", "kernel.msgmnb", "kernel.msgmni", "kernel.sem", "kernel.shmall", "kernel.shmmax",
       "kernel.shmmni", "kernel.shm_rmid_forced",
     ]
     let name = text.cut("=")?.before ?? ""
     if known.contains(name) || name.hasPrefix("net.") || name.hasPrefix("fs.mqueue.") { return }
-    throw FlagTrouble("sysctl '\(text)' is not allowed")
+    throw FlagError("sysctl '\(text)' is not allowed")
   }
 }

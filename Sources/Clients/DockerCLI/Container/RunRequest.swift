@@ -79,7 +79,7 @@ struct RunRequest {
     var exposed = Set<String>()
     let type = GoType.structure(containerStructs["container.PortBinding"])
     var bindings = Table<String, GoValue>()
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       for text in flags.list("publish") {
         let mapping = try PortMapping(text.includes("target=") ? Self.shortForm(text) : text)
         for target in mapping.targets {
@@ -97,23 +97,23 @@ struct RunRequest {
     for text in flags.list("expose") {
       let (span, transport) = text.cut("/") ?? (text, "tcp")
       let (low, high) = span.cut("-") ?? (span, span)
-      func trouble(_ reason: String) -> CLIError {
+      func failure(_ reason: String) -> CLIError {
         CLIError("invalid range format for --expose: \(text), error: \(reason)")
       }
       let bounds: (UInt64, UInt64)
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         bounds = (try goUnsigned(low, bits: 16), try goUnsigned(high, bits: 16))
       } catch {
-        throw trouble(error.reason)
+        throw failure(error.reason)
       }
-      if bounds.0 > bounds.1 { throw trouble("invalid range specified for port: \(span)") }
+      if bounds.0 > bounds.1 { throw failure("invalid range specified for port: \(span)") }
       for port in bounds.0...bounds.1 { exposed.insert("\(port)/\(transport)") }
     }
     return (Array(exposed), .map(.slice(type), bindings))
   }
 
   /// Converts `target=80,published=8080,protocol=udp` to `8080:80/udp`.
-  private static func shortForm(_ text: String) throws(FlagTrouble) -> String {
+  private static func shortForm(_ text: String) throws(FlagError) -> String {
     guard let port = try PublishedPorts.parse(text).first else { return text }
     let published = port["PublishedPort"].integer ?? 0
     return (published == 0 ? "" : "\(published):") + "\(port["TargetPort"].printed)/\(port["Protocol"].printed)"
@@ -272,7 +272,7 @@ struct RunRequest {
   private func parseNetworks() throws(CLIError) -> [NetworkValue] {
     var networks: [NetworkValue] = []
     for text in flags.list("network") {
-      do throws(FlagTrouble) { networks.append(try NetworkValue(text)) } catch { throw error.failure }
+      do throws(FlagError) { networks.append(try NetworkValue(text)) } catch { throw error.failure }
     }
     if networks.count > 1, let bad = networks.first(where: { ["host", "none", "bridge", "default"].contains($0.name) })
     {

@@ -10,7 +10,7 @@ package enum EngineAddress {
   static let standardTLS = "tcp://localhost:2376"
 
   /// Returns the complete address. Throws Docker's initialization error if `text` is invalid.
-  package static func parsed(_ text: String) throws(FlagTrouble) -> String {
+  package static func parsed(_ text: String) throws(FlagError) -> String {
     let address = text.trimmed()
     if address.isEmpty { return standard }
     guard let separator = address.firstRange(of: "://") else { return try tcp(address) }
@@ -18,19 +18,19 @@ package enum EngineAddress {
     switch scheme {
     case "tcp": return try tcp(rest)
     case "unix":
-      if rest.includes("://") { throw FlagTrouble("\(unresolved)invalid proto, expected unix: \(rest)") }
+      if rest.includes("://") { throw FlagError("\(unresolved)invalid proto, expected unix: \(rest)") }
       return rest.isEmpty ? standard : address
-    case "npipe": throw FlagTrouble("protocol not available")
-    case "fd": throw FlagTrouble("unable to parse docker host `\(address)`")
+    case "npipe": throw FlagError("protocol not available")
+    case "fd": throw FlagError("unable to parse docker host `\(address)`")
     case "ssh": return address
-    default: throw FlagTrouble("\(unresolved)invalid bind address format: \(address)")
+    default: throw FlagError("\(unresolved)invalid bind address format: \(address)")
     }
   }
 
   private static let unresolved = "unable to resolve docker endpoint: "
 
   /// Parses `[host][:port][/path]`, with defaults for the host and port.
-  private static func tcp(_ text: String) throws(FlagTrouble) -> String {
+  private static func tcp(_ text: String) throws(FlagError) -> String {
     if text.isEmpty { return "tcp://localhost:2375" }
     let place = text.prefix { $0 != "/" }
     let path = text.dropFirst(place.count)
@@ -39,7 +39,7 @@ package enum EngineAddress {
       place.hasPrefix("[") ? place.prefix { $0 != "]" } + "]" : place[..<(place.lastIndex(of: ":") ?? place.endIndex)]
     let rest = place.dropFirst(name.count)
     guard rest.isEmpty || rest.hasPrefix(":") && rest.dropFirst().allSatisfy({ $0.isASCII && $0.isNumber }) else {
-      throw FlagTrouble(
+      throw FlagError(
         "\(unresolved)parse \(("tcp://" + text).goQuoted): invalid port \(String(rest).goQuoted) after host")
     }
     let port = rest.count > 1 ? rest.dropFirst() : "2375"

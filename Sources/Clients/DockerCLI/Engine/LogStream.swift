@@ -60,7 +60,7 @@ package struct LogStream {
     var frames = LogFrameDecoder(isFramed: isFramed)
     while let more = stream.read() {
       for (bytes, target) in frames.decode(more) { if !body(bytes, target) { return } }
-      if let trouble = frames.trouble { throw trouble }
+      if let failure = frames.failure { throw failure }
     }
   }
 
@@ -78,7 +78,7 @@ package struct LogFrameDecoder {
   private let isFramed: Bool
   private var pending: [UInt8] = []
   /// The error from an error frame in the output, if one was received.
-  package private(set) var trouble: CLIError?
+  package private(set) var failure: CLIError?
 
   package init(isFramed: Bool) { self.isFramed = isFramed }
 
@@ -93,7 +93,7 @@ package struct LogFrameDecoder {
       guard pending.count - start >= 8 + size else { break }
       let frame = Array(pending[start + 8..<start + 8 + size])
       if pending[start] == 3 {
-        trouble = CLIError("error from daemon in stream: \(String(decoding: frame, as: UTF8.self))")
+        failure = CLIError("error from daemon in stream: \(String(decoding: frame, as: UTF8.self))")
         break
       }
       result.append((frame, pending[start] == 2 ? .error : .output))

@@ -65,7 +65,7 @@ package struct SimpleEngineClient {
   package func pull(_ image: String, tag: String) throws(CLIError) {
     let progress = readAll(try engine.open("POST", "/images/create", ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
-      if let trouble = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(trouble) }
+      if let failure = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(failure) }
     }
   }
 

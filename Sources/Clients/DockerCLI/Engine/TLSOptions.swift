@@ -25,7 +25,7 @@ package struct TLSOptions: Sendable {
   func credentials(in host: any CLIHost) throws(CLIError) -> DockerCredentials {
     var texts: [String] = []
     for path in paths {
-      do throws(FileTrouble) {
+      do throws(HostFileError) {
         texts.append(path.isEmpty ? "" : String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self))
       } catch {
         throw CLIError("Failed to initialize: unable to resolve docker endpoint: open \(path): \(error.reason)")

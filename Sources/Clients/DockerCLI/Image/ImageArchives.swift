@@ -78,7 +78,7 @@ enum ImageArchives {
   }
 
   private static func contents(of path: String, in session: Session) throws(CLIError) -> [UInt8] {
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       return try session.host.readFile(session.host.absolute(path))
     } catch {
       throw CLIError("open \(path): \(error.reason)")

@@ -10,7 +10,7 @@ enum ImageTag {
     run: { (call: Invocation) throws(CLIError) in
       let (source, target) = (call.arguments[0], call.arguments[1])
       func parsed(_ text: String) throws(CLIError) -> ImageReference {
-        do throws(FlagTrouble) {
+        do throws(FlagError) {
           return try ImageReference(flag: text)
         } catch {
           throw CLIError("Error parsing reference: \(text.goQuoted) is not a valid repository/tag: \(error.reason)")

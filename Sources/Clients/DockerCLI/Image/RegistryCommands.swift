@@ -85,7 +85,7 @@ enum RegistryCommands {
     if let entry { entries.append(.init(server, entry)) }
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }
     let settings = JSON.object([.init("auths", .object(entries.sorted { $0.key < $1.key }))] + others)
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       try session.save(settings: settings)
     } catch {
       throw CLIError("Error saving credentials: \(error.reason)")

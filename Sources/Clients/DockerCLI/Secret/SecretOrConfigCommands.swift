@@ -49,7 +49,7 @@ struct SecretOrConfigCommands: Sendable {
     if path == "-" {
       bytes = session.readAllInput()
     } else {
-      do throws(FileTrouble) {
+      do throws(HostFileError) {
         bytes = try session.host.readFile(session.host.absolute(path))
       } catch {
         throw CLIError("error reading from \(path): open \(path): \(error.reason)")

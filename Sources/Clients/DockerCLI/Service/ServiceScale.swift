@@ -43,7 +43,7 @@ enum ServiceScale {
 
   private static func scale(_ name: String, to text: String, _ session: Session) throws(CLIError) {
     let count: UInt64
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       count = try goUnsigned(text, bits: 64)
     } catch {
       throw CLIError("invalid replicas value \(text): \(error.reason)")

@@ -139,11 +139,11 @@ enum ServiceSpecParts {
     var resources: [GoValue] = []
     for text in texts {
       guard let (kind, amount) = text.cut("=") else { continue }
-      let trouble = "invalid generic resource specification: could not parse GenericResource: "
+      let failure = "invalid generic resource specification: could not parse GenericResource: "
       if amount.contains("=") {
-        throw CLIError(trouble + "incorrect term \(text), missing '=' or malformed expression")
+        throw CLIError(failure + "incorrect term \(text), missing '=' or malformed expression")
       }
-      if let number = Int64(amount), number < 0 { throw CLIError(trouble + "cannot ask for negative resource \(kind)") }
+      if let number = Int64(amount), number < 0 { throw CLIError(failure + "cannot ask for negative resource \(kind)") }
       guard let number = Int64(amount) else {
         throw CLIError(
           "invalid generic-resource request `\(kind)=\(amount)`, Named Generic Resources is not supported for service"
@@ -166,7 +166,7 @@ enum ServiceSpecParts {
   /// Parses a `--network` value into an attachment, looking up the network's ID on the engine.
   static func attachment(_ text: String, in session: Session) throws(CLIError) -> GoValue {
     let value: NetworkValue
-    do throws(FlagTrouble) { value = try NetworkValue(text) } catch { throw error.failure }
+    do throws(FlagError) { value = try NetworkValue(text) } catch { throw error.failure }
     var attachment = GoValue.zero("swarm.NetworkAttachmentConfig")
     attachment["Target"] = .string(try networkID(value.name, in: session))
     attachment["Aliases"] = .strings(value.aliases.isEmpty ? nil : value.aliases)
@@ -182,7 +182,7 @@ enum ServiceSpecParts {
   static func fileReferences(_ texts: [String], kind: String, in session: Session) throws(CLIError) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for text in texts {
-      do throws(FlagTrouble) { values.append(try FileReferenceValue(text, kind: kind)) } catch { throw error.failure }
+      do throws(FlagError) { values.append(try FileReferenceValue(text, kind: kind)) } catch { throw error.failure }
     }
     return try resolve(values, kind: kind, in: session)
   }

@@ -73,7 +73,7 @@ struct StackConverter {
     var resources = GoValue.zero("swarm.ResourceRequirements")
     func amounts(_ json: JSON, _ type: String) throws(CLIError) -> GoValue {
       var value = GoValue.zero(type)
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parsedCPUs(cpus)) }
       } catch {
         throw error.failure

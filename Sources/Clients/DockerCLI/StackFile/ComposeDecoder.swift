@@ -22,10 +22,10 @@ struct ComposeDecoder {
   }
 
   private mutating func decode(_ value: JSON, _ shape: ComposeValueType, at place: String) -> JSON {
-    do throws(FlagTrouble) { return try longForm(value, shape, at: place) } catch { return recordDecodingError(error, at: place) }
+    do throws(FlagError) { return try longForm(value, shape, at: place) } catch { return recordDecodingError(error, at: place) }
   }
 
-  private mutating func longForm(_ value: JSON, _ shape: ComposeValueType, at place: String) throws(FlagTrouble) -> JSON {
+  private mutating func longForm(_ value: JSON, _ shape: ComposeValueType, at place: String) throws(FlagError) -> JSON {
     switch shape {
     case .truth, .fraction, .external: return value
     case .text:
@@ -37,7 +37,7 @@ struct ComposeDecoder {
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let span = Duration(go: value.string ?? "") else {
-        throw FlagTrouble(Duration.goParseErrorMessage(of: value.string ?? ""))
+        throw FlagError(Duration.goParseErrorMessage(of: value.string ?? ""))
       }
       return .int(span.nanoseconds)
     case .size: return .int(try parsedSize(value.string ?? ""))
@@ -99,9 +99,9 @@ struct ComposeDecoder {
   }
 
   /// Expands a port entry into one entry per port. Docker sorts the ports of a range as strings.
-  private func ports(_ entry: JSON) throws(FlagTrouble) -> [JSON] {
+  private func ports(_ entry: JSON) throws(FlagError) -> [JSON] {
     if entry.fields != nil { return [entry] }
-    if case .double = entry { throw FlagTrouble("invalid type float64 for port") }
+    if case .double = entry { throw FlagError("invalid type float64 for port") }
     let mapping = try PortMapping(ComposeForms.scalar(entry))
     if !["", "0.0.0.0", "::"].contains(mapping.address) {
       let address = mapping.address.contains(":") ? "[\(mapping.address)]" : mapping.address
@@ -120,7 +120,7 @@ struct ComposeDecoder {
 
   private mutating func mount(_ entry: JSON, at place: String) -> JSON {
     guard let text = entry.string else { return fields(entry, ComposeSchema.mount, at: place) }
-    do throws(FlagTrouble) { return try ComposeVolume.longForm(of: text) } catch { return recordDecodingError(error, at: place) }
+    do throws(FlagError) { return try ComposeVolume.longForm(of: text) } catch { return recordDecodingError(error, at: place) }
   }
 
   private mutating func attachment(_ entry: JSON, at place: String) -> JSON {
@@ -132,14 +132,14 @@ struct ComposeDecoder {
     case .int(0): .object([])
     case .int, .null: entry
     case .object: fields(entry, ComposeSchema.ulimit, at: place)
-    default: recordDecodingError(FlagTrouble("invalid type \(goType(entry)) for ulimits"), at: place)
+    default: recordDecodingError(FlagError("invalid type \(goType(entry)) for ulimits"), at: place)
     }
   }
 
   // MARK: Errors
 
-  private mutating func recordDecodingError(_ trouble: FlagTrouble, at place: String) -> JSON {
-    recordError("error decoding '\(place)': \(trouble.reason)")
+  private mutating func recordDecodingError(_ failure: FlagError, at place: String) -> JSON {
+    recordError("error decoding '\(place)': \(failure.reason)")
   }
 
   private mutating func recordError(_ text: String) -> JSON {

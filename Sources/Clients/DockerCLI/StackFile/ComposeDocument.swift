@@ -12,11 +12,11 @@ struct ComposeDocument {
 
   init(_ bytes: [UInt8]) throws(CLIError) {
     let node: YAMLNode?
-    do throws(YAMLTrouble) { node = try YAMLStream.first(in: bytes) } catch { throw CLIError(error.message) }
+    do throws(YAMLError) { node = try YAMLStream.first(in: bytes) } catch { throw CLIError(error.message) }
     guard let node, case .mapping(let pairs) = node.content,
       pairs.allSatisfy({ (try? $0.key.scalar()) == $0.key.text.map(YAMLScalar.text) })
     else { throw CLIError("top-level object must be a mapping") }
-    do throws(YAMLTrouble) { root = try JSON(node) } catch { throw CLIError(error.message) }
+    do throws(YAMLError) { root = try JSON(node) } catch { throw CLIError(error.message) }
     try scanScalars(in: node)
   }
 

@@ -59,8 +59,8 @@ struct ComposeFile {
   /// Throws if a service has no image or an invalid image reference.
   func checkImages() throws(CLIError) {
     for (name, service) in services {
-      do throws(FlagTrouble) {
-        guard let image = service["image"].string else { throw FlagTrouble("no image specified") }
+      do throws(FlagError) {
+        guard let image = service["image"].string else { throw FlagError("no image specified") }
         if !isImageID(image) { _ = try ImageReference(flag: image) }
       } catch {
         throw CLIError("invalid image reference for service \(name): \(error.reason)")

@@ -18,7 +18,7 @@ struct ComposeInterpolation {
     switch json {
     case .string(let text):
       let replaced: String
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         replaced = try substitute(text)
       } catch {
         throw CLIError(
@@ -91,24 +91,24 @@ struct ComposeInterpolation {
   }
 
   /// Substitutes the variables in a string. Throws the string itself if it is malformed, or a required-variable error.
-  private func substitute(_ text: String) throws(FlagTrouble) -> String {
+  private func substitute(_ text: String) throws(FlagError) -> String {
     var result = ""
     var rest = text[...]
     // Docker reports an error only if the last variable in the string fails.
-    var trouble: FlagTrouble?
+    var failure: FlagError?
     while let dollar = rest.firstIndex(of: "$") {
       result += rest[..<dollar]
       rest = rest[dollar...].dropFirst()
       if rest.first == "$" {
         result.append(rest.removeFirst())
       } else if let expression = Self.parseExpression(from: &rest) {
-        trouble = nil
-        do throws(FlagTrouble) { result += try value(of: expression) } catch { trouble = error }
+        failure = nil
+        do throws(FlagError) { result += try value(of: expression) } catch { failure = error }
       } else {
-        trouble = FlagTrouble(text)
+        failure = FlagError(text)
       }
     }
-    if let trouble { throw trouble }
+    if let failure { throw failure }
     return result + rest
   }
 
@@ -127,13 +127,13 @@ struct ComposeInterpolation {
     return expression
   }
 
-  private func value(of expression: Substring) throws(FlagTrouble) -> String {
+  private func value(of expression: Substring) throws(FlagError) -> String {
     for mark in Self.operators {
       guard let place = expression.firstRange(of: mark) else { continue }
       let (name, argument) = (String(expression[..<place.lowerBound]), String(expression[place.upperBound...]))
       if let value = host.environment(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
       if mark.hasSuffix("-") { return argument }
-      throw FlagTrouble("required variable \(name) is missing a value: \(argument)")
+      throw FlagError("required variable \(name) is missing a value: \(argument)")
     }
     return host.environment(String(expression)) ?? ""
   }

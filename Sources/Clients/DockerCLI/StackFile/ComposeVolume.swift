@@ -6,12 +6,12 @@ import SimBase
 /// Source: docker/cli `internal/volumespec/volumespec.go`, `cli/compose/loader/windows_path.go`.
 enum ComposeVolume {
   /// Converts the short syntax of a mount into its long-syntax mapping.
-  static func longForm(of text: String) throws(FlagTrouble) -> JSON {
-    if text.isEmpty { throw FlagTrouble("invalid empty volume spec") }
+  static func longForm(of text: String) throws(FlagError) -> JSON {
+    if text.isEmpty { throw FlagError("invalid empty volume spec") }
     let parts = sections(of: text)
     if text.utf8.count <= 2 || parts.count == 1 { return ["type": "volume", "target": .string(text)] }
-    if parts.prefix(3).contains("") { throw FlagTrouble("invalid spec: \(text): empty section between colons") }
-    if parts.count > 3 { throw FlagTrouble("invalid spec: \(text): too many colons") }
+    if parts.prefix(3).contains("") { throw FlagError("invalid spec: \(text): empty section between colons") }
+    if parts.count > 3 { throw FlagError("invalid spec: \(text): too many colons") }
     let isPath = [".", "/", "~", "\\\\"].contains { parts[0].hasPrefix($0) } || parts[0].contains(":")
     var mount: JSON = ["type": isPath ? "bind" : "volume", "source": .string(parts[0]), "target": .string(parts[1])]
     for option in parts.count > 2 ? parts[2].pieces(separatedBy: ",") : [] {

@@ -4,7 +4,7 @@ import YAML
 
 extension JSON {
   /// Parses the first document of a YAML file, as Docker does. An empty file is `null`.
-  public init(yaml bytes: [UInt8]) throws(YAMLTrouble) {
+  public init(yaml bytes: [UInt8]) throws(YAMLError) {
     guard let document = try YAMLStream.first(in: bytes) else {
       self = .null
       return
@@ -13,7 +13,7 @@ extension JSON {
   }
 
   /// Converts a YAML node to JSON.
-  package init(_ node: YAMLNode) throws(YAMLTrouble) {
+  package init(_ node: YAMLNode) throws(YAMLError) {
     switch node.content {
     case .scalar: self = JSON(try node.scalar() ?? .null)
     case .sequence(let elements):
@@ -38,14 +38,14 @@ extension JSON {
   }
 
   /// Returns a mapping key as a string. Throws for other keys, such as numbers and booleans, which Docker rejects.
-  private static func key(_ node: YAMLNode) throws(YAMLTrouble) -> String {
+  private static func key(_ node: YAMLNode) throws(YAMLError) -> String {
     guard let scalar = try node.scalar() else {
       // This is usually an unrendered template placeholder, such as `{{ NAME }}`.
       let problem = "invalid map key: \(try JSON(node).goSyntax)"
-      throw YAMLTrouble("yaml: \(problem)", problem: problem, line: node.line)
+      throw YAMLError("yaml: \(problem)", problem: problem, line: node.line)
     }
     if case .text(let text) = scalar { return text }
-    throw YAMLTrouble(
+    throw YAMLError(
       "json: unsupported type: map[interface {}]interface {}",
       problem: "a mapping key must be a string; put it in quotes",
       line: node.line)

@@ -6,15 +6,15 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/swarm/ca.go`, `progress/root_rotation.go`.
 enum SwarmCA {
-  private static let pemFile = Option.Kind.custom("pem-file", .once) { (path, host) throws(FlagTrouble) in
+  private static let pemFile = Option.Kind.custom("pem-file", .once) { (path, host) throws(FlagError) in
     let text: String
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       text = String(decoding: try host.readFile(host.absolute(path)), as: UTF8.self)
     } catch {
-      throw FlagTrouble("open \(path): \(error.reason)")
+      throw FlagError("open \(path): \(error.reason)")
     }
     if !text.includes("-----BEGIN ") || !text.includes("-----END ") {
-      throw FlagTrouble("file contents must be in PEM format")
+      throw FlagError("file contents must be in PEM format")
     }
   }
 

@@ -18,7 +18,7 @@ enum SwarmInit {
       Option("autolock", nil, .bool, "Enable manager autolocking (requiring an unlock key to start a stopped manager)"),
       Option(
         "default-addr-pool", nil,
-        .custom("ipNetSlice", .many) { (text, _) throws(FlagTrouble) in
+        .custom("ipNetSlice", .many) { (text, _) throws(FlagError) in
           for pool in text.split(separator: ",") { try checkPool(String(pool)) }
         }, shows: "[]", "default address pool in CIDR format"),
       Option("default-addr-pool-mask-length", nil, .uint32, default: "24", "default address pool subnet mask length"),
@@ -59,8 +59,8 @@ enum SwarmInit {
     }
   }
 
-  private static func checkPool(_ text: String) throws(FlagTrouble) {
-    if IPv4Subnet.parse(text) == nil { throw FlagTrouble("invalid string being converted to CIDR: \(text)") }
+  private static func checkPool(_ text: String) throws(FlagError) {
+    if IPv4Subnet.parse(text) == nil { throw FlagError("invalid string being converted to CIDR: \(text)") }
   }
 
   /// Returns an address pool without its host bits, as Go prints a network.

@@ -9,7 +9,7 @@ enum SwarmOptions {
     "cert-expiry", nil, .duration, default: "2160h0m0s", "Validity period for node certificates (ns|us|ms|s|m|h)")
   static let externalCA = Option(
     "external-ca", nil,
-    .custom("external-ca", .many) { (text, host) throws(FlagTrouble) in _ = try parsedExternalCA(text, host) },
+    .custom("external-ca", .many) { (text, host) throws(FlagError) in _ = try parsedExternalCA(text, host) },
     "Specifications of one or more certificate signing endpoints")
 
   static let spec: [Option] = [
@@ -22,7 +22,7 @@ enum SwarmOptions {
   ]
 
   static let listenAddress = Option(
-    "listen-addr", nil, .custom("node-addr", .once) { (text, _) throws(FlagTrouble) in _ = try bindAddress(text) },
+    "listen-addr", nil, .custom("node-addr", .once) { (text, _) throws(FlagError) in _ = try bindAddress(text) },
     default: "0.0.0.0:2377", "Listen address (format: \"<ip|interface>[:port]\")")
   static let advertiseAddress = Option(
     "advertise-addr", nil, "Advertised address (format: \"<ip|interface>[:port]\")")
@@ -68,23 +68,23 @@ enum SwarmOptions {
   }
 
   /// Source: docker/cli `opts/hosts.go` (`ParseTCPAddr`).
-  private static func bindAddress(_ text: String) throws(FlagTrouble) -> String {
+  private static func bindAddress(_ text: String) throws(FlagError) -> String {
     let address = text.hasPrefix("tcp://") ? String(text.dropFirst(6)) : text
     if address.isEmpty { return "0.0.0.0:2377" }
-    if address.includes("://") { throw FlagTrouble("invalid proto, expected tcp: \(text)") }
+    if address.includes("://") { throw FlagError("invalid proto, expected tcp: \(text)") }
     if address.hasPrefix("[") { return address.hasSuffix("]") ? address + ":2377" : address }
     let parts = address.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    if parts.count > 2 { throw FlagTrouble("invalid bind address format: \(text)") }
+    if parts.count > 2 { throw FlagError("invalid bind address format: \(text)") }
     let port = parts.count == 2 && !parts[1].isEmpty ? parts[1] : "2377"
     if port.contains(where: { !("0"..."9").contains($0) }) {
-      throw FlagTrouble("parse \(("tcp://" + address).goQuoted): invalid port \((":" + port).goQuoted) after host")
+      throw FlagError("parse \(("tcp://" + address).goQuoted): invalid port \((":" + port).goQuoted) after host")
     }
     return "\(parts[0].isEmpty ? "0.0.0.0" : parts[0]):\(port)"
   }
 
   private static func parsedExternalCA(
     _ text: String, root: String = "", _ host: any CLIHost
-  ) throws(FlagTrouble) -> GoValue {
+  ) throws(FlagError) -> GoValue {
     var authority = GoValue.zero("swarm.ExternalCA")
     authority["CACert"] = .string(root)
     var options = Table<String, String>()
@@ -92,27 +92,27 @@ enum SwarmOptions {
     var hasURL = false
     for field in try csvFields(text) {
       guard let (key, value) = field.cut("=") else {
-        throw FlagTrouble("invalid field '\(field)' must be a key=value pair")
+        throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       switch key.trimmed().lowercased() {
       case "protocol":
         hasProtocol = true
-        guard value.lowercased() == "cfssl" else { throw FlagTrouble("unrecognized external CA protocol \(value)") }
+        guard value.lowercased() == "cfssl" else { throw FlagError("unrecognized external CA protocol \(value)") }
         authority["Protocol"] = .string("cfssl")
       case "url":
         hasURL = true
         authority["URL"] = .string(value)
       case "cacert":
-        do throws(FileTrouble) {
+        do throws(HostFileError) {
           authority["CACert"] = .string(String(decoding: try host.readFile(host.absolute(value)), as: UTF8.self))
         } catch {
-          throw FlagTrouble("unable to read CA cert for external CA: open \(value): \(error.reason)")
+          throw FlagError("unable to read CA cert for external CA: open \(value): \(error.reason)")
         }
       default: options[key] = value
       }
     }
-    if !hasProtocol { throw FlagTrouble("the external-ca option needs a protocol= parameter") }
-    if !hasURL { throw FlagTrouble("the external-ca option needs a url= parameter") }
+    if !hasProtocol { throw FlagError("the external-ca option needs a protocol= parameter") }
+    if !hasURL { throw FlagError("the external-ca option needs a url= parameter") }
     authority["Options"] = .strings(options)
     return .pointer(.structure(engineStructs["swarm.ExternalCA"]), authority)
   }

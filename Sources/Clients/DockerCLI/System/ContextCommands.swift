@@ -192,7 +192,7 @@ enum ContextCommands {
     if !description.isEmpty { metadata[field: "Description"] = .string(description) }
     record[field: "Name"] = .string(name)
     record[field: "Metadata"] = metadata
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       try session.host.replaceFile(ContextStore(session: session).path(of: name), Array(record.text.utf8))
     } catch {
       throw CLIError(error.reason)

@@ -36,7 +36,7 @@ struct ContextStore {
   func setCurrentContext(_ name: String) throws(CLIError) {
     var settings = JSON.object(session.settings.fields ?? [])
     settings[field: "currentContext"] = name == "default" ? nil : .string(name)
-    do throws(FileTrouble) { try session.save(settings: settings) } catch { throw CLIError(error.reason) }
+    do throws(HostFileError) { try session.save(settings: settings) } catch { throw CLIError(error.reason) }
   }
 
   /// Removes a context and its certificates. The user's real Docker CLI reads these files too, so no reference to the
@@ -45,7 +45,7 @@ struct ContextStore {
     if session.settings["currentContext"].string == name { try setCurrentContext("default") }
     for kind in ["meta", "tls"] {
       let path = session.configFolder + "/contexts/\(kind)/\(SHA256.hex(name))"
-      do throws(FileTrouble) { try session.host.remove(path) } catch {
+      do throws(HostFileError) { try session.host.remove(path) } catch {
         throw CLIError("failed to remove context \(name): remove \(path): \(error.reason)")
       }
     }

@@ -55,7 +55,7 @@ enum ContextTransfer {
     }
     let path = session.host.absolute(target)
     if session.host.fileExists(path) { throw CLIError("open \(target): file exists") }
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       try session.host.replaceFile(path, archive.bytes)
     } catch {
       throw CLIError("open \(target): \(error.reason)")

@@ -12,9 +12,9 @@ enum SystemInfo {
   private static func run(_ call: Invocation) throws(CLIError) {
     let format = call.flags.text("format")
     var info = JSON.object([])
-    var trouble: CLIError?
-    do throws(CLIError) { info = try call.session.engine().get("/info") } catch { trouble = error }
-    if !format.isEmpty { return try print(info, format, trouble, call.session) }
+    var failure: CLIError?
+    do throws(CLIError) { info = try call.session.engine().get("/info") } catch { failure = error }
+    if !format.isEmpty { return try print(info, format, failure, call.session) }
     var text = ServerInfoFormatter(info: info)
     call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
@@ -23,16 +23,16 @@ enum SystemInfo {
       call.session.write("  \(plugin.name): \(plugin.summary) (built in)\n    Version:  \(plugin.version)\n")
     }
     call.session.write("\nServer:\n")
-    if let trouble { throw trouble }
+    if let failure { throw failure }
     call.session.write(text.server() + "\n")
     for warning in info["Warnings"].array ?? [] { call.session.warn(warning.string ?? "") }
   }
 
   private static func print(
-    _ info: JSON, _ format: String, _ trouble: CLIError?, _ session: Session
+    _ info: JSON, _ format: String, _ failure: CLIError?, _ session: Session
   ) throws(CLIError) {
     var fields = info.fields ?? []
-    if let trouble { fields.append(.init("ServerErrors", [.string(trouble.message)])) }
+    if let failure { fields.append(.init("ServerErrors", [.string(failure.message)])) }
     let client: JSON = [
       "Debug": .bool(session.globals.isDebug), "Version": .string(DockerCommandLine.version),
       "DefaultAPIVersion": .string(DaemonClient.newestVersion),

@@ -15,8 +15,8 @@ enum SystemVersion {
   private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     var server: JSON?
-    var trouble: CLIError?
-    do throws(CLIError) { server = try engine.get("/version") } catch { trouble = error }
+    var failure: CLIError?
+    do throws(CLIError) { server = try engine.get("/version") } catch { failure = error }
     let format = call.flags.text("format")
     if format.isEmpty {
       call.session.write(TabWriter(minimum: 20, padding: 1).aligned(clientText(call.session)))
@@ -32,7 +32,7 @@ enum SystemVersion {
         throw error
       }
     }
-    if let trouble { throw trouble }
+    if let failure { throw failure }
   }
 
   private static func text(_ format: String, _ value: GoValue, _ document: JSON) throws(CLIError) -> String {

@@ -3,13 +3,13 @@ import SimBase
 
 extension ImageReference {
   /// Parses an image reference given as a flag's value.
-  package init(flag text: String) throws(FlagTrouble) {
-    do throws(ParseError) { try self.init(text) } catch { throw FlagTrouble(error.sentence) }
+  package init(flag text: String) throws(FlagError) {
+    do throws(ParseError) { try self.init(text) } catch { throw FlagError(error.sentence) }
   }
 
   /// Parses an image reference given as a command's argument.
   package init(argument text: String) throws(CLIError) {
-    do throws(FlagTrouble) { try self.init(flag: text) } catch { throw error.failure }
+    do throws(FlagError) { try self.init(flag: text) } catch { throw error.failure }
   }
 }
 

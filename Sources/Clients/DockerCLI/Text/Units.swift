@@ -69,26 +69,26 @@ private func withoutZeros(_ text: String) -> String {
 }
 
 /// Parses a size in binary units, such as `64M`, `1.5gib` or `10 kb`. Throws Docker's error messages.
-package func parsedSize(_ text: String) throws(FlagTrouble) -> Int64 {
+package func parsedSize(_ text: String) throws(FlagError) -> Int64 {
   let bytes = Array(text.utf8)
   guard let last = bytes.lastIndex(where: { "0123456789. ".utf8.contains($0) }) else {
-    throw FlagTrouble("invalid size: '\(text)'")
+    throw FlagError("invalid size: '\(text)'")
   }
   // The number, with an optional space after it, ends at the last digit, point or space.
   let hasBlank = bytes[last] == UInt8(ascii: " ")
   let number = String(decoding: bytes[..<(hasBlank ? last : last + 1)], as: UTF8.self)
   let suffix = String(decoding: bytes[(last + 1)...], as: UTF8.self).lowercased()
-  guard let value = Double(number) else { throw FlagTrouble("invalid size: '\(text)'") }
-  if value < 0 { throw FlagTrouble("invalid size: '\(text)'") }
+  guard let value = Double(number) else { throw FlagError("invalid size: '\(text)'") }
+  if value < 0 { throw FlagError("invalid size: '\(text)'") }
   let powers: [Character: Int] = ["k": 1, "m": 2, "g": 3, "t": 4, "p": 5]
   var factor = 1.0
   if !suffix.isEmpty, suffix != "b" {
     guard suffix.count <= 3, let unit = suffix.first, let power = powers[unit],
       ["", "b", "ib"].contains(suffix.dropFirst())
-    else { throw FlagTrouble("invalid suffix: '\(suffix)'") }
+    else { throw FlagError("invalid suffix: '\(suffix)'") }
     for _ in 0..<power { factor *= 1024 }
   }
   // A size that would overflow `Int64` is invalid.
-  guard value * factor < 9e18 else { throw FlagTrouble("invalid size: '\(text)'") }
+  guard value * factor < 9e18 else { throw FlagError("invalid size: '\(text)'") }
   return Int64(value * factor)
 }

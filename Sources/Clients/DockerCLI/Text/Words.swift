@@ -92,7 +92,7 @@ package func decodedBase64(_ text: String) -> [UInt8] {
 /// which Compose turns off. Throws shlex's error messages.
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
-package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTrouble) -> [String] {
+package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagError) -> [String] {
   var words: [String] = []
   var word = ""
   var isInWord = false
@@ -102,7 +102,7 @@ package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTro
     switch (character, quote) {
     case ("\\", "'"): word.append(character)
     case ("\\", _):
-      guard let next = rest.popFirst() else { throw FlagTrouble("EOF found after escape character") }
+      guard let next = rest.popFirst() else { throw FlagError("EOF found after escape character") }
       word.append(next)
       isInWord = true
     case (let character, let open?) where character == open: quote = nil
@@ -119,7 +119,7 @@ package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTro
       isInWord = true
     }
   }
-  if quote != nil { throw FlagTrouble("EOF found when expecting closing quote") }
+  if quote != nil { throw FlagError("EOF found when expecting closing quote") }
   if isInWord { words.append(word) }
   return words
 }
@@ -127,8 +127,8 @@ package func shellWords(_ text: String, hasComments: Bool = true) throws(FlagTro
 /// Parses one line of CSV into fields. Quotes protect commas, and a doubled quote is a literal quote.
 ///
 /// Source: Go `encoding/csv`.
-package func csvFields(_ text: String) throws(FlagTrouble) -> [String] {
-  if text.isEmpty { throw FlagTrouble("EOF") }
+package func csvFields(_ text: String) throws(FlagError) -> [String] {
+  if text.isEmpty { throw FlagError("EOF") }
   var fields: [String] = []
   var field = ""
   var isQuoted = false
@@ -149,7 +149,7 @@ package func csvFields(_ text: String) throws(FlagTrouble) -> [String] {
     } else if character == "\"", isAtStart {
       isQuoted = true
     } else if character == "\"" {
-      throw FlagTrouble("parse error on line 1, column \(column): bare \" in non-quoted-field")
+      throw FlagError("parse error on line 1, column \(column): bare \" in non-quoted-field")
     } else if character == "," {
       fields.append(field)
       field = ""
@@ -161,7 +161,7 @@ package func csvFields(_ text: String) throws(FlagTrouble) -> [String] {
     isAtStart = false
   }
   if isQuoted {
-    throw FlagTrouble("parse error on line 1, column \(column + 1): extraneous or missing \" in quoted-field")
+    throw FlagError("parse error on line 1, column \(column + 1): extraneous or missing \" in quoted-field")
   }
   return fields + [field]
 }

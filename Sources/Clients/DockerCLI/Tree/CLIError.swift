@@ -18,7 +18,7 @@ package struct CLIError: Error, Sendable, Equatable {
 }
 
 /// The reason that a flag's value is invalid, as in `invalid argument "V" for "--x" flag: REASON`.
-package struct FlagTrouble: Error, Sendable, Equatable {
+package struct FlagError: Error, Sendable, Equatable {
   package var reason: String
   package init(_ reason: String) { self.reason = reason }
 

@@ -20,7 +20,7 @@ package struct CommandParser {
     (self.options, self.endsAtArgument, self.host) = (options, endsAtArgument, host)
   }
 
-  package func parse(_ words: [String]) throws(FlagTrouble) -> Outcome {
+  package func parse(_ words: [String]) throws(FlagError) -> Outcome {
     var flags = Flags(options)
     var arguments: [String] = []
     var rest = words[...]
@@ -50,19 +50,19 @@ package struct CommandParser {
   private enum Help { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagTrouble) -> Bool?
+  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagError) -> Bool?
   {
-    if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagTrouble("bad flag syntax: --\(text)") }
+    if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagError("bad flag syntax: --\(text)") }
     let (name, value) = text.cut("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)
     if name == "help" {
-      do throws(FlagTrouble) {
+      do throws(FlagError) {
         return try goBool(value ?? "true")
       } catch {
-        throw FlagTrouble("invalid argument \((value ?? "").goQuoted) for \"--help\" flag: \(error.reason)")
+        throw FlagError("invalid argument \((value ?? "").goQuoted) for \"--help\" flag: \(error.reason)")
       }
     }
     guard let option = options.first(where: { $0.name == name }) else {
-      throw FlagTrouble("unknown flag: --\(name)")
+      throw FlagError("unknown flag: --\(name)")
     }
     if let value {
       try set(option, value, &flags)
@@ -71,7 +71,7 @@ package struct CommandParser {
     } else if let next = rest.popFirst() {
       try set(option, next, &flags)
     } else {
-      throw FlagTrouble("flag needs an argument: --\(name)")
+      throw FlagError("flag needs an argument: --\(name)")
     }
     return nil
   }
@@ -79,7 +79,7 @@ package struct CommandParser {
   /// Parses `-f value`, `-fvalue`, `-f=value` or `-qf value`. Returns true if `-h` requests help.
   private func parseShortFlags(
     _ cluster: Substring, _ rest: inout ArraySlice<String>, _ flags: inout Flags
-  ) throws(FlagTrouble) -> Bool {
+  ) throws(FlagError) -> Bool {
     var letters = cluster
     var asksForHelp = false
     while let letter = letters.popFirst() {
@@ -88,7 +88,7 @@ package struct CommandParser {
           asksForHelp = true
           continue
         }
-        throw FlagTrouble("unknown shorthand flag: '\(letter)' in -\(String(letter) + letters)")
+        throw FlagError("unknown shorthand flag: '\(letter)' in -\(String(letter) + letters)")
       }
       if letters.first == "=", letters.count > 1 {
         try set(option, String(letters.dropFirst()), &flags)
@@ -103,18 +103,18 @@ package struct CommandParser {
       } else if let next = rest.popFirst() {
         try set(option, next, &flags)
       } else {
-        throw FlagTrouble("flag needs an argument: '\(letter)' in -\(letter)")
+        throw FlagError("flag needs an argument: '\(letter)' in -\(letter)")
       }
       return asksForHelp
     }
     return asksForHelp
   }
 
-  private func set(_ option: Option, _ value: String, _ flags: inout Flags) throws(FlagTrouble) {
+  private func set(_ option: Option, _ value: String, _ flags: inout Flags) throws(FlagError) {
     do {
       try option.check(value, in: host)
     } catch {
-      throw FlagTrouble("invalid argument \(value.goQuoted) for \"\(option.title)\" flag: \(error.reason)")
+      throw FlagError("invalid argument \(value.goQuoted) for \"\(option.title)\" flag: \(error.reason)")
     }
     flags.add(value, to: option)
   }

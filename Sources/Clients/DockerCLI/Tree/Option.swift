@@ -20,7 +20,7 @@ package struct Option: Sendable {
     /// Repeatable and split at commas.
     case strings
     /// A value with its own syntax and type name for the help. `check` may read files that the value names.
-    case custom(String, Repeats, check: @Sendable (String, any CLIHost) throws(FlagTrouble) -> Void)
+    case custom(String, Repeats, check: @Sendable (String, any CLIHost) throws(FlagError) -> Void)
 
     package enum Repeats: Sendable { case once, many }
   }
@@ -125,7 +125,7 @@ package struct Option: Sendable {
   }
 
   /// Validates a value of the flag. Throws Go's error message if it is invalid.
-  package func check(_ text: String, in host: any CLIHost) throws(FlagTrouble) {
+  package func check(_ text: String, in host: any CLIHost) throws(FlagError) {
     switch kind {
     case .bool: _ = try goBool(text)
     case .int: _ = try goInteger(text)
@@ -134,11 +134,11 @@ package struct Option: Sendable {
     case .uint32: _ = try goUnsigned(text, bits: 32)
     case .float:
       guard Double(text) != nil else {
-        throw FlagTrouble("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
+        throw FlagError("strconv.ParseFloat: parsing \(text.goQuoted): invalid syntax")
       }
     case .duration: _ = try goDuration(text)
     case .positiveDuration:
-      if try goDuration(text) < .zero { throw FlagTrouble("duration cannot be negative") }
+      if try goDuration(text) < .zero { throw FlagError("duration cannot be negative") }
     case .string, .list: break
     case .strings: if !text.isEmpty { _ = try csvFields(text) }
     case .custom(_, _, let check): try check(text, host)
@@ -148,46 +148,46 @@ package struct Option: Sendable {
 
 extension Option.Kind {
   /// `name=value` filters of a listing.
-  package static let filter = Option.Kind.custom("filter", .many) { (text, _) throws(FlagTrouble) in
-    guard text.contains("=") || text.isEmpty else { throw FlagTrouble("bad format of filter (expected name=value)") }
+  package static let filter = Option.Kind.custom("filter", .many) { (text, _) throws(FlagError) in
+    guard text.contains("=") || text.isEmpty else { throw FlagError("bad format of filter (expected name=value)") }
   }
   /// `key=value` pairs, later ones of a key replacing earlier ones.
-  package static let map = Option.Kind.custom("map", .many) { (_, _) throws(FlagTrouble) in }
+  package static let map = Option.Kind.custom("map", .many) { (_, _) throws(FlagError) in }
   /// `key=value` pairs in one value, separated by commas.
-  package static let pairs = Option.Kind.custom("stringToString", .once) { (text, _) throws(FlagTrouble) in
+  package static let pairs = Option.Kind.custom("stringToString", .once) { (text, _) throws(FlagError) in
     for field in try csvFields(text) where !field.contains("=") {
-      throw FlagTrouble("\(field) must be formatted as key=value")
+      throw FlagError("\(field) must be formatted as key=value")
     }
   }
   /// A size in bytes with a unit.
-  package static let bytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagTrouble) in
+  package static let bytes = Option.Kind.custom("bytes", .once) { (text, _) throws(FlagError) in
     _ = try parsedSize(text)
   }
 }
 
 /// Go's `strconv.ParseBool`.
-package func goBool(_ text: String) throws(FlagTrouble) -> Bool {
+package func goBool(_ text: String) throws(FlagError) -> Bool {
   switch text {
   case "1", "t", "T", "true", "TRUE", "True": return true
   case "0", "f", "F", "false", "FALSE", "False": return false
-  default: throw FlagTrouble("strconv.ParseBool: parsing \(text.goQuoted): invalid syntax")
+  default: throw FlagError("strconv.ParseBool: parsing \(text.goQuoted): invalid syntax")
   }
 }
 
 /// Go's `strconv.ParseInt` with base 0.
-package func goInteger(_ text: String) throws(FlagTrouble) -> Int64 {
+package func goInteger(_ text: String) throws(FlagError) -> Int64 {
   if let value = Int64(text), text.first != "+" || text.count > 1 { return value }
   if text.hasPrefix("0x"), let value = Int64(text.dropFirst(2), radix: 16) { return value }
-  throw FlagTrouble("strconv.ParseInt: parsing \(text.goQuoted): \(rangeOrSyntax(text, signed: true))")
+  throw FlagError("strconv.ParseInt: parsing \(text.goQuoted): \(rangeOrSyntax(text, signed: true))")
 }
 
 /// Go's `strconv.ParseUint` with base 0.
-package func goUnsigned(_ text: String, bits: Int) throws(FlagTrouble) -> UInt64 {
+package func goUnsigned(_ text: String, bits: Int) throws(FlagError) -> UInt64 {
   let isPlain = text.first != "+" && text.first != "-"
   let value = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
   if isPlain, let value, bits == 64 || value < 1 << bits { return value }
   let reason = isPlain && value != nil ? "value out of range" : rangeOrSyntax(text, signed: false)
-  throw FlagTrouble("strconv.ParseUint: parsing \(text.goQuoted): \(reason)")
+  throw FlagError("strconv.ParseUint: parsing \(text.goQuoted): \(reason)")
 }
 
 private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
@@ -197,7 +197,7 @@ private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
 }
 
 /// Go's `time.ParseDuration`.
-package func goDuration(_ text: String) throws(FlagTrouble) -> Duration {
+package func goDuration(_ text: String) throws(FlagError) -> Duration {
   if let span = Duration(go: text) { return span }
-  throw FlagTrouble(Duration.goParseErrorMessage(of: text))
+  throw FlagError(Duration.goParseErrorMessage(of: text))
 }

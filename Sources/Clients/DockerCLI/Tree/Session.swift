@@ -39,7 +39,7 @@ package final class Session {
   package func run(_ command: Command, path: String, _ words: [String]) throws(CLIError) {
     let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
     let outcome: CommandParser.Outcome
-    do throws(FlagTrouble) { outcome = try parser.parse(words) } catch { throw error.failure }
+    do throws(FlagError) { outcome = try parser.parse(words) } catch { throw error.failure }
     guard case .parsed(let flags, let arguments) = outcome else { return }
     try command.run?(
       Invocation(session: self, flags: flags, arguments: arguments, path: path, command: command))
@@ -108,7 +108,7 @@ package final class Session {
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
   package func checkEndpoint() throws(CLIError) {
-    do throws(FlagTrouble) {
+    do throws(FlagError) {
       if let written = configuredAddress { _ = try EngineAddress.parsed(written) }
     } catch {
       throw CLIError("Failed to initialize: \(error.reason)")
@@ -155,7 +155,7 @@ package final class Session {
   }()
 
   /// Writes `config.json`. The file keeps its permissions, and stays a symbolic link if it is one.
-  func save(settings: JSON) throws(FileTrouble) {
+  func save(settings: JSON) throws(HostFileError) {
     let path = host.resolved(configFolder + "/config.json")
     let mode = host.mode(path)
     try host.replaceFile(path, Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))

@@ -5,10 +5,10 @@ import SimBase
 ///
 /// Source: docker/cli `opts/mount.go`.
 enum MountValue {
-  static let kind = Option.Kind.custom("mount", .many) { (text, host) throws(FlagTrouble) in _ = try parse(text, host) }
+  static let kind = Option.Kind.custom("mount", .many) { (text, host) throws(FlagError) in _ = try parse(text, host) }
 
   /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
-  static func parse(_ text: String, _ host: any CLIHost) throws(FlagTrouble) -> GoValue {
+  static func parse(_ text: String, _ host: any CLIHost) throws(FlagError) -> GoValue {
     var mount = GoValue.zero("mount.Mount")
     mount["Type"] = "volume"
     // Any `volume-*` option also adds an empty driver config.
@@ -18,16 +18,16 @@ enum MountValue {
       let (rawKey, given) = field.cut("=").map { ($0.before, Optional($0.after)) } ?? (field, nil)
       let key = rawKey.lowercased()
       guard let value = given ?? (Self.switches.contains(key) ? "true" : nil) else {
-        throw FlagTrouble("invalid field '\(field)' must be a key=value pair")
+        throw FlagError("invalid field '\(field)' must be a key=value pair")
       }
       for family in ["bind", "volume", "image", "tmpfs"] where key.hasPrefix(family + "-") { families.insert(family) }
       try set(key, value, field, &mount, host)
     }
     let type = mount["Type"].string ?? ""
-    if type.isEmpty { throw FlagTrouble("type is required") }
-    if !mount["Target"].isTrue { throw FlagTrouble("target is required") }
+    if type.isEmpty { throw FlagError("type is required") }
+    if !mount["Target"].isTrue { throw FlagError("target is required") }
     for family in ["volume", "bind", "tmpfs", "image"] where family != type && families.contains(family) {
-      throw FlagTrouble("cannot mix '\(family)-*' options with mount type '\(type)'")
+      throw FlagError("cannot mix '\(family)-*' options with mount type '\(type)'")
     }
     try validateBindRecursive(&mount)
     return mount
@@ -37,7 +37,7 @@ enum MountValue {
 
   private static func set(
     _ key: String, _ value: String, _ field: String, _ mount: inout GoValue, _ host: any CLIHost
-  ) throws(FlagTrouble) {
+  ) throws(FlagError) {
     switch key {
     case "type": mount["Type"] = .string(value.lowercased())
     case "source", "src":
@@ -55,7 +55,7 @@ enum MountValue {
       case "writable": mount["BindOptions"]["ReadOnlyNonRecursive"] = .bool(true)
       case "readonly": mount["BindOptions"]["ReadOnlyForceRecursive"] = .bool(true)
       default:
-        throw FlagTrouble(
+        throw FlagError(
           "invalid value for \(key): \(value) (must be \"enabled\", \"disabled\", \"writable\", or \"readonly\")")
       }
     case "volume-subpath": mount["VolumeOptions"]["Subpath"] = .string(value)
@@ -73,31 +73,31 @@ enum MountValue {
       mount["VolumeOptions"]["DriverConfig"]["Options"] = .strings(options)
     case "image-subpath": mount["ImageOptions"]["Subpath"] = .string(value)
     case "tmpfs-size":
-      guard let size = try? parsedSize(value) else { throw FlagTrouble("invalid value for \(key): \(value)") }
+      guard let size = try? parsedSize(value) else { throw FlagError("invalid value for \(key): \(value)") }
       mount["TmpfsOptions"]["SizeBytes"] = .int(size)
     case "tmpfs-mode":
-      guard let mode = UInt64(value, radix: 8) else { throw FlagTrouble("invalid value for \(key): \(value)") }
+      guard let mode = UInt64(value, radix: 8) else { throw FlagError("invalid value for \(key): \(value)") }
       mount["TmpfsOptions"]["Mode"] = .uint(mode)
-    default: throw FlagTrouble("unexpected key '\(key)' in '\(field)'")
+    default: throw FlagError("unexpected key '\(key)' in '\(field)'")
     }
   }
 
-  private static func parseBool(_ text: String, _ key: String, of name: String = "") throws(FlagTrouble) -> Bool {
+  private static func parseBool(_ text: String, _ key: String, of name: String = "") throws(FlagError) -> Bool {
     guard let truth = try? goBool(text) else {
-      throw FlagTrouble("invalid value for \(name.isEmpty ? key : name): \(text)")
+      throw FlagError("invalid value for \(name.isEmpty ? key : name): \(text)")
     }
     return truth
   }
 
-  private static func validateBindRecursive(_ mount: inout GoValue) throws(FlagTrouble) {
+  private static func validateBindRecursive(_ mount: inout GoValue) throws(FlagError) {
     let bind = mount["BindOptions"]
     guard bind.isTrue else { return }
     if bind["ReadOnlyNonRecursive"].isTrue || bind["ReadOnlyForceRecursive"].isTrue, !mount["ReadOnly"].isTrue {
       let mode = bind["ReadOnlyNonRecursive"].isTrue ? "writable" : "readonly"
-      throw FlagTrouble("option 'bind-recursive=\(mode)' requires 'readonly' to be specified in conjunction")
+      throw FlagError("option 'bind-recursive=\(mode)' requires 'readonly' to be specified in conjunction")
     }
     if bind["ReadOnlyForceRecursive"].isTrue, bind["Propagation"].string != "rprivate" {
-      throw FlagTrouble(
+      throw FlagError(
         "option 'bind-recursive=readonly' requires 'bind-propagation=rprivate' to be specified in conjunction")
     }
   }

@@ -5,10 +5,10 @@ import SimBase
 ///
 /// Source: docker/cli `opts/swarmopts/port.go`; docker/go-connections `nat/nat.go`.
 enum PublishedPorts {
-  static let kind = Option.Kind.custom("port", .many) { (text, _) throws(FlagTrouble) in _ = try parse(text) }
+  static let kind = Option.Kind.custom("port", .many) { (text, _) throws(FlagError) in _ = try parse(text) }
 
   /// Parses one `--publish` value into its port configurations.
-  static func parse(_ text: String) throws(FlagTrouble) -> [GoValue] {
+  static func parse(_ text: String) throws(FlagError) -> [GoValue] {
     let isLong = text.firstIndex(of: "=").map { place in
       let before = text[..<place].last
       let after = text[text.index(after: place)...].first
@@ -30,46 +30,46 @@ enum PublishedPorts {
     character.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") } ?? false
   }
 
-  private static func parseLongSyntax(_ text: String) throws(FlagTrouble) -> GoValue {
+  private static func parseLongSyntax(_ text: String) throws(FlagError) -> GoValue {
     var (target, published): (UInt64, UInt64) = (0, 0)
     var (transport, mode) = ("tcp", "ingress")
     for field in try csvFields(text) {
       guard let (key, value) = field.lowercased().cut("="), !key.isEmpty else {
-        throw FlagTrouble("invalid field: \(field)")
+        throw FlagError("invalid field: \(field)")
       }
       switch key {
       case "protocol":
-        guard ["tcp", "udp", "sctp"].contains(value) else { throw FlagTrouble("invalid protocol value '\(value)'") }
+        guard ["tcp", "udp", "sctp"].contains(value) else { throw FlagError("invalid protocol value '\(value)'") }
         transport = value
       case "mode":
         guard ["ingress", "host"].contains(value) else {
-          throw FlagTrouble("invalid publish mode value (\(value)): must be either 'ingress' or 'host'")
+          throw FlagError("invalid publish mode value (\(value)): must be either 'ingress' or 'host'")
         }
         mode = value
       case "target": target = try number(value, "target")
       case "published": published = try number(value, "published")
-      default: throw FlagTrouble("invalid field key: \(key)")
+      default: throw FlagError("invalid field key: \(key)")
       }
     }
-    if target == 0 { throw FlagTrouble("missing mandatory field 'target'") }
+    if target == 0 { throw FlagError("missing mandatory field 'target'") }
     return config(target: target, published: published, transport: transport, mode: mode)
   }
 
-  private static func number(_ text: String, _ name: String) throws(FlagTrouble) -> UInt64 {
-    do throws(FlagTrouble) {
+  private static func number(_ text: String, _ name: String) throws(FlagError) -> UInt64 {
+    do throws(FlagError) {
       return try goUnsigned(text, bits: 16)
     } catch {
       let reason =
         error.reason.cut(":").map { _ in error.reason.hasSuffix("out of range") } == true
         ? "value out of range" : "invalid syntax"
-      throw FlagTrouble("invalid \(name) port (\(text)): value must be an integer: \(reason)")
+      throw FlagError("invalid \(name) port (\(text)): value must be an integer: \(reason)")
     }
   }
 
   /// Parses `[ip:][published[-range]:]target[-range][/protocol]`.
-  private static func parseShortSyntax(_ text: String) throws(FlagTrouble) -> [GoValue] {
+  private static func parseShortSyntax(_ text: String) throws(FlagError) -> [GoValue] {
     let mapping = try PortMapping(text)
-    if !mapping.address.isEmpty { throw FlagTrouble("hostip is not supported") }
+    if !mapping.address.isEmpty { throw FlagError("hostip is not supported") }
     return mapping.pairs.map { target, published in
       config(target: UInt64(target), published: UInt64(published), transport: mapping.transport, mode: "ingress")
     }
@@ -84,7 +84,7 @@ package struct PortMapping {
   /// The published ports, or nil if the engine picks them.
   package var published: ClosedRange<Int>?
 
-  package init(_ text: String) throws(FlagTrouble) {
+  package init(_ text: String) throws(FlagError) {
     var host = ""
     var container = text
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
@@ -93,24 +93,24 @@ package struct PortMapping {
       (host, container) = (parts[parts.count - 2], parts[parts.count - 1])
       address = parts.dropLast(2).joined(separator: ":")
       if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
-      if !address.isEmpty, NetworkAddress(address) == nil { throw FlagTrouble("invalid IP address: \(address)") }
+      if !address.isEmpty, NetworkAddress(address) == nil { throw FlagError("invalid IP address: \(address)") }
     }
     let (port, suffix) = container.cut("/").map { ($0.before, $0.after) } ?? (container, "tcp")
     transport = suffix.isEmpty ? "tcp" : suffix.lowercased()
-    if port.isEmpty { throw FlagTrouble("no port specified: \(text)<empty>") }
-    guard let targets = Self.range(port) else { throw FlagTrouble("invalid containerPort: \(port)") }
+    if port.isEmpty { throw FlagError("no port specified: \(text)<empty>") }
+    guard let targets = Self.range(port) else { throw FlagError("invalid containerPort: \(port)") }
     if targets.count > InputLimits.publishedPorts {
-      throw FlagTrouble("too many published ports: a lab's limit is \(InputLimits.publishedPorts)")
+      throw FlagError("too many published ports: a lab's limit is \(InputLimits.publishedPorts)")
     }
     self.targets = targets
     if !host.isEmpty {
-      guard let range = Self.range(host) else { throw FlagTrouble("invalid hostPort: \(host)") }
+      guard let range = Self.range(host) else { throw FlagError("invalid hostPort: \(host)") }
       published = range
       if range.count != targets.count, targets.count > 1 {
-        throw FlagTrouble("invalid ranges specified for container and host Ports: \(port) and \(host)")
+        throw FlagError("invalid ranges specified for container and host Ports: \(port) and \(host)")
       }
     }
-    guard ["tcp", "udp", "sctp"].contains(transport) else { throw FlagTrouble("invalid proto: \(suffix)") }
+    guard ["tcp", "udp", "sctp"].contains(transport) else { throw FlagError("invalid proto: \(suffix)") }
   }
 
   /// Each container port with the port it is published on, 0 for any.

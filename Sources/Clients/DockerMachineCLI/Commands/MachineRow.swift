@@ -14,9 +14,9 @@ struct MachineRow {
   init(_ machine: Machine, among all: [Machine], host: String, in inventory: MachineInventory) {
     let begin = inventory.engine.now
     var version = "Unknown"
-    var trouble = ""
+    var failure = ""
     if machine.isRunning {
-      do throws(CLIError) { version = "v" + (try inventory.version(of: machine)) } catch { trouble = error.message }
+      do throws(CLIError) { version = "v" + (try inventory.version(of: machine)) } catch { failure = error.message }
     }
     let document = MachineDocument(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(at: host)
@@ -27,7 +27,7 @@ struct MachineRow {
       ("State", .named("state.State", .string(machine.state.rawValue))), ("URL", .string(machine.url)),
       ("SwarmOptions", MachineRow.structure(document["SwarmOptions"], "swarm.Options")),
       ("Swarm", .string(MachineRow.swarm(of: machine, among: all))),
-      ("EngineOptions", MachineRow.structure(document["EngineOptions"], "engine.Options")), ("Error", .string(trouble)),
+      ("EngineOptions", MachineRow.structure(document["EngineOptions"], "engine.Options")), ("Error", .string(failure)),
       ("DockerVersion", .string(version)), ("ResponseTime", .duration(.milliseconds(milliseconds))),
     ])
   }

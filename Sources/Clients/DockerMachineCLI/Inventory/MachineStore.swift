@@ -33,7 +33,7 @@ struct MachineStore {
   private func write(_ bytes: [UInt8], to folder: String, _ name: String) throws(CLIError) {
     let path = folder + "/" + name
     if (try? host.readFile(path)) == bytes { return }
-    do throws(FileTrouble) {
+    do throws(HostFileError) {
       if !host.fileExists(folder) {
         try host.makeFolder(folder)
         try host.setMode(folder, 0o700)
@@ -47,7 +47,7 @@ struct MachineStore {
 
   /// Removes a machine's directory.
   func remove(_ name: String) throws(CLIError) {
-    do throws(FileTrouble) { try host.remove(folder(of: name)) } catch {
+    do throws(HostFileError) { try host.remove(folder(of: name)) } catch {
       throw CLIError("remove \(folder(of: name)): \(error.reason)")
     }
   }

@@ -38,10 +38,10 @@ package final class InputReader {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
   }
 
-  func read(_ path: String) throws(FileTrouble) -> [UInt8] {
+  func read(_ path: String) throws(HostFileError) -> [UInt8] {
     let path = absolute(path)
     if let bytes = recorded.files[path] { return bytes }
-    guard let bytes = try machine?.readFile(path) else { throw FileTrouble(reason: "no such file or directory") }
+    guard let bytes = try machine?.readFile(path) else { throw HostFileError(reason: "no such file or directory") }
     recorded.files[path] = bytes
     return bytes
   }

@@ -32,7 +32,7 @@ final class StackHost: CLIHost {
     throw .cannotTell("`docker \(words.prefix(2).joined(separator: " "))` failed: \(complaint)")
   }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     if let bytes = substitutes[input.absolute(path)] { return bytes }
     do { return try input.read(path) } catch {
       if engine != nil || input.list(path) != nil { throw error }
@@ -65,8 +65,8 @@ final class StackHost: CLIHost {
   func list(_ folder: String) -> [String] { input.recorded.folders[folder] ?? [] }
   func mode(_ path: String) -> UInt16? { nil }
 
-  private static let readOnly: FileTrouble = FileTrouble(reason: "read-only file system")
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) { throw Self.readOnly }
-  func makeFolder(_ path: String) throws(FileTrouble) { throw Self.readOnly }
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) { throw Self.readOnly }
+  private static let readOnly: HostFileError = HostFileError(reason: "read-only file system")
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { throw Self.readOnly }
+  func makeFolder(_ path: String) throws(HostFileError) { throw Self.readOnly }
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) { throw Self.readOnly }
 }

@@ -9,39 +9,39 @@ extension Program {
   var workingDirectory: String { command.directory }
   func environment(_ name: String) -> String? { command.environment[name] }
 
-  func readFile(_ path: String) throws(FileTrouble) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     if absolute(path) == "/dev/null" { return [] }
     do { return try files.tree.read(absolute(path)) } catch {
-      throw FileTrouble(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.sentence.lowercased())
     }
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(FileTrouble) {
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     let path = absolute(path)
     do {
       try files.tree.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: backend.now)
       try files.tree.write(path, bytes, at: backend.now)
-    } catch { throw FileTrouble(reason: error.sentence.lowercased()) }
+    } catch { throw HostFileError(reason: error.sentence.lowercased()) }
   }
 
-  func makeFolder(_ path: String) throws(FileTrouble) {
+  func makeFolder(_ path: String) throws(HostFileError) {
     do { try files.tree.makeDirectory(absolute(path), parents: true, at: backend.now) } catch {
-      throw FileTrouble(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.sentence.lowercased())
     }
   }
 
   func mode(_ path: String) -> UInt16? { files.tree.entry(absolute(path))?.mode }
 
-  func setMode(_ path: String, _ mode: UInt16) throws(FileTrouble) {
+  func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {
     do { try files.tree.setMode(absolute(path), mode) } catch {
-      throw FileTrouble(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.sentence.lowercased())
     }
   }
 
-  func remove(_ path: String) throws(FileTrouble) {
+  func remove(_ path: String) throws(HostFileError) {
     if files.tree.linkEntry(absolute(path)) == nil { return }
     do { try files.tree.remove(absolute(path), recursive: true) } catch {
-      throw FileTrouble(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.sentence.lowercased())
     }
   }
 

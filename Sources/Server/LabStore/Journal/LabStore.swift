@@ -102,7 +102,7 @@ package final class LabStore {
       let others = waiting
       waiting = []
       if others.isEmpty { return }
-      persist(synced: others.contains(where: \.synced), on: loop) { trouble in for other in others { other.goOn(trouble) }
+      persist(synced: others.contains(where: \.synced), on: loop) { failure in for other in others { other.goOn(failure) }
       }
     }
   }

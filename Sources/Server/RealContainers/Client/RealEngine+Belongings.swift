@@ -57,7 +57,7 @@ extension RealEngine {
     try runBlocking {
       // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
-        do { return try await removeAll() } catch let trouble as RealEngineError where trouble.status == 409 {
+        do { return try await removeAll() } catch let failure as RealEngineError where failure.status == 409 {
           await sleepFor(milliseconds: 500)
         }
       }

@@ -32,7 +32,7 @@ public struct RealEngine: Sendable {
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
   func callIgnoringNotFound(_ method: String, _ target: String) async throws -> JSON? {
-    do { return try await call(method, target) } catch let trouble as RealEngineError where trouble.status == 404 {
+    do { return try await call(method, target) } catch let failure as RealEngineError where failure.status == 404 {
       return nil
     }
   }
@@ -57,7 +57,7 @@ public struct RealEngine: Sendable {
         answer.body += bytes
         return true
       }
-      if answer.status >= 400 { throw answer.trouble }
+      if answer.status >= 400 { throw answer.failure }
       return answer.body
     }
   }
@@ -73,7 +73,7 @@ public struct RealEngine: Sendable {
     var answer = try await connection.send(request)
     guard answer.status < 300 else {
       while let more = await connection.read() { answer.body += more }
-      throw answer.trouble
+      throw answer.failure
     }
     return connection
   }
@@ -91,7 +91,7 @@ extension EngineRequest {
 }
 
 extension EngineResponse {
-  fileprivate var trouble: RealEngineError {
+  fileprivate var failure: RealEngineError {
     let words = (try? JSON.parse(body))?["message"].string
     return RealEngineError(words ?? "the real engine has answered with status \(status)", status: status)
   }

@@ -34,7 +34,7 @@ struct MachineEventBuilder {
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
-    func troubles(_ others: [NodeID]) -> [TimelineEvent.Key] {
+    func failures(_ others: [NodeID]) -> [TimelineEvent.Key] {
       (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap { world.unreachabilityCauses(of: $0) }
     }
     switch new.role {
@@ -47,11 +47,11 @@ struct MachineEventBuilder {
     case .candidate where members.count > 1:
       return TimelineEvent(
         .news, "\(name) has no leader and asks for votes. It needs \(majority).", keys: [.init(.candidacy, name)],
-        because: troubles(members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
+        because: failures(members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
     case .follower where old?.role == .leader && old?.term == new.term:
       return TimelineEvent(
         .election, "\(name) steps down: a leader must hear from \(majority) managers, itself included.",
-        because: troubles(members.map(\.node)))
+        because: failures(members.map(\.node)))
     case .follower where old?.role == .leader:
       return TimelineEvent(.election, "\(name) steps down: another manager has begun term \(new.term).")
     case .follower:

@@ -55,10 +55,10 @@ struct StoreEventBuilder {
     let election = new.cluster.map { [TimelineEvent.Key(.leader, $0.value.id)] } ?? []
     switch node.status.state {
     case .down:
-      let troubles = roster.host(of: node.id, in: new, world).map { world.unreachabilityCauses(of: $0) }
+      let failures = roster.host(of: node.id, in: new, world).map { world.unreachabilityCauses(of: $0) }
       return TimelineEvent(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
-        because: (troubles ?? []) + (was == .unknown ? election : []))
+        because: (failures ?? []) + (was == .unknown ? election : []))
     case .ready where was == .down: return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
     case .ready: return TimelineEvent(.detail, "\(name) reports to the leader, and is Ready.")
     case .unknown:

@@ -1,7 +1,7 @@
 import SimBase
 
 /// A YAML parse error.
-public struct YAMLTrouble: Error, Equatable {
+public struct YAMLError: Error, Equatable {
   /// What is wrong: `did not find expected key`.
   public let problem: String
   /// The 1-based line of the error; nil if it concerns the whole text.
