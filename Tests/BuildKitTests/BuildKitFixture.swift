@@ -12,8 +12,8 @@ import World
 final class BuildKitFixture: BuildEngine {
   var lab = Simulation(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
   /// The files in the client's single context directory, and its secrets.
-  var files = Table<String, String>()
-  var secrets = Table<String, String>()
+  var files = SortedMap<String, String>()
+  var secrets = SortedMap<String, String>()
   /// The headers of each request for a context directory.
   private(set) var askedFor: [[HTTPHeader]] = []
   private(set) var requests: [EngineRequest] = []

@@ -137,7 +137,7 @@ import Testing
       ("${path//\\//:}", ":a:b"), ("${no#x}", ""), ("${tag/$no/x}", "xv1.20.3-rc.1"),
     ])
   func expansion(_ word: String, _ meaning: String) throws {
-    let variables: Table = ["a": "1", "empty": "", "tag": "v1.20.3-rc.1", "path": "/a/b"]
+    let variables: SortedMap = ["a": "1", "empty": "", "tag": "v1.20.3-rc.1", "path": "/a/b"]
     #expect(try WordExpansion.text(word, variables, escape: "\\") == meaning)
   }
 

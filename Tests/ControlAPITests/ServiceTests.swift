@@ -293,7 +293,7 @@ import Testing
       Issue.record("no list")
       return
     }
-    let counts = Table(
+    let counts = SortedMap(
       try reports.map { report in
         let status = try #require(report.status)
         return (report.service.value.name, [status.running, status.desired, status.completed])

@@ -10,7 +10,7 @@ import Testing
 struct AgentRig {
   var rig = Rig(Dispatcher(leader: nodeID(99)))
   private var lastCall: UInt64 = 0
-  private var mail = Table<CallRef, [DispatcherReply]>()
+  private var mail = SortedMap<CallRef, [DispatcherReply]>()
 
   init(nodes: [NodeState]) {
     rig.commit(

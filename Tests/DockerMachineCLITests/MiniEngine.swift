@@ -22,7 +22,7 @@ final class MiniEngine: EngineClient {
   }
 
   private(set) var now = Timestamp(unixNanoseconds: 1_800_000_000_000_000_000)
-  var containers = Table<String, Container>()
+  var containers = SortedMap<String, Container>()
   private(set) var execs: [Exec] = []
   /// Maps a machine's address to its published engine endpoint. If this is nil, no port is published.
   var door: ((String) -> (ip: String, port: String))?

@@ -104,8 +104,8 @@ import Workloads
     arguments: [
       ([:], 1, 1_000), (["max-size": "10k"], 954, 1_000), (["max-size": "10k", "max-file": "3"], 682, 1_000),
       (["max-file": "3"], 1, 1_000),
-    ] as [(Table<String, String>, Int, Int)])
-  func rotation(options: Table<String, String>, first: Int, last: Int) throws {
+    ] as [(SortedMap<String, String>, Int, Int)])
+  func rotation(options: SortedMap<String, String>, first: Int, last: Int) throws {
     var rig = Rig()
     var config = ContainerConfig()
     (config.image, config.command) = ("alpine", ["seq", "1000"])

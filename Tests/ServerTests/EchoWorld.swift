@@ -29,7 +29,7 @@ struct EchoWorld: Sendable {
   var isCut = false
   /// What has been added to its state since somebody asked.
   var news: [[UInt8]] = []
-  private var streaming: Table<RequestID, Instant> = [:]
+  private var streaming: SortedMap<RequestID, Instant> = [:]
 
   init() {}
 

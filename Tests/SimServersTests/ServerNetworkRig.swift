@@ -9,7 +9,7 @@ struct ServerNetworkRig {
     var address: IPv4Address
     var port: UInt16?
     var server: Server
-    var files: Table<String, [UInt8]> = [:]
+    var files: SortedMap<String, [UInt8]> = [:]
     var arguments: [String] = []
     var environment: [String] = []
     var output = ""
@@ -28,13 +28,13 @@ struct ServerNetworkRig {
   var houses: [HostedServer] = []
   private(set) var heard: [Int: [UInt8]] = [:]
   private(set) var closed: Set<Int> = []
-  private var peers: Table<End, End> = [:]
+  private var peers: SortedMap<End, End> = [:]
   private var count = 0
   private static let client = -1
 
   /// Adds a server. Its address is 10.0.0.3, then 10.0.0.4.
   mutating func add(
-    _ name: String, _ port: UInt16?, _ server: ServerDescription, files: Table<String, [UInt8]> = [:],
+    _ name: String, _ port: UInt16?, _ server: ServerDescription, files: SortedMap<String, [UInt8]> = [:],
     arguments: [String] = [], environment: [String] = []
   ) {
     let address = IPv4Address(raw: IPv4Address(10, 0, 0, 3).raw + UInt32(houses.count))
@@ -46,7 +46,7 @@ struct ServerNetworkRig {
   }
 
   /// Adds the server that an image runs.
-  mutating func add(image: String, as name: String, files: Table<String, [UInt8]> = [:]) {
+  mutating func add(image: String, as name: String, files: SortedMap<String, [UInt8]> = [:]) {
     for known in KnownServers.servers(of: image) { add(name, known.port, known.server, files: files) }
   }
 

@@ -183,7 +183,7 @@ import World
   }
 
   @Test("a label selector matches both node labels and engine labels") func labels() throws {
-    let daemons: Table<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
+    let daemons: SortedMap<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
     var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3, daemons: daemons)
     let node = try lab.call("GET", "/nodes/worker1", at: manager).json
     let spec: JSON = ["Role": "worker", "Availability": "active", "Labels": ["zone": "a"]]

@@ -31,7 +31,7 @@ package struct BackendFile {
   let folder: String
 
   /// The faults that may have commands, with the placeholders that those have besides `{node}` and `{address}`.
-  static let faultKinds: Table<String, [String]> = [
+  static let faultKinds: SortedMap<String, [String]> = [
     "kill": [], "power-cut": [], "wipe": [], "freeze": [], "cut": [], "block": ["other", "other-address"],
     "block-port": ["port", "protocol"], "slow": ["milliseconds"], "lossy": ["percent"], "stop": [], "fill-disk": [],
     "block-one-way": ["other", "other-address"], "reject-port": ["port", "protocol"], "mtu": ["bytes"],

@@ -37,7 +37,7 @@ final class ResourceTracker {
   /// Returns the objects that existed in the engines' swarms before the run.
   func swarmObjects(_ kind: Inventory.Kind) -> [Inventory.Entry] {
     let all = engines.filter(\.wasManager).flatMap { before[$0.name]?[kind] ?? [] }
-    return Table(all.map { ($0.id, $0) }).values
+    return SortedMap(all.map { ($0.id, $0) }).values
   }
 
   /// Returns whether a node of a pre-existing swarm is one of the backend file's engines.

@@ -77,14 +77,14 @@ public struct JSONWriter: Sendable {
     field(key) { $0.array(values) { $0.string($1) } }
   }
   /// Writes a string map sorted by key, as Go does.
-  public mutating func field(_ key: StaticString, _ values: Table<String, String>) {
+  public mutating func field(_ key: StaticString, _ values: SortedMap<String, String>) {
     field(key) { $0.map(values) }
   }
   /// Writes a field with the value `null`.
   public mutating func null(_ key: StaticString) { field(key) { $0.raw("null") } }
 
   /// Writes a string map as an object.
-  public mutating func map(_ values: Table<String, String>) {
+  public mutating func map(_ values: SortedMap<String, String>) {
     object { writer in
       for (name, value) in values { writer.field(named: name) { $0.string(value) } }
     }

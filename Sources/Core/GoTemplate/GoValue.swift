@@ -18,7 +18,7 @@ public indirect enum GoValue: Sendable {
   /// A slice; nil is the nil slice, which is written `null`.
   case slice(GoType, [GoValue]?)
   /// A map; nil is the nil map. Keys ascend.
-  case map(GoType, Table<String, GoValue>?)
+  case map(GoType, SortedMap<String, GoValue>?)
   case record(GoStruct, [GoValue])
   case pointer(GoType, GoValue?)
   /// A value of a type with a name of its own, such as `swarm.NodeState`, which is a string but not `string`.
@@ -31,8 +31,8 @@ extension GoValue {
   /// Creates a `[]string`.
   public static func strings(_ values: [String]?) -> GoValue { .slice(.string, values?.map { .string($0) }) }
   /// Creates a `map[string]string`.
-  public static func strings(_ values: Table<String, String>?) -> GoValue {
-    .map(.string, values.map { Table($0.map { ($0.key, .string($0.value)) }) })
+  public static func strings(_ values: SortedMap<String, String>?) -> GoValue {
+    .map(.string, values.map { SortedMap($0.map { ($0.key, .string($0.value)) }) })
   }
 
   /// The Go type name, as shown in error messages.
@@ -117,9 +117,9 @@ extension GoValue {
   }
 
   /// The entries of a string map; empty for anything else.
-  public var textMap: Table<String, String> {
-    guard case .map(_, let entries?) = self else { return Table() }
-    return Table(entries.compactMap { entry in entry.value.string.map { (entry.key, $0) } })
+  public var textMap: SortedMap<String, String> {
+    guard case .map(_, let entries?) = self else { return SortedMap() }
+    return SortedMap(entries.compactMap { entry in entry.value.string.map { (entry.key, $0) } })
   }
 
   /// Accesses a struct field, searching embedded structs and following pointers; `.none` if there is no such field.

@@ -5,7 +5,7 @@ import SimBase
 /// Source: Go `text/template` (`exec.go`).
 public struct Template: Sendable {
   private let nodes: [TemplateNode]
-  private let definitions: Table<String, [TemplateNode]>
+  private let definitions: SortedMap<String, [TemplateNode]>
   private let text: String
   private let name: String
   private let functions: any TemplateFunctions
@@ -49,7 +49,7 @@ private struct TemplateRun {
   var name: String
   let missingKeyIsError: Bool
   let functions: any TemplateFunctions
-  let definitions: Table<String, [TemplateNode]>
+  let definitions: SortedMap<String, [TemplateNode]>
   var variables: [(name: String, value: GoValue)]
   var output = ""
   /// The expression being evaluated and its offset, for error messages.

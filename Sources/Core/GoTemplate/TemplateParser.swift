@@ -18,7 +18,7 @@ struct TemplateParser {
   private var actionLine: Int?
   private var lastOffset = 0
   /// The templates declared with `define` and `block`.
-  private var definitions = Table<String, [TemplateNode]>()
+  private var definitions = SortedMap<String, [TemplateNode]>()
 
   private enum Ending: String { case end, otherwise = "else" }
 
@@ -30,7 +30,7 @@ struct TemplateParser {
   /// Parses a template that may call `functions`. Returns its nodes and the templates that it defines.
   static func parse(
     _ text: String, name: String = "", functions: Set<String>
-  ) throws(TemplateError) -> (nodes: [TemplateNode], definitions: Table<String, [TemplateNode]>) {
+  ) throws(TemplateError) -> (nodes: [TemplateNode], definitions: SortedMap<String, [TemplateNode]>) {
     var parser = TemplateParser(text, title: name, functions: functions)
     var nodes: [TemplateNode] = []
     while parser.peek().kind != .end {

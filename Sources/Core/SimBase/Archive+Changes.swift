@@ -4,7 +4,7 @@ extension Archive {
   /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
   /// entry's difference from its old value (or `blank`), and reads it into the existing entry (or a blank one).
   public mutating func changes<K, V>(
-    of table: inout Table<K, V>, since old: Table<K, V>, _ blankKey: K, _ blank: V,
+    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void
   ) {
     var changed: [(key: K, old: V?, new: V?)] = []
@@ -32,7 +32,7 @@ extension Archive {
 
   /// Archives a map's changes, writing each changed value in full.
   public mutating func changes<K, V: Equatable>(
-    of table: inout Table<K, V>, since old: Table<K, V>, _ blankKey: K, _ blank: V,
+    of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, _ blankKey: K, _ blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
     changes(of: &table, since: old, blankKey, blank, isSame: ==, key: key) { archive, entry, _ in

@@ -267,13 +267,13 @@ public struct Archive: Sendable {
   }
 
   /// Archives a string map, such as labels or options.
-  public mutating func field(_ table: inout Table<String, String>) {
+  public mutating func field(_ table: inout SortedMap<String, String>) {
     self.table(&table, "", "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 
   /// Archives a map, using `key` and `value` for each entry.
   public mutating func table<K, V>(
-    _ table: inout Table<K, V>, _ blankKey: K, _ blankValue: V,
+    _ table: inout SortedMap<K, V>, _ blankKey: K, _ blankValue: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
     var pairs = isReading ? [] : table.map { ($0.key, $0.value) }
@@ -281,7 +281,7 @@ public struct Archive: Sendable {
       key(&archive, &pair.0)
       value(&archive, &pair.1)
     }
-    if isReading { table = Table(pairs) }
+    if isReading { table = SortedMap(pairs) }
   }
 
   /// Reads `count` bytes. If fewer remain, marks the archive as corrupt and returns none.

@@ -16,7 +16,7 @@ public struct Disk: Sendable {
     var before: ChunkedList<[UInt8]>?
   }
 
-  private var files = Table<String, File>()
+  private var files = SortedMap<String, File>()
   private var lastEdition: UInt64 = 0
   /// How long a sync takes.
   public var syncTime: Duration

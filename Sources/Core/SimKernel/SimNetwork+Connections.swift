@@ -40,9 +40,9 @@ extension SimNetwork {
     var schedule: [Schedule] = []
 
     /// The added latency and packet loss of each degraded host.
-    var impairments = Table<HostID, LinkImpairment>()
+    var impairments = SortedMap<HostID, LinkImpairment>()
     /// The number of messages lost on each degraded host's link.
-    var lost = Table<HostID, UInt64>()
+    var lost = SortedMap<HostID, UInt64>()
 
     mutating func delay(_ a: HostID, _ b: HostID) -> Duration {
       let spread = link.jitter

@@ -59,7 +59,7 @@ extension SimNetwork {
   /// Static, like `put`, so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliver(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
-    _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: Table<HostID, Bool>, at now: Instant
+    _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: SortedMap<HostID, Bool>, at now: Instant
   ) -> HostID? {
     connection[!toDialler].inFlight -= 1
     // A link cut while the message was in flight loses it; TCP retransmits after the link heals.

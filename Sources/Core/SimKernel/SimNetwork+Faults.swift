@@ -4,20 +4,20 @@ import SimBase
 extension SimNetwork {
   /// The partitions, blocked ports and firewalls between hosts, with counts of the traffic that they blocked.
   struct Connectivity: Sendable {
-    var cutHosts = Table<HostID, Bool>()
-    var blocked = Table<UInt64, Bool>()
+    var cutHosts = SortedMap<HostID, Bool>()
+    var blocked = SortedMap<UInt64, Bool>()
     /// Ordered pairs of which the first cannot open a connection to the second.
-    var blockedOneWay: Table<UInt64, Bool> = [:]
-    var blockedPorts = Table<UInt64, Bool>()
+    var blockedOneWay: SortedMap<UInt64, Bool> = [:]
+    var blockedPorts = SortedMap<UInt64, Bool>()
     /// The blocked ports at which a firewall answers that the host is prohibited.
-    var rejectingPorts: Table<UInt64, Bool> = [:]
+    var rejectingPorts: SortedMap<UInt64, Bool> = [:]
     /// Ports with UDP blocked. Swarm's own control messages are not affected.
-    var blockedDatagrams = Table<UInt64, Bool>()
-    var firewalls: Table<HostID, [Firewall]> = [:]
+    var blockedDatagrams = SortedMap<UInt64, Bool>()
+    var firewalls: SortedMap<HostID, [Firewall]> = [:]
     /// Each host's source address, as firewalls see it.
-    var addresses: Table<HostID, IPv4Address> = [:]
+    var addresses: SortedMap<HostID, IPv4Address> = [:]
     /// Messages and dials that could not pass, by pair of hosts.
-    var stopped = Table<UInt64, UInt64>()
+    var stopped = SortedMap<UInt64, UInt64>()
 
     func isConnected(_ a: HostID, _ b: HostID) -> Bool {
       // Fast path: usually no link is cut.

@@ -29,15 +29,15 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// One scheduled event with its instant, for the kernel's queue.
   public typealias Schedule = (event: NetworkEvent, at: Instant)
 
-  var connections = Table<ConnectionID, Connection>()
-  var byHost = Table<HostID, Table<ConnectionID, Bool>>()
-  var hosts = Table<String, HostID>()
-  var listeners = Table<NetAddress, HostID>()
+  var connections = SortedMap<ConnectionID, Connection>()
+  var byHost = SortedMap<HostID, SortedMap<ConnectionID, Bool>>()
+  var hosts = SortedMap<String, HostID>()
+  var listeners = SortedMap<NetAddress, HostID>()
   /// Powered-off hosts, which send nothing, not even resets.
-  var poweredOffHosts = Table<HostID, Bool>()
+  var poweredOffHosts = SortedMap<HostID, Bool>()
   var lastConnection: UInt64 = 0
   var connectivity = Connectivity()
-  var stalls: Table<UInt64, Stall> = [:]
+  var stalls: SortedMap<UInt64, Stall> = [:]
   var transport: Transport
   /// The machine's addresses if all hosts are processes on one machine; nil if each host is its own machine.
   public var sharedAddresses: [String]?

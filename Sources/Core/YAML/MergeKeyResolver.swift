@@ -25,7 +25,7 @@ struct MergeKeyResolver {
   }
 
   private mutating func isUnique(_ pairs: [YAMLNode.Pair]) -> Bool {
-    var lines = Table<String, Int>()
+    var lines = SortedMap<String, Int>()
     for pair in pairs { if let key = pair.key.text { lines[key] = pair.key.line } }
     if lines.count == pairs.count { return true }
     let count = repeated.count
@@ -52,7 +52,7 @@ struct MergeKeyResolver {
       }
     }
     if sources.isEmpty { return own }
-    var known = Table<String, Bool>()
+    var known = SortedMap<String, Bool>()
     for pair in own { if let key = pair.key.text { known[key] = true } }
     for source in sources {
       guard case .mapping(let others) = try resolve(source).content else {

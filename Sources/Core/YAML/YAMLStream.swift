@@ -11,9 +11,9 @@ public struct YAMLStream {
   private var isAtStart = true
   private var depth = 0
   /// The prefix of each tag handle in the current document.
-  private var tagPrefixes = Table<String, String>()
+  private var tagPrefixes = SortedMap<String, String>()
   /// The anchored nodes by name. `node` is nil while the node is still being parsed.
-  private var anchors = Table<String, (number: Int, node: YAMLNode?)>()
+  private var anchors = SortedMap<String, (number: Int, node: YAMLNode?)>()
   private var anchorCount = 0
   /// A semantic error, deferred until the whole document has been checked for syntax errors.
   private var deferredError: YAMLError?

@@ -98,7 +98,7 @@ public struct AddressSpace: Sendable {
   }
 
   private let predefined: [PredefinedPool]
-  private var pools = Table<IPv4Subnet, Pool>()
+  private var pools = SortedMap<IPv4Subnet, Pool>()
 
   /// Creates an address space that allocates from these pools in address order. A pool inside another is ignored.
   public init(_ pools: [PredefinedPool]) {

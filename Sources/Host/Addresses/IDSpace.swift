@@ -25,7 +25,7 @@ public struct IDSpace: Sendable {
   public private(set) var count = 0
 
   /// The bitmap of allocated numbers, as 64-bit words by index. Invariant: no word is zero.
-  private var words = Table<UInt32, UInt64>()
+  private var words = SortedMap<UInt32, UInt64>()
   private var cursor: UInt32?
 
   public init(_ range: ClosedRange<UInt32>) { self.range = range }

@@ -26,7 +26,7 @@ public struct Balancer: Sendable {
     }
   }
 
-  private var last = Table<CursorKey, ContainerID>()
+  private var last = SortedMap<CursorKey, ContainerID>()
 
   public init() {}
 

@@ -19,7 +19,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// The entries of each network, in the order in which they joined.
-  private(set) var entries = Table<EngineNetworkID, [Entry]>()
+  private(set) var entries = SortedMap<EngineNetworkID, [Entry]>()
   /// A counter that increases with every change, for invalidating cached views.
   public private(set) var revision: UInt64 = 0
   /// When the table last changed.
@@ -30,7 +30,7 @@ public struct EndpointTable: Sendable {
 
   /// The sorted routing mesh ports of all services that have a task.
   public var meshPorts: [MeshPort] {
-    var ports = Table<UInt32, MeshPort>()
+    var ports = SortedMap<UInt32, MeshPort>()
     for list in entries.values {
       for entry in list where entry.left == nil {
         for port in entry.record.service?.ports ?? [] {

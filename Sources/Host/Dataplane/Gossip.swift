@@ -31,11 +31,11 @@ public struct Gossip: Sendable {
   }
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
-  private var peerStates = Table<Pair, PeerState>()
+  private var peerStates = SortedMap<Pair, PeerState>()
   /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, and since when.
-  private(set) var withoutBulk = Table<HostID, Instant>()
+  private(set) var withoutBulk = SortedMap<HostID, Instant>()
   /// The packet loss of nodes that have some, in percent.
-  private var losses: Table<HostID, Int> = [:]
+  private var losses: SortedMap<HostID, Int> = [:]
   private var rng: SeededRNG
   /// A counter that increases whenever gossip connectivity changes.
   public private(set) var revision: UInt64 = 0
@@ -69,7 +69,7 @@ public struct Gossip: Sendable {
     let whole = Gossip.connectedComponents(hosts) { reach($0, $1) == .whole }
     let any = Gossip.connectedComponents(hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
-    var verdicts = Table<Pair, Instant>()
+    var verdicts = SortedMap<Pair, Instant>()
     for observer in hosts {
       let peers = hosts.filter { any[$0.index] == any[observer.index] && $0 != observer }
       var place = 0

@@ -103,7 +103,7 @@ public struct NetworkView: Sendable {
 
   /// The distinct routing mesh ports that services publish, sorted.
   public var meshPorts: [MeshPort] {
-    var ports = Table<UInt32, MeshPort>()
+    var ports = SortedMap<UInt32, MeshPort>()
     for place in places where !place.isDisabled {
       for port in place.record.service?.ports ?? [] {
         ports[UInt32(port.transport.rawValue) << 16 | UInt32(port.published)] = port

@@ -30,7 +30,7 @@ public struct BuildCache: Sendable {
   }
 
   /// All cache entries, keyed by a digest of their inputs.
-  public private(set) var records = Table<String, Record>()
+  public private(set) var records = SortedMap<String, Record>()
 
   private static let limitBytes: UInt64 = 512 << 20
 

@@ -170,7 +170,7 @@ public struct Container: Sendable {
   public var hostname: String { config.value.hostname.isEmpty ? id.short : config.value.hostname }
 
   /// The container's labels, including its swarm task labels.
-  public var labels: Table<String, String> {
+  public var labels: SortedMap<String, String> {
     var labels = config.value.labels
     for label in task?.value.labels ?? [] { labels[label.key] = label.value }
     return labels

@@ -37,7 +37,7 @@ public struct ContainerConfig: Equatable, Sendable {
   public var workingDirectory = ""
   /// The entrypoint, prepended to the command; nil for the image's.
   public var entrypoint: [String]?
-  public var labels: Table<String, String> = [:]
+  public var labels: SortedMap<String, String> = [:]
   /// The signal that stops the container; nil for the image's, or SIGTERM.
   public var stopSignal: String?
   /// Seconds to wait for the container to stop before killing it; negative for no limit, nil for the default.

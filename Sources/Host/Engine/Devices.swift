@@ -64,7 +64,7 @@ public struct DeviceRequest: Equatable, Sendable {
   /// Alternative sets of capabilities. A device must have every capability of one set.
   public var capabilities: [[String]] = []
   /// The driver's own options.
-  public var options: Table<String, String> = [:]
+  public var options: SortedMap<String, String> = [:]
 
   public init() {}
 }

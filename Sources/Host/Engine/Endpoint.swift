@@ -13,7 +13,7 @@ public struct EndpointSettings: Equatable, Sendable {
   /// `--link` options.
   public var links: [String] = []
   /// Driver options.
-  public var driverOptions: Table<String, String> = [:]
+  public var driverOptions: SortedMap<String, String> = [:]
   /// The endpoint with the highest priority provides the container's default route.
   public var gatewayPriority = 0
 

@@ -84,7 +84,7 @@ extension Engine {
   /// Adds a ready task's container to its service's load balancer and announces its DNS names.
   ///
   /// - Parameter services: the service's record on each swarm network.
-  public mutating func activateServiceBinding(_ id: ContainerID, as services: Table<EngineNetworkID, ServiceRecord>) {
+  public mutating func activateServiceBinding(_ id: ContainerID, as services: SortedMap<EngineNetworkID, ServiceRecord>) {
     guard let number = disk.numbers[id] else { return }
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }

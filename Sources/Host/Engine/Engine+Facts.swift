@@ -111,7 +111,7 @@ extension Engine {
   /// The disk space used by images, containers and volumes.
   public var diskUsage: DiskUsage {
     var usage = DiskUsage()
-    var users: Table<String, Int> = [:]
+    var users: SortedMap<String, Int> = [:]
     for image in images {
       for layer in image.layers {
         if users[layer.digest] == nil { usage.layers += layer.size }

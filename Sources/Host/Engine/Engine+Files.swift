@@ -86,7 +86,7 @@ extension Engine {
     let image = freshFiles(of: number)
     let container = disk.containers[existing: number]
     let own = ownFiles(of: number).map { $0.changes(since: image, where: container.owns) } ?? []
-    var changes = Table((mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
+    var changes = SortedMap((mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
     FileTree.markDirectories(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
@@ -140,7 +140,7 @@ extension Engine {
     let prefix = path == "/" ? path : path + "/"
     let added = (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalized($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
-    return added.isEmpty ? names : Table(((names ?? []) + added).map { ($0, true) }).keys
+    return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
 
   mutating func freshFiles(of number: ContainerNumber) -> FileTree {
@@ -283,7 +283,7 @@ extension FileTree {
 
   /// Returns the differences from an older tree, sorted by path, for the paths that `isOwn` accepts.
   func changes(since before: FileTree, where isOwn: (String) -> Bool = { _ in true }) -> [FileChange] {
-    var changes = Table<String, FileChange.Kind>()
+    var changes = SortedMap<String, FileChange.Kind>()
     for path in paths where isOwn(path) {
       if let old = before.linkEntry(path) {
         if let new = linkEntry(path), new.differs(from: old) { changes[path] = .changed }
@@ -297,7 +297,7 @@ extension FileTree {
   }
 
   /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
-  fileprivate static func markDirectories(above changes: inout Table<String, FileChange.Kind>) {
+  fileprivate static func markDirectories(above changes: inout SortedMap<String, FileChange.Kind>) {
     for path in changes.keys {
       var above = directory(of: path)
       while above != "/" && !changes.contains(above) {

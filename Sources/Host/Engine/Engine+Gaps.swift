@@ -18,7 +18,7 @@ public struct SimulationGap: Sendable, Hashable {
 extension Engine {
   public var gaps: [SimulationGap] {
     var all = daemonGaps.map { SimulationGap(hostname, $0) }
-    var seen: Table<String, Bool> = [:]
+    var seen: SortedMap<String, Bool> = [:]
     for (number, container) in disk.containers where !isReal(number) {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }

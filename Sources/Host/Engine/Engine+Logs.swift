@@ -55,14 +55,14 @@ extension Engine {
   ///
   /// **Differs from Docker:** `labels-regex` and `env-regex` are ignored.
   /// Source: moby/moby `daemon/logger/loginfo.go` (`ExtraAttributes`).
-  public func logAttributes(of id: ContainerID) -> Table<String, String> {
+  public func logAttributes(of id: ContainerID) -> SortedMap<String, String> {
     guard let container = container(id) else { return [:] }
     let options = container.host.value.logOptions
     if options.isEmpty { return [:] }
     func names(_ option: String) -> [String] {
       (options[option] ?? "").split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
-    var attributes = Table<String, String>()
+    var attributes = SortedMap<String, String>()
     for name in names("labels") { if let value = container.config.value.labels[name] { attributes[name] = value } }
     for name in names("env") {
       if let entry = container.config.value.env.last(where: { $0.hasPrefix(name + "=") }) {

@@ -12,7 +12,7 @@ public struct NetworkSpec: Sendable {
   public var hasIPv4 = true
   public var hasIPv6 = false
   /// The IPAM driver's options; nil represents JSON null.
-  public var ipamOptions: Table<String, String>?
+  public var ipamOptions: SortedMap<String, String>?
   /// The requested subnets; empty to allocate one from the default pools.
   public var subnets: [SubnetConfig] = []
   /// Whether the network has no external connectivity.
@@ -26,8 +26,8 @@ public struct NetworkSpec: Sendable {
   /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// The driver's options.
-  public var options: Table<String, String> = [:]
-  public var labels: Table<String, String> = [:]
+  public var options: SortedMap<String, String> = [:]
+  public var labels: SortedMap<String, String> = [:]
 
   /// Creates a spec for a bridge network.
   public init(_ name: String) { self.name = name }

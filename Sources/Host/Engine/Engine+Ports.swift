@@ -6,7 +6,7 @@ import Workloads
 extension Engine {
   /// Reserves the routing mesh's ports so that no container can publish them.
   public mutating func reserveMeshPorts(_ ports: [MeshPort]) {
-    memory.meshPorts = Table(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
+    memory.meshPorts = SortedMap(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
   }
 
   mutating func bindPorts(_ number: ContainerNumber) throws(EngineError) {

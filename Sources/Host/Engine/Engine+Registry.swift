@@ -54,7 +54,7 @@ public enum RegistryReply: Sendable, Equatable {
 /// The images that have been pushed to one registry.
 public struct RegistryShelf: Equatable, Sendable {
   /// Images keyed by `path:tag` and by `path@digest`.
-  private var images: Table<String, Image> = [:]
+  private var images: SortedMap<String, Image> = [:]
 
   public init() {}
 

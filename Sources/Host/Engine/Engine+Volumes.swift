@@ -25,8 +25,8 @@ extension Engine {
   /// Source: moby/moby `daemon/volume/service/store.go`, `daemon/volume/local/local.go`.
   @discardableResult
   public mutating func createVolume(
-    _ name: String, driver: String = "local", labels: Table<String, String>? = nil,
-    options: Table<String, String>? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ name: String, driver: String = "local", labels: SortedMap<String, String>? = nil,
+    options: SortedMap<String, String>? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> Volume {
     let driver = driver.isEmpty ? "local" : driver
     if !volumeDrivers.contains(driver) { throw .noSuchVolumeDriver(driver, volume: name) }

@@ -124,25 +124,25 @@ public struct Engine: Sendable {
 
 /// An engine's volatile state, which is lost in a crash.
 struct EngineMemory: Sendable {
-  var running: Table<ContainerNumber, RunningContainer> = [:]
-  var restarts: Table<ContainerNumber, RestartTimer> = [:]
+  var running: SortedMap<ContainerNumber, RunningContainer> = [:]
+  var restarts: SortedMap<ContainerNumber, RestartTimer> = [:]
   /// Stdin data from attached clients for containers whose process has not started yet.
-  var earlyInput: Table<ContainerNumber, EarlyInput> = [:]
-  var execs: Table<Int, Exec> = [:]
-  var execNumbers: Table<ExecID, Int> = [:]
+  var earlyInput: SortedMap<ContainerNumber, EarlyInput> = [:]
+  var execs: SortedMap<Int, Exec> = [:]
+  var execNumbers: SortedMap<ExecID, Int> = [:]
   var nextExec = 0
-  var pulls: Table<PullID, Pull> = [:]
+  var pulls: SortedMap<PullID, Pull> = [:]
   var nextPull = 0
-  var pushes: Table<PushID, Push> = [:]
+  var pushes: SortedMap<PushID, Push> = [:]
   /// Registry calls that have not been drained yet.
   var registryCalls: [RegistryCall] = []
   var nextRegistryCall = 0
-  var hostPorts: Table<HostPort, [PortHolder]> = [:]
+  var hostPorts: SortedMap<HostPort, [PortHolder]> = [:]
   /// The host ports that the routing mesh has reserved.
-  var meshPorts: Table<HostPort, Bool> = [:]
+  var meshPorts: SortedMap<HostPort, Bool> = [:]
   var deadlines = DeadlineHeap<DeadlineKey>()
   var events = ChunkedList<EngineEvent>()
-  var watches: Table<ContainerNumber, SubscriberCounts> = [:]
+  var watches: SortedMap<ContainerNumber, SubscriberCounts> = [:]
   var eventFollowers = 0
   /// The most recent config merged with an image's defaults, cached so that a service's tasks share it.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
@@ -152,33 +152,33 @@ struct EngineMemory: Sendable {
   var sparePID: Int?
   var plugins: [LegacyPlugin] = []
   /// The running network programs.
-  var programs: Table<ProgramID, RunningProgram> = [:]
+  var programs: SortedMap<ProgramID, RunningProgram> = [:]
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
   var endpointEvents: [EndpointNews] = []
   /// Machine events that have not been drained yet.
   var machineEvents: [MachineNews] = []
   /// The processes that are waiting for node administration commands, by command ID.
-  var nodeCommands: Table<Int, NodeCommandCaller> = [:]
+  var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.
-  var nodeViews: Table<ContainerID, NodeView> = [:]
-  var nodeConditions: Table<ContainerID, MachineCondition> = [:]
+  var nodeViews: SortedMap<ContainerID, NodeView> = [:]
+  var nodeConditions: SortedMap<ContainerID, MachineCondition> = [:]
   /// Writes made through node containers that have not been sent to their nodes yet.
   var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
   /// Each mount's contents when the container's process last ran, used to detect which side has changed since.
-  var seenMounts: Table<ContainerNumber, [FileTree]> = [:]
+  var seenMounts: SortedMap<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
-  var injectedFiles: Table<ContainerNumber, [InjectedFile]> = [:]
+  var injectedFiles: SortedMap<ContainerNumber, [InjectedFile]> = [:]
   /// A cache of each image's persona, because the lookup by name is slow.
-  var personas: Table<ImageID, Shared<Persona>> = [:]
+  var personas: SortedMap<ImageID, Shared<Persona>> = [:]
   /// The containers that run a build step.
-  var buildSteps: Table<ContainerNumber, Bool> = [:]
+  var buildSteps: SortedMap<ContainerNumber, Bool> = [:]
   var buildCache = BuildCache()
   /// The files of mounted tmpfs and network share volumes, by volume name.
-  var mountedFiles: Table<String, FileTree> = [:]
+  var mountedFiles: SortedMap<String, FileTree> = [:]
   var startDependencies: [StartDependencies] = []
   /// A cache of each image's initial file system.
-  var freshFiles: Table<ImageID, FileTree> = [:]
+  var freshFiles: SortedMap<ImageID, FileTree> = [:]
   /// An upper bound on the bytes that containers have written to the disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false

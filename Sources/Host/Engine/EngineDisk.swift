@@ -7,21 +7,21 @@ import Workloads
 /// Invariant: `numbers` and `names` index exactly the entries of `containers`. The indexes are not archived but
 /// rebuilt on reading.
 public struct EngineDisk: Sendable {
-  var images: Table<ImageID, Image> = [:]
+  var images: SortedMap<ImageID, Image> = [:]
   /// Names of images: `nginx:alpine`, `nginx@sha256:…`.
-  var imageNames: Table<String, ImageID> = [:]
+  var imageNames: SortedMap<String, ImageID> = [:]
   /// When each image was last tagged.
-  var tagged: Table<ImageID, Instant> = [:]
-  var containers: Table<ContainerNumber, Container> = [:]
-  var numbers: Table<ContainerID, ContainerNumber> = [:]
-  var names: Table<String, ContainerNumber> = [:]
+  var tagged: SortedMap<ImageID, Instant> = [:]
+  var containers: SortedMap<ContainerNumber, Container> = [:]
+  var numbers: SortedMap<ContainerID, ContainerNumber> = [:]
+  var names: SortedMap<String, ContainerNumber> = [:]
   /// Legacy links: maps a link name such as `web/db` to its target container.
-  var links: Table<String, ContainerID> = [:]
+  var links: SortedMap<String, ContainerID> = [:]
   var nextContainer = 0
   /// The images pushed to each registry container.
-  var registries: Table<ContainerID, RegistryShelf> = [:]
-  var volumes: Table<String, Volume> = [:]
-  var networks: Table<EngineNetworkID, NetworkRecord> = [:]
+  var registries: SortedMap<ContainerID, RegistryShelf> = [:]
+  var volumes: SortedMap<String, Volume> = [:]
+  var networks: SortedMap<EngineNetworkID, NetworkRecord> = [:]
   /// The host's file system, which is the source of bind mounts.
   var machineFiles = EngineDisk.freshMachine
   /// The number of engine starts on this disk, so that each start generates different IDs.

@@ -68,7 +68,7 @@ public struct EngineEvent: Sendable, Equatable {
   }
 
   /// The actor's attributes, including a container's labels.
-  public var attributes: Table<String, String> {
+  public var attributes: SortedMap<String, String> {
     var table = config?.value.labels ?? [:]
     for label in task?.value.labels ?? [] { table[label.key] = label.value }
     if let image = from, !image.isEmpty { table["image"] = image }

@@ -10,7 +10,7 @@ extension HostConfig {
     cache-compress cache-disabled cache-max-file cache-max-size env env-regex labels labels-regex max-buffer-size mode tag
     """
   /// The driver-specific options. A name that ends in a dash is a prefix.
-  private static let ownLogOptions: Table<String, String> = [
+  private static let ownLogOptions: SortedMap<String, String> = [
     "awslogs": "awslogs-", "journald": "", "json-file": "compress max-file max-size",
     "local": "compress max-file max-size",
     "fluentd": """

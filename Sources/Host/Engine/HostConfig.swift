@@ -81,7 +81,7 @@ public struct HostConfig: Equatable, Sendable {
   public var binds: [String]?
   /// The log driver. Empty means the daemon's default, which is filled in when the container is created.
   public var logDriver = ""
-  public var logOptions: Table<String, String> = [:]
+  public var logOptions: SortedMap<String, String> = [:]
   /// `bridge`, `host`, `none`, `container:X` or a network; empty and `default` mean `bridge`.
   public var networkMode = ""
   /// The published ports; nil represents JSON null.
@@ -166,8 +166,8 @@ public struct HostConfig: Equatable, Sendable {
   /// `--mount` options.
   public var mounts: [Mount]?
   /// `--tmpfs` options: path to options.
-  public var tmpfs: Table<String, String> = [:]
-  public var sysctls: Table<String, String> = [:]
+  public var tmpfs: SortedMap<String, String> = [:]
+  public var sysctls: SortedMap<String, String> = [:]
   /// Device cgroup rules, such as `c 7:128 rwm`; nil represents JSON null.
   public var deviceRules: [String]?
   /// Whether the container runs an init process (`--init`); nil for the engine's default.
@@ -178,7 +178,7 @@ public struct HostConfig: Equatable, Sendable {
   /// Host config settings that have no effect in the simulation.
   public struct DisplayOnlySettings: Equatable, Sendable {
     /// OCI annotations for the container runtime.
-    public var annotations: Table<String, String> = [:]
+    public var annotations: SortedMap<String, String> = [:]
     /// The file to which the client wrote the container's ID (`--cidfile`).
     public var idFile = ""
     /// Paths in `/proc` and `/sys` that are masked; nil for the defaults.

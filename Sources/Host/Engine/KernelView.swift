@@ -38,7 +38,7 @@ struct KernelView: Sendable {
     }
   }
 
-  private var machine: Table<String, String> {
+  private var machine: SortedMap<String, String> {
     let (total, seconds) = (memory >> 10, (now - Instant.zero).seconds)
     let processors = (0..<cpus).map { "processor\t: \($0)\nmodel name\t: Virtual CPU\n" }
     return [
@@ -49,7 +49,7 @@ struct KernelView: Sendable {
     ]
   }
 
-  private var process: Table<String, String> {
+  private var process: SortedMap<String, String> {
     let words = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
     let name = String(words.first?.split(separator: "/").last?.prefix(15) ?? "")
     let bound = host.value.capabilities
@@ -65,8 +65,8 @@ struct KernelView: Sendable {
     ]
   }
 
-  private var settings: Table<String, String> {
-    var settings: Table<String, String> = [
+  private var settings: SortedMap<String, String> {
+    var settings: SortedMap<String, String> = [
       "fs/file-max": "9223372036854775807", "kernel/hostname": hostname, "kernel/ostype": "Linux",
       "kernel/pid_max": "4194304", "net/core/somaxconn": "4096", "net/ipv4/ip_forward": "1",
       "net/ipv4/ip_local_port_range": "32768\t60999", "net/ipv4/ip_nonlocal_bind": "0",
@@ -78,7 +78,7 @@ struct KernelView: Sendable {
     return settings
   }
 
-  private var controlGroups: Table<String, String> {
+  private var controlGroups: SortedMap<String, String> {
     let host = host.value
     func limit(_ asked: Int64, else usual: Int64 = 9_223_372_036_854_771_712) -> String {
       String(asked > 0 ? asked : usual)

@@ -38,9 +38,9 @@ public struct Mount: Hashable, Sendable {
   /// The volume driver to use if the volume must be created.
   public var driver: String
   /// The labels to set if the volume must be created.
-  public var labels: Table<String, String> = [:]
+  public var labels: SortedMap<String, String> = [:]
   /// The driver options to use if the volume must be created.
-  public var options: Table<String, String> = [:]
+  public var options: SortedMap<String, String> = [:]
   /// Whether `nocopy` is set, so that an empty volume is not populated from the image.
   public var isNoCopy = false
   /// Whether the request had a `DriverConfig`, even an empty one.

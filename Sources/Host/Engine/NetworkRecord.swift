@@ -10,7 +10,7 @@ public struct SubnetConfig: Equatable, Sendable {
   /// The gateway's address; empty for the first free one.
   public var gateway = ""
   /// Reserved addresses (`--aux-address`), by name.
-  public var auxiliary: Table<String, String> = [:]
+  public var auxiliary: SortedMap<String, String> = [:]
 
   public init() {}
 
@@ -40,7 +40,7 @@ public struct NetworkRecord: Equatable, Sendable {
   public var hasIPv4 = true
   public var hasIPv6 = false
   /// The IPAM driver's options; nil represents JSON null.
-  public var ipamOptions: Table<String, String>?
+  public var ipamOptions: SortedMap<String, String>?
   /// The IPAM config; empty for a network without addresses.
   public var subnets: [SubnetConfig] = []
   /// The gateway that the engine chose because none was requested.
@@ -60,8 +60,8 @@ public struct NetworkRecord: Equatable, Sendable {
   /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
   /// The driver's options.
-  public var options: Table<String, String> = [:]
-  public var labels: Table<String, String> = [:]
+  public var options: SortedMap<String, String> = [:]
+  public var labels: SortedMap<String, String> = [:]
   /// The gateway, auxiliary and container addresses in use. Addresses that the swarm allocates are not tracked here.
   var used = IDSpace(0...UInt32.max)
 

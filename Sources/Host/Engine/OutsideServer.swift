@@ -21,7 +21,7 @@ public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// Returns the collector that a log driver connects to at startup; nil if it has none or connects lazily.
-  public init?(logDriver: String, options: Table<String, String>) {
+  public init?(logDriver: String, options: SortedMap<String, String>) {
     let address = options[logDriver + "-address"] ?? ""
     func isOn(_ name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
     switch logDriver {
@@ -46,7 +46,7 @@ public struct NetworkShare: Sendable, Hashable {
   public let path: String
 
   /// Parses a local volume's options. Returns nil if they do not describe a network share.
-  public init?(volumeOptions options: Table<String, String>) {
+  public init?(volumeOptions options: SortedMap<String, String>) {
     let settings = (options["o"] ?? "").split(separator: ",")
     let address = settings.last { $0.hasPrefix("addr=") }.map { String($0.dropFirst(5)) }
     let device = options["device"] ?? ""

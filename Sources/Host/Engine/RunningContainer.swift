@@ -43,7 +43,7 @@ struct RunningContainer: Sendable {
   /// The servers that the container provides while its main process is up.
   var services: [PersonaService] = []
   /// The server programs, keyed by their index in `services`. Each is created on first use.
-  var servers: Table<Int, ProgramID> = [:]
+  var servers: SortedMap<Int, ProgramID> = [:]
   var hasStartedWorkers = false
   /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: ProgramID, event: NetEvent)] = []

@@ -7,9 +7,9 @@ public struct Volume: Sendable, Equatable {
   public var created: Instant
   public var driver = "local"
   /// The volume's labels; nil represents JSON null.
-  public var labels: Table<String, String>?
+  public var labels: SortedMap<String, String>?
   /// The driver's options; nil represents JSON null.
-  public var options: Table<String, String>?
+  public var options: SortedMap<String, String>?
 
   var files = FileTree()
 
@@ -28,7 +28,7 @@ extension Volume {
   /// Returns the local driver's error for these options, or nil if they are valid. Size quotas are never supported.
   ///
   /// Source: moby/moby `daemon/volume/local/local_unix.go` (`validateOpts`).
-  static func validationError(of options: Table<String, String>) -> String? {
+  static func validationError(of options: SortedMap<String, String>) -> String? {
     for option in options.keys where !["type", "o", "device", "size"].contains(option) {
       return "invalid option: \"\(option)\""
     }

@@ -22,7 +22,7 @@ struct ApacheBench: NetProgram {
   private let options: BenchOptions
   private var request: [UInt8] = []
   private var report = BenchReport()
-  private var exchanges: Table<Int, Exchange> = [:]
+  private var exchanges: SortedMap<Int, Exchange> = [:]
   private var connections = 0
   private var started = 0
   private var address: IPv4Address?

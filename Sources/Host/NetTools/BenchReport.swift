@@ -2,7 +2,7 @@ import SimBase
 
 /// A histogram of times in microseconds. Only distinct values are stored, however many requests there are.
 struct BenchHistogram {
-  private var counts: Table<Int64, Int> = [:]
+  private var counts: SortedMap<Int64, Int> = [:]
   private(set) var count = 0
   private var sum: Int64 = 0
 

@@ -70,7 +70,7 @@ struct CurlOptions {
   }
 
   private static let letters = "sSfiILkNOvgGnq#0123446jJRZao:w:m:X:H:d:u:U:A:e:b:c:r:D:x:E:K:T:F:C:Y:y:z:"
-  private static let longNames: Table<String, String> = [
+  private static let longNames: SortedMap<String, String> = [
     "silent": "s", "show-error": "S", "fail": "f", "fail-with-body": "fail-with-body", "include": "i",
     "show-headers": "i",
     "head": "I", "location": "L", "insecure": "k", "no-buffer": "N", "remote-name": "O", "verbose": "v", "globoff": "g",

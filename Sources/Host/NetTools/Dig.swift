@@ -13,14 +13,14 @@ struct Dig: NetProgram {
   private let question: NameLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
-  private let shown: Table<String, Bool>
+  private let shown: SortedMap<String, Bool>
   private var start = Instant.zero
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
     arguments = words.joined(separator: " ")
     var (name, type, server): (String?, String, String?) = (nil, "", nil)
-    var shown: Table<String, Bool> = [:]
+    var shown: SortedMap<String, Bool> = [:]
     var rest = words
     while let word = rest.popFirst() {
       if word.hasPrefix("@") {
@@ -56,7 +56,7 @@ struct Dig: NetProgram {
     Use "dig -h" (or "dig -h | more") for complete list of options
     """
 
-  private static func set(_ option: Substring, in shown: inout Table<String, Bool>) {
+  private static func set(_ option: Substring, in shown: inout SortedMap<String, Bool>) {
     let isOff = option.hasPrefix("no")
     let name = String(isOff ? option.dropFirst(2) : option)
     if name == "all" {

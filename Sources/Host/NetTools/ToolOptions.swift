@@ -31,7 +31,7 @@ struct ToolOptions {
   /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
   /// long name to its short name and colon. With `stops`, the first operand ends option parsing.
   init(
-    _ words: ArraySlice<String>, short: String, long: Table<String, String> = [:], stops: Bool = false
+    _ words: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stops: Bool = false
   ) throws(ParseError) {
     var rest = words
     while let word = rest.popFirst() {

@@ -27,7 +27,7 @@ struct Traceroute: NetProgram {
   private var probes: [Probe] = []
   /// The number of hops printed so far.
   private var written = 0
-  private var names: Table<IPv4Address, String> = [:]
+  private var names: SortedMap<IPv4Address, String> = [:]
   private var isAsking = false
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {

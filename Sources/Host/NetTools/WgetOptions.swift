@@ -81,8 +81,8 @@ struct WgetOptions {
     ("directory-prefix", "P:"), ("user-agent", "U:"), ("timeout", "T:"), ("tries", "t:"), ("header", "header:"),
     ("post-data", "post-data:"), ("spider", "spider"), ("no-check-certificate", "no-check-certificate"),
   ]
-  private static let busyboxNames: Table<String, String> = Table(commonNames + [("proxy", "Y:")])
-  private static let gnuNames: Table<String, String> = Table(
+  private static let busyboxNames: SortedMap<String, String> = SortedMap(commonNames + [("proxy", "Y:")])
+  private static let gnuNames: SortedMap<String, String> = SortedMap(
     commonNames + [
       ("no-verbose", "no-verbose"), ("no-proxy", "no-proxy"), ("read-timeout", "T:"), ("connect-timeout", "T:"),
       ("dns-timeout", "dns-timeout:"), ("retry-connrefused", "retry-connrefused"), ("progress", "progress:"),

@@ -22,14 +22,14 @@ public struct ExternalCommand: Sendable, Equatable {
   /// The program's name and arguments.
   public var arguments: [String]
   /// The program's environment variables.
-  public var environment: Table<String, String>
+  public var environment: SortedMap<String, String>
   /// The program's working directory.
   public var directory: String
   /// Whether the shell has nothing to run after this command: an entrypoint's last command, or a background job.
   public var isLast: Bool
 
   public init(
-    arguments: [String], environment: Table<String, String> = [:], directory: String = "/", isLast: Bool = false
+    arguments: [String], environment: SortedMap<String, String> = [:], directory: String = "/", isLast: Bool = false
   ) {
     self.arguments = arguments
     self.environment = environment

@@ -20,7 +20,7 @@ public struct ShellProcess: Sendable {
   /// The settings that a shell is started with.
   public struct Configuration: Sendable {
     /// The initial environment variables.
-    public var environment: Table<String, String>
+    public var environment: SortedMap<String, String>
     /// The initial working directory.
     public var directory: String
     /// The shell's process ID, `$$`.
@@ -52,14 +52,14 @@ public struct ShellProcess: Sendable {
     /// The maximum number of concurrent processes.
     public var processes = ShellProcess.maxProcesses
     /// The resource limits that differ from the defaults, keyed by Docker's names such as `nofile`.
-    public var limits = Table<String, ProcessLimit>()
+    public var limits = SortedMap<String, ProcessLimit>()
     /// The maximum work at one instant, in the units of `WorkBudget`.
     var work = WorkBudget.work
     /// The host programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
     public var mortalPrograms: [String]
 
     public init(
-      environment: Table<String, String> = [:], directory: String = "/", processID: Int = 1,
+      environment: SortedMap<String, String> = [:], directory: String = "/", processID: Int = 1,
       isFirstProcess: Bool = false, isSession: Bool = false, isBash: Bool = false, isTerminal: Bool = false,
       hasTerminal: Bool = false, zeroSeconds: Int64 = 1_767_225_600, user: UserIdentity = UserIdentity(),
       programs: [String] = [], mortalPrograms: [String] = []
@@ -92,9 +92,9 @@ public struct ShellProcess: Sendable {
   /// The time at which the shell next needs a `.wake` input; nil if it has no timer.
   public internal(set) var nextDeadline: Instant?
 
-  var tasks = Table<Int, ShellTask>()
+  var tasks = SortedMap<Int, ShellTask>()
   var openFiles = OpenFileTable()
-  var externals = Table<Int, ExternalProcess>()
+  var externals = SortedMap<Int, ExternalProcess>()
   var lastProcessID: Int
   var lastExternal = 0
   /// The number of consecutive preemptions for exhausting the work budget.

@@ -13,8 +13,8 @@ struct DatabaseServer: Sendable {
 
   /// The path of the file in which the rows are saved.
   let file: String
-  private var tables: Table<RedisKey, Table<RedisKey, [UInt8]>> = [:]
-  private var clients: Table<SocketNumber, [UInt8]> = [:]
+  private var tables: SortedMap<RedisKey, SortedMap<RedisKey, [UInt8]>> = [:]
+  private var clients: SortedMap<SocketNumber, [UInt8]> = [:]
   private var hasLoaded = false
   private var size = 0
   private(set) var nextDeadline: Instant?

@@ -12,7 +12,7 @@ public enum FallbackServer {
     image.split(separator: "/").last.flatMap { known[String($0)] } ?? []
   }
 
-  private static let known: Table<String, [UInt16]> = {
+  private static let known: SortedMap<String, [UInt16]> = {
     let groups: [([UInt16], String)] = [
       ([80], "drupal httpbin joomla matomo nextcloud phpmyadmin wordpress"), ([80, 443], "pgadmin4"),
       ([1_025, 8_025], "mailhog mailpit"), ([1_883], "eclipse-mosquitto"),
@@ -26,7 +26,7 @@ public enum FallbackServer {
       ([9_115], "blackbox-exporter"), ([9_200, 9_300], "elasticsearch opensearch"), ([9_411], "zipkin"),
       ([16_686], "all-in-one jaeger"),
     ]
-    var known: Table<String, [UInt16]> = [:]
+    var known: SortedMap<String, [UInt16]> = [:]
     for (ports, names) in groups { for name in names.split(separator: " ") { known[String(name)] = ports } }
     return known
   }()

@@ -30,7 +30,7 @@ extension Filling {
     var fields = ["\"hostname\":\(quoted(place.hostname))"]
     fields.append(
       "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(quoted).joined(separator: ",") + "]")
-    let headers = Table(goHeaders.filter { $0.name != "Host" }.map { ($0.name, $0.value) })
+    let headers = SortedMap(goHeaders.filter { $0.name != "Host" }.map { ($0.name, $0.value) })
     fields.append(
       "\"headers\":{" + headers.map { "\(quoted($0.key)):[\(quoted($0.value))]" }.joined(separator: ",") + "}")
     fields.append("\"url\":\(quoted(request?.target ?? ""))")

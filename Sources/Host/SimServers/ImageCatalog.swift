@@ -15,7 +15,7 @@ enum ImageCatalog {
       return error(405, "UNSUPPORTED", "The operation is unsupported.", detail: nil)
     }
     if text.utf8.count <= 4 { return json(200, "{}") }
-    var images: Table<String, Table<String, Bool>> = [:]
+    var images: SortedMap<String, SortedMap<String, Bool>> = [:]
     for line in String(decoding: place.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n") {
       let words = line.split(separator: " ")
       if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }

@@ -30,8 +30,8 @@ public enum KnownServers {
   /// The known image names, sorted.
   public static var names: [String] { all.keys }
 
-  private static let all: Table<String, [ImageServer]> = {
-    var all: Table<String, [ImageServer]> = [
+  private static let all: SortedMap<String, [ImageServer]> = {
+    var all: SortedMap<String, [ImageServer]> = [
       "nginx": [ImageServer(80, .site(nginx))], "httpd": [ImageServer(80, .site(httpd))],
       "traefik": [ImageServer(80, proxy(.traefik(major: 3)))],
       "whoami": [ImageServer(80, .whoami)], "lab/whoami": [ImageServer(80, .site(labWhoami))],

@@ -16,8 +16,8 @@ struct RedisServer: Sendable {
     var database: UInt8 = 0
     var name: [UInt8] = []
     var isAuthenticated = false
-    var channels: Table<RedisKey, Bool> = [:]
-    var patterns: Table<RedisKey, Bool> = [:]
+    var channels: SortedMap<RedisKey, Bool> = [:]
+    var patterns: SortedMap<RedisKey, Bool> = [:]
     /// Commands between MULTI and EXEC.
     var transaction: [[[UInt8]]]?
     var isTransactionAborted = false
@@ -37,7 +37,7 @@ struct RedisServer: Sendable {
   private static let smallLog: Int = 64 << 10
 
   var store = RedisStore()
-  var clients: Table<SocketNumber, Client> = [:]
+  var clients: SortedMap<SocketNumber, Client> = [:]
   var waiters: [BlockedClient] = []
   /// The persistence settings; nil until the settings and the saved data have been loaded.
   var persistence: RedisPersistence?

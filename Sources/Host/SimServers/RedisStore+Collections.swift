@@ -167,7 +167,7 @@ extension RedisStore {
         let other = try read(.set, request.key(place), at: now)
         switch request.name {
         case "sunion": for (member, _) in other { result[member] = true }
-        case "sinter": result = Table(result.filter { other.contains($0.key) }.map { ($0.key, true) })
+        case "sinter": result = SortedMap(result.filter { other.contains($0.key) }.map { ($0.key, true) })
         default: for (member, _) in other { result[member] = nil }
         }
       }

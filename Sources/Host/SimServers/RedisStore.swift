@@ -22,7 +22,7 @@ struct RedisStore: Sendable {
     var expiry: Instant?
   }
 
-  private(set) var entries: Table<RedisKey, Entry> = [:]
+  private(set) var entries: SortedMap<RedisKey, Entry> = [:]
   /// The number of writes since the last save.
   var changes = 0
   /// The memory limit in bytes.

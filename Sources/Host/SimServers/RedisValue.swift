@@ -66,9 +66,9 @@ struct RedisList: Sendable {
 enum RedisValue: Sendable {
   case text([UInt8])
   case list(RedisList)
-  case hash(Table<RedisKey, [UInt8]>)
-  case set(Table<RedisKey, Bool>)
-  case scores(Table<RedisKey, Double>)
+  case hash(SortedMap<RedisKey, [UInt8]>)
+  case set(SortedMap<RedisKey, Bool>)
+  case scores(SortedMap<RedisKey, Double>)
 
   /// The type name that `TYPE` returns.
   var kind: String {
@@ -123,7 +123,7 @@ extension RedisCollectionType<RedisList> {
     }, value: { .list($0) })
 }
 
-extension RedisCollectionType<Table<RedisKey, [UInt8]>> {
+extension RedisCollectionType<SortedMap<RedisKey, [UInt8]>> {
   static let hash = RedisCollectionType(
     empty: [:],
     take: {
@@ -133,7 +133,7 @@ extension RedisCollectionType<Table<RedisKey, [UInt8]>> {
     }, value: { .hash($0) })
 }
 
-extension RedisCollectionType<Table<RedisKey, Bool>> {
+extension RedisCollectionType<SortedMap<RedisKey, Bool>> {
   static let set = RedisCollectionType(
     empty: [:],
     take: {
@@ -143,7 +143,7 @@ extension RedisCollectionType<Table<RedisKey, Bool>> {
     }, value: { .set($0) })
 }
 
-extension RedisCollectionType<Table<RedisKey, Double>> {
+extension RedisCollectionType<SortedMap<RedisKey, Double>> {
   static let scores = RedisCollectionType(
     empty: [:],
     take: {

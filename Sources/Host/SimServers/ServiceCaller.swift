@@ -29,7 +29,7 @@ struct ServiceCaller: Sendable {
     var result: [UInt8]?
   }
 
-  private var calls: Table<Int, Call> = [:]
+  private var calls: SortedMap<Int, Call> = [:]
   private var last = 0
 
   /// The earliest timeout of the calls in flight. A linear search is enough, because there are few.

@@ -24,12 +24,12 @@ struct WebServer: Sendable {
   }
 
   let site: WebSite
-  var connections: Table<SocketNumber, Connection> = [:]
-  var exchanges: Table<SocketNumber, Exchange> = [:]
-  var sockets: Table<SocketNumber, WebSocketReader> = [:]
+  var connections: SortedMap<SocketNumber, Connection> = [:]
+  var exchanges: SortedMap<SocketNumber, Exchange> = [:]
+  var sockets: SortedMap<SocketNumber, WebSocketReader> = [:]
   private var caller = ServiceCaller()
   /// The client connection for each service call in flight.
-  private var callers: Table<Int, SocketNumber> = [:]
+  private var callers: SortedMap<Int, SocketNumber> = [:]
   private var deadlines = DeadlineHeap<SocketNumber>()
   /// The number of requests received so far.
   var served = 0

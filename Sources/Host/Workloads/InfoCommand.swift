@@ -43,7 +43,7 @@ struct InfoCommand {
     InfoCommand(words: ["--version"] + words, answer: text)
   }
 
-  private static let knownPrograms: Table<String, ProgramInfo> = {
+  private static let knownPrograms: SortedMap<String, ProgramInfo> = {
     let nginx = ProgramInfo(
       "nginx", "1.29.3", InfoCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
       InfoCommand(
@@ -57,7 +57,7 @@ struct InfoCommand {
       InfoCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
     let python = ProgramInfo("python", "3.13.7", version("Python {version}", "-V"))
     let postgres = "(PostgreSQL) {version}"
-    var manual: Table<String, ProgramInfo> = [
+    var manual: SortedMap<String, ProgramInfo> = [
       "nginx": nginx, "python": python, "python3": python,
       "node": ProgramInfo("node", "22.20.0", version("v{version}", "-v")),
       "npm": ProgramInfo("", "10.9.3", version("{version}", "-v")),

@@ -37,7 +37,7 @@ enum OfficialTags {
   }
 
   /// The newest version of each image, with headroom for future releases. Further components are not checked.
-  private static let newest: Table<String, [Int]> = [
+  private static let newest: SortedMap<String, [Int]> = [
     "alpine": [3, 25], "bash": [5, 4], "busybox": [1, 39], "centos": [8], "debian": [14], "docker": [30],
     "hello-world": [], "httpd": [2, 4], "mariadb": [13], "memcached": [1, 6], "mongo": [9], "mysql": [10],
     "nginx": [1, 31], "node": [27], "postgres": [19], "python": [3, 16], "rabbitmq": [5], "redis": [9],

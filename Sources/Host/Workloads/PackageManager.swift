@@ -44,7 +44,7 @@ public enum PackageManager {
   /// Returns the tools that a package provides.
   static func tools(of package: String) -> [String] { [package] + (toolsOfPackages[package] ?? []) }
 
-  private static let toolsOfPackages = Table<String, [String]>([
+  private static let toolsOfPackages = SortedMap<String, [String]>([
     ("bind-tools", ["dig", "nslookup"]), ("dnsutils", ["dig", "nslookup"]), ("iproute2", ["ip", "ss"]),
     ("apache2-utils", ["ab", "htpasswd"]), ("redis-tools", ["redis-cli"]),
     ("iputils-ping", ["ping"]), ("net-tools", ["ifconfig", "netstat", "route"]), ("netcat", ["nc"]),

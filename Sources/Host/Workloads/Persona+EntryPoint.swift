@@ -44,7 +44,7 @@ extension Persona {
   }
 
   /// The entry points of the built-in images, by image name.
-  static let entryPoints: Table<String, EntryPoint> = [
+  static let entryPoints: SortedMap<String, EntryPoint> = [
     "redis": EntryPoint("redis-server", words: [".conf"]), "postgres": EntryPoint("postgres"),
     "mysql": EntryPoint("mysqld"), "mariadb": EntryPoint("mariadbd"), "mongo": EntryPoint("mongod"),
     "memcached": EntryPoint("memcached"), "traefik": EntryPoint("traefik", words: ["healthcheck", "version"]),

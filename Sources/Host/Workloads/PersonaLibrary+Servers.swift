@@ -103,7 +103,7 @@ extension PersonaLibrary {
   }
 
   /// Alternative command names for an image's main program.
-  private static let otherNames: Table<String, [String]> = [
+  private static let otherNames: SortedMap<String, [String]> = [
     "config.yml": ["registry"], "httpd-foreground": ["httpd"], "mariadbd": ["mysqld"],
   ]
 

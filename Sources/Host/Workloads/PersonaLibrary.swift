@@ -27,7 +27,7 @@ public struct PersonaLibrary: Sendable {
   public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.
-  public var startups: Table<String, Duration> = [:]
+  public var startups: SortedMap<String, Duration> = [:]
 
   /// Creates a library of the built-in personas plus the user-defined ones in `own`.
   public init(own: [Persona] = [], isStrict: Bool = false) {
@@ -36,7 +36,7 @@ public struct PersonaLibrary: Sendable {
   }
 
   /// The sorted names of the built-in personas.
-  public static var builtInNames: [String] { Table(builtIn.map { ($0.name, true) }).keys }
+  public static var builtInNames: [String] { SortedMap(builtIn.map { ($0.name, true) }).keys }
 
   /// Returns the persona of the image that a registry has under this reference.
   public func persona(for reference: ImageReference) throws(LookupError) -> Persona {

@@ -81,12 +81,12 @@ public struct ProcessStartOptions: Sendable {
   /// The maximum number of subprocesses; nil for no limit.
   public var processes: Int64?
   /// The ulimits that differ from the defaults.
-  public var limits = Table<String, ProcessLimit>()
+  public var limits = SortedMap<String, ProcessLimit>()
   /// The persona of the container's image.
   public var persona: Shared<Persona>
 
-  fileprivate var variables: Table<String, String> {
-    var table: Table<String, String> = [:]
+  fileprivate var variables: SortedMap<String, String> {
+    var table: SortedMap<String, String> = [:]
     for entry in environment {
       let name = String(entry.prefix { $0 != "=" })
       table[name] = entry.contains("=") ? String(entry.dropFirst(name.count + 1)) : nil
@@ -108,7 +108,7 @@ public struct Process: Sendable {
   private struct EmbeddedShell: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
-    var programs: Table<ExternalID, ProgramRun> = [:]
+    var programs: SortedMap<ExternalID, ProgramRun> = [:]
     let persona: Shared<Persona>
   }
 

@@ -37,7 +37,7 @@ public struct PersonaFile: Sendable, Equatable {
   /// Parses the images of several files, in order. Throws if two entries describe the same image and tag.
   public static func entries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
     var all: [Entry] = []
-    var seen = Table<String, String>()
+    var seen = SortedMap<String, String>()
     for file in files {
       for entry in try file.entries() {
         for tag in entry.persona.tags.isEmpty ? ["*"] : entry.persona.tags {

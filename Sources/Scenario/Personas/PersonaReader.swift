@@ -102,7 +102,7 @@ struct PersonaReader {
     for port in try fields["expose"]?.elements() ?? [] {
       persona.config.exposedPorts.append(try self.port(port.text(), at: port))
     }
-    persona.config.exposedPorts = Table(persona.config.exposedPorts.map { ($0, true) }).keys
+    persona.config.exposedPorts = SortedMap(persona.config.exposedPorts.map { ($0, true) }).keys
     persona.config.volumes += try fields["volumes"]?.texts() ?? []
     for (key, value) in try fields["labels"]?.assignments() ?? [] { persona.config.labels.append(.init(key, value)) }
     persona.config.labels.sort { $0.key < $1.key }

@@ -14,7 +14,7 @@ public struct PersonaShelf: Sendable, Equatable {
   public let entries: [PersonaFile.Entry]
 
   /// Start-up times that replace those of personas, by persona name.
-  public var startups: Table<String, Duration> = [:]
+  public var startups: SortedMap<String, Duration> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
   /// File servers and log collectors outside the lab, as `HOST` or `HOST:PORT`.

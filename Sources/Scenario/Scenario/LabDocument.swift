@@ -19,7 +19,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The path of the lab's persona files, relative to the lab file: `personas:`. Nil if it has none.
   public var personas: String?
   /// The dockerd flags of each node, by node name: `dockerd:`.
-  public var daemons = Table<String, DaemonFlags>()
+  public var daemons = SortedMap<String, DaemonFlags>()
   /// The lab's commands, files, checks and solutions, in file order.
   public var items: [LabItem]
   /// The lab file's original text, for display and for rewriting.

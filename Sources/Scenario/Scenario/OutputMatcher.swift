@@ -9,9 +9,9 @@ import SimBase
 /// `...` matches any text within a line, or any number of lines if it stands alone.
 public struct OutputMatcher: Sendable {
   /// Maps each ID in the expected text to the actual ID in this run.
-  private var names = Table<String, String>()
+  private var names = SortedMap<String, String>()
   /// Maps each actual ID to the ID in the expected text.
-  private var expectedNames = Table<String, String>()
+  private var expectedNames = SortedMap<String, String>()
 
   public init() {}
 

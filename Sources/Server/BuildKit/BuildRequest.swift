@@ -47,7 +47,7 @@ struct BuildRequest {
       }
       upload = String(context.dropFirst(uploads.count))
     }
-    var kept = Table<String, String>()
+    var kept = SortedMap<String, String>()
     for (key, value) in options where key != "context" && BuildRequest.relevantOptions.contains(key.prefix { $0 != ":" }) {
       kept[key] = value
       guard key.hasPrefix("context:"), value.hasPrefix("input:"),

@@ -55,7 +55,7 @@ final class ContextFetcher {
   }
 
   private func fetch(
-    _ paths: Table<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildKitRequest) -> Void
+    _ paths: SortedMap<String, [String]>, _ secrets: ArraySlice<String>, then done: @escaping (BuildKitRequest) -> Void
   ) {
     if let (name, wanted) = paths.first(where: { !order.folders.contains($0.key) }) {
       return fetch(wanted, of: name) { [self] in fetch(paths, secrets, then: done) }

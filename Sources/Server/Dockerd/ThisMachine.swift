@@ -17,8 +17,8 @@ enum ThisMachine {
   }
 
   /// The first IPv4 address of each interface.
-  static var interfaces: Table<String, String> {
-    var found: Table<String, String> = ["lo": NetAddress.loopbackIP]
+  static var interfaces: SortedMap<String, String> {
+    var found: SortedMap<String, String> = ["lo": NetAddress.loopbackIP]
     var list: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&list) == 0, let list else { return found }
     defer { freeifaddrs(list) }

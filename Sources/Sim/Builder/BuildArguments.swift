@@ -4,16 +4,16 @@ import SimBase
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/buildargs.go`.
 public struct BuildArguments: Sendable {
-  private let given: Table<String, String>
+  private let given: SortedMap<String, String>
   /// The arguments declared before the first stage, with their defaults.
-  private var global = Table<String, String?>()
+  private var global = SortedMap<String, String?>()
   /// The arguments declared in the current stage, with their defaults.
-  private var local = Table<String, String?>()
+  private var local = SortedMap<String, String?>()
   /// The names declared anywhere in the Dockerfile so far.
   private var used: Set<String> = []
 
   /// Creates the arguments from the client's `--build-arg` values.
-  public init(_ given: Table<String, String>) { self.given = given }
+  public init(_ given: SortedMap<String, String>) { self.given = given }
 
   /// The proxy variables, which need no `ARG` declaration.
   private static let predeclared: Set<String> = Set(
@@ -50,7 +50,7 @@ public struct BuildArguments: Sendable {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }
 
-  private func pairs(_ table: Table<String, String?>) -> [Instruction.Pair] {
+  private func pairs(_ table: SortedMap<String, String?>) -> [Instruction.Pair] {
     table.compactMap { name, value in
       guard let value = given[name] ?? value else { return nil }
       return Instruction.Pair(name: name, value: value)

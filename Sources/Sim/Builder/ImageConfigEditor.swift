@@ -30,8 +30,8 @@ public struct ImageConfigEditor: Sendable {
   public var shell: [String] { config.shell ?? ["/bin/sh", "-c"] }
 
   /// The variables used for expansion. The image's environment overrides build arguments.
-  public var variables: Table<String, String> {
-    var table = Table<String, String>()
+  public var variables: SortedMap<String, String> {
+    var table = SortedMap<String, String>()
     for pair in arguments { if let value = pair.value { table[pair.name] = value } }
     for entry in config.env {
       let name = String(entry.prefix { $0 != "=" })

@@ -80,7 +80,7 @@ struct InstructionFlags {
     return span
   }
 
-  private static let known: Table<String, Table<String, ValueKind>> = [
+  private static let known: SortedMap<String, SortedMap<String, ValueKind>> = [
     "ADD": [
       "chown": .text, "chmod": .text, "link": .flag, "keep-git-dir": .flag, "checksum": .text, "unpack": .flag,
       "exclude": .list,

@@ -49,7 +49,7 @@ struct WordExpansion {
     }
   }
 
-  private let variables: Table<String, String>
+  private let variables: SortedMap<String, String>
   private let escape: Unicode.Scalar
   private let manner: Options
   private var depth: Int = 0
@@ -57,7 +57,7 @@ struct WordExpansion {
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
-  private init(_ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Options) {
+  private init(_ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ manner: Options) {
     self.variables = variables
     self.escape = escape.unicodeScalars.first ?? "\\"
     self.manner = manner
@@ -66,20 +66,20 @@ struct WordExpansion {
 
   /// Expands a word to a single string.
   static func text(
-    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Options = Options()
+    _ word: String, _ variables: SortedMap<String, String>, escape: Character, manner: Options = Options()
   ) throws(ExpansionError) -> String {
     String(try expand(word, variables, escape, manner).text)
   }
 
   /// Expands a word and splits the result at whitespace, including whitespace from variable values.
   static func words(
-    _ word: String, _ variables: Table<String, String>, escape: Character, manner: Options = Options()
+    _ word: String, _ variables: SortedMap<String, String>, escape: Character, manner: Options = Options()
   ) throws(ExpansionError) -> [String] {
     try expand(word, variables, escape, manner).words
   }
 
   private static func expand(
-    _ word: String, _ variables: Table<String, String>, _ escape: Character, _ manner: Options
+    _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ manner: Options
   ) throws(ExpansionError) -> ExpandedText {
     var expansion = WordExpansion(word, variables, escape, manner)
     do throws(ExpansionError) { return try expansion.read(until: nil, keepsEscapes: manner.keepsEscapes) } catch {

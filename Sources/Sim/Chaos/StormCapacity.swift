@@ -14,7 +14,7 @@ struct StormCapacity {
   private let hasWorker: Bool
   private let nanoCPUs: Int64
   /// The total CPU reservation of each service's tasks, by service name.
-  private var reservedNanoCPUs: Table<String, Int64> = Table()
+  private var reservedNanoCPUs: SortedMap<String, Int64> = SortedMap()
 
   init(of world: World, _ store: Store?) {
     nodeCount = Int64(world.hosts.count)

@@ -125,7 +125,7 @@ extension StormUsers {
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
   func hasPhantomSlot(_ service: Service, in store: Store) -> Bool {
-    var slots = Table<UInt64, [SwarmTask]>()
+    var slots = SortedMap<UInt64, [SwarmTask]>()
     for task in store.tasks(of: service.id) { slots[task.value.slot, default: []].append(task.value) }
     return slots.values.contains { slot in
       guard !slot.contains(where: { $0.desiredState <= .running }) else { return false }

@@ -41,9 +41,9 @@ struct StormUsers: Sendable {
   /// How many requests succeeded.
   private(set) var acknowledged = 0
   /// The last requested spec of each service that was, or may have been, created.
-  var services = Table<String, StormService>()
+  var services = SortedMap<String, StormService>()
   /// The services whose creation was acknowledged and whose removal has not been requested.
-  private(set) var promised = Table<String, Bool>()
+  private(set) var promised = SortedMap<String, Bool>()
   var networks: [(id: String, name: String)] = []
   var secrets: [(id: String, name: String)] = []
   var configs: [(id: String, name: String)] = []
@@ -57,7 +57,7 @@ struct StormUsers: Sendable {
   /// Services that were removed and are waiting to be recreated.
   var servicesToRecreate: [StormService] = []
   /// The time at which each tracked condition began to hold.
-  var since = Table<String, Instant>()
+  var since = SortedMap<String, Instant>()
 
   private var pending: [PendingRequest] = []
 

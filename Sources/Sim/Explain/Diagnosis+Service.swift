@@ -75,7 +75,7 @@ extension Diagnosis {
         && (state == .failed || state == .rejected || state == .complete && !spec.mode.isJob)
         && (!tally.isFull || world.now - task.timestamp < .minutes(1))
     }
-    var groups = Table<String, [SwarmTask]>()
+    var groups = SortedMap<String, [SwarmTask]>()
     for task in ended { groups[error(of: task, in: swarm), default: []].append(task) }
     for (error, tasks) in groups.prefix(5) {
       let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.name) }).sorted()

@@ -61,7 +61,7 @@ public enum Convergence {
       }
     }
     for service in store.services.values { missing += unmetConditions(service.value, in: store) }
-    var hosts = Table<NodeID, HostID>()
+    var hosts = SortedMap<NodeID, HostID>()
     for host in members { if let node = world[host].nodeID { hosts[node] = host } }
     missing += tasksWithoutContainers(store, hosts, in: world)
     for host in members { missing += unneededResources(at: host, store, in: world) }
@@ -136,7 +136,7 @@ public enum Convergence {
   }
 
   /// Describes the tasks that are running according to the store but have no running container.
-  private static func tasksWithoutContainers(_ store: Store, _ hosts: Table<NodeID, HostID>, in world: World) -> [String] {
+  private static func tasksWithoutContainers(_ store: Store, _ hosts: SortedMap<NodeID, HostID>, in world: World) -> [String] {
     store.tasks.values.compactMap { box in
       let task = box.value
       guard task.status.state == .running, task.desiredState == .running, task.spec.container != nil else { return nil }

@@ -44,13 +44,13 @@ public struct InvariantChecker: Sendable {
   private let sweepInterval: Duration
   private var forcedClusters: Int = 0
   /// The swarms that were force-recreated while other managers ran, and whether their histories have diverged since.
-  private var splits: Table<ClusterID, Bool> = Table()
-  private var seen = Table<HostID, RaftStatus>()
+  private var splits: SortedMap<ClusterID, Bool> = SortedMap()
+  private var seen = SortedMap<HostID, RaftStatus>()
   /// The number of each manager's rejected task writes that have been reported.
-  private var refused = Table<HostID, Int>()
+  private var refused = SortedMap<HostID, Int>()
   /// The log index at which each manager's store was last compared in full.
-  private var compared = Table<HostID, UInt64>()
-  private var swarms = Table<ClusterID, SwarmCheckerState>()
+  private var compared = SortedMap<HostID, UInt64>()
+  private var swarms = SortedMap<ClusterID, SwarmCheckerState>()
   private var nextSweep = Instant.zero
 
   /// How the checker responds to an invariant violation.

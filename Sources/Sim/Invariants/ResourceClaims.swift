@@ -33,7 +33,7 @@ struct ResourceClaims: Sendable {
     }
   }
 
-  private var owners = Table<ExclusiveResource, [Owner]>()
+  private var owners = SortedMap<ExclusiveResource, [Owner]>()
   private var conflicts: [(Invariant, String)] = []
 
   mutating func claim(_ task: SwarmTask) { for good in resources(of: task) { claim(good, .task(task.id)) } }

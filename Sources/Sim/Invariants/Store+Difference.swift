@@ -34,7 +34,7 @@ extension Store {
   }
 
   private func firstDifference<Tag, Object: Equatable>(
-    _ a: Table<ID<Tag>, Shared<Object>>, _ b: Table<ID<Tag>, Shared<Object>>, _ kind: String
+    _ a: SortedMap<ID<Tag>, Shared<Object>>, _ b: SortedMap<ID<Tag>, Shared<Object>>, _ kind: String
   ) -> String? {
     var (left, right) = (a.makeIterator(), b.makeIterator())
     while true {

@@ -10,7 +10,7 @@ extension SwarmCheckerState {
   /// counts only if its newest task was created under the current leader and limit, and commits have succeeded since.
   mutating func overlongHistories(at now: Instant) -> [String] {
     var found: [String] = []
-    var present = Table<ServiceSlot, Bool>()
+    var present = SortedMap<ServiceSlot, Bool>()
     for (place, occupancy) in places where occupancy.count > 1 {
       guard let spec = store.services[place.service]?.value.spec.value, let limit = historyLimit(place),
         occupancy.count > limit, isOverlong(place)

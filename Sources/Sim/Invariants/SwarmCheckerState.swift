@@ -34,9 +34,9 @@ struct SwarmCheckerState: Sendable {
   }
 
   /// Leaders by term.
-  private(set) var leaders = Table<UInt64, RaftID>()
+  private(set) var leaders = SortedMap<UInt64, RaftID>()
   /// The newest entries, by index.
-  private(set) var log = Table<UInt64, CommittedEntry>()
+  private(set) var log = SortedMap<UInt64, CommittedEntry>()
   /// The index of the last committed entry.
   private(set) var committed: UInt64
   /// The first index that is still compared.
@@ -45,17 +45,17 @@ struct SwarmCheckerState: Sendable {
   private(set) var store: Store
   var claims = ResourceClaims()
   /// Tasks by slot of a replicated service or node of a global one.
-  var places = Table<ServiceSlot, SlotOccupancy>()
+  var places = SortedMap<ServiceSlot, SlotOccupancy>()
   /// The recent former versions of each node, which a scheduling pass may still have used.
-  private(set) var nodeVersions = Table<NodeID, [(until: Instant, node: Shared<Node>)]>()
+  private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
   /// The number of a node's live tasks that use a secret; 0 if one did in the past.
-  private var secretUses = Table<SecretUse, Int>()
-  var needlessSince = Table<SecretUse, Instant>()
-  private var everMade = Table<SwarmObjectID, Bool>()
+  private var secretUses = SortedMap<SecretUse, Int>()
+  var needlessSince = SortedMap<SecretUse, Instant>()
+  private var everMade = SortedMap<SwarmObjectID, Bool>()
   private(set) var leadingSince = Instant.zero
   /// The time at which the task history limit last changed.
   private(set) var limitSince = Instant.zero
-  var overlong = Table<ServiceSlot, HistoryOverflow>()
+  var overlong = SortedMap<ServiceSlot, HistoryOverflow>()
   private(set) var commits = 0
 
   /// Entries that are kept for comparison: more than a manager can be behind without being sent a snapshot.
@@ -85,7 +85,7 @@ struct SwarmCheckerState: Sendable {
       return
     }
     self.init(committed: status?.applied ?? 0, store: node.store ?? Store())
-    var (fresh, ignored) = (Store(), Table<ServiceSlot, Int>())
+    var (fresh, ignored) = (Store(), SortedMap<ServiceSlot, Int>())
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
       if case .task(let old, let new) = event { track(TaskChange(old: old, new: new), &ignored) }
@@ -121,7 +121,7 @@ struct SwarmCheckerState: Sendable {
     let events = changes.compactMap { store.apply($0) }
     // Release before claiming: a resource that changes owner within one transaction is not a conflict.
     let tasks = Self.netTaskChanges(events)
-    var before = Table<ServiceSlot, Int>()
+    var before = SortedMap<ServiceSlot, Int>()
     for change in tasks { release(change, &before) }
     for change in tasks { track(change, &before) }
     for event in events { release(event) }
@@ -147,7 +147,7 @@ struct SwarmCheckerState: Sendable {
   }
 
   private static func netTaskChanges(_ events: [StoreEvent]) -> [TaskChange] {
-    var indexByTask = Table<TaskID, Int>()
+    var indexByTask = SortedMap<TaskID, Int>()
     var changes: [TaskChange] = []
     for case .task(let old, let new) in events {
       guard let id = (old ?? new)?.value.id else { continue }
@@ -166,7 +166,7 @@ struct SwarmCheckerState: Sendable {
     return changes
   }
 
-  private mutating func release(_ change: TaskChange, _ before: inout Table<ServiceSlot, Int>) {
+  private mutating func release(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
     guard let old = change.old?.value else { return }
     if !change.keepsGoods { claims.release(old) }
     adjustSecretUses(old, by: -1)
@@ -176,7 +176,7 @@ struct SwarmCheckerState: Sendable {
     if old.isWanted { places[existing: place].tasks.removeAll { $0 == old.id } }
   }
 
-  private mutating func track(_ change: TaskChange, _ before: inout Table<ServiceSlot, Int>) {
+  private mutating func track(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
     guard let new = change.new?.value else { return }
     if !change.keepsGoods { claims.claim(new) }
     adjustSecretUses(new, by: 1)

@@ -25,9 +25,9 @@ public struct Simulation: Sendable {
   public var timeline: TimelineRecorder?
   private var lastRequest: UInt64 = 0
   /// The unread parts of the responses to open requests.
-  private var streams = Table<RequestID, ResponseBuffer>()
+  private var streams = SortedMap<RequestID, ResponseBuffer>()
   /// The write requests in flight, whose responses the checker will verify.
-  private var pendingWrites = Table<RequestID, PendingWrite>()
+  private var pendingWrites = SortedMap<RequestID, PendingWrite>()
 
   /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
   public static let patience = Duration.seconds(120)
@@ -238,7 +238,7 @@ public struct Simulation: Sendable {
   mutating func dropAllConnections() {
     collectOutputs()
     for id in streams.keys { streams.update(id) { $0.append(.closed(id)) } }
-    pendingWrites = Table()
+    pendingWrites = SortedMap()
   }
 
   /// Handles the next event, if it comes by `limit`; false, with the clock at the limit, if none does.

@@ -273,7 +273,7 @@ extension Manager {
 
   /// Updates `peers` to match the other Raft members, and closes the connections to those that have left.
   mutating func syncPeers(at now: Instant, into out: inout Outbox<ManagerOrder>) {
-    var present = Table<RaftID, Bool>()
+    var present = SortedMap<RaftID, Bool>()
     for member in raft.members.members where member.id != raft.id {
       guard let info = member.payload?.value.member else { continue }
       present[member.id] = true

@@ -38,23 +38,23 @@ public struct Manager: Sendable {
   var lastPart = LeaderComponents.count - 1
   /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
   public internal(set) var refusedMoves: [RejectedTaskWrite] = []
-  var peers = Table<RaftID, RaftPeer>()
-  var peerConnections = Table<ConnectionID, RaftID>()
+  var peers = SortedMap<RaftID, RaftPeer>()
+  var peerConnections = SortedMap<ConnectionID, RaftID>()
   /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
-  var unknownMemberConnections = Table<RaftID, ConnectionID>()
-  var calls = Table<CallRef, PendingCall>()
+  var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
+  var calls = SortedMap<CallRef, PendingCall>()
   /// The pending calls that arrived over connections.
-  var remoteCalls = Table<RemoteCall, CallRef>()
-  var forwards = Table<UInt64, CallRef>()
+  var remoteCalls = SortedMap<RemoteCall, CallRef>()
+  var forwards = SortedMap<UInt64, CallRef>()
   var lastNumber: UInt64 = 0
   var waitingForLeader: [CallRef] = []
   var leaderPoll: Instant?
   /// The earliest timeout of a forwarded control API request. That request may already have been answered.
   var forwardDeadline: Instant?
-  var joinsInFlight = Table<UInt64, CallRef>()
-  var probes = Table<CallRef, Instant>()
+  var joinsInFlight = SortedMap<UInt64, CallRef>()
+  var probes = SortedMap<CallRef, Instant>()
   /// The node IDs of the members whose removal this manager has observed.
-  var removedNodes = Table<RaftID, NodeID>()
+  var removedNodes = SortedMap<RaftID, NodeID>()
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// The variant of the rolling update algorithm that this manager uses as leader.

@@ -54,11 +54,11 @@ struct SwarmMember: Sendable {
   var agentAttempts = 0
   /// Whether the agent tries another manager after getting no local session at startup; the node may have been demoted.
   var triesOtherManager = false
-  var agentCalls = Table<UInt64, AgentSession.CallKind>()
+  var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
   /// The agent's status report that is being sent, and the next one.
   var statusReports: [DispatcherCall] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
-  var requestCalls = Table<UInt64, RequestID>()
+  var requestCalls = SortedMap<UInt64, RequestID>()
   var certificate: CertificateRequest?
   var certificateChannel: CertificateChannel?
   var lastCall: UInt64 = 0

@@ -57,7 +57,7 @@ public struct SwarmNode: Sendable {
   var swarm: SwarmMember?
   /// A leave that is waiting for the last task container to be removed.
   var departure: PendingLeave?
-  var connectionPurposes = Table<ConnectionID, ConnectionPurpose>()
+  var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
   var rng: SeededRNG
   /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
   var raftReserve: Int = SwarmNode.raftSegmentSize

@@ -27,9 +27,9 @@ struct CommittedState: Sendable {
   }
 }
 
-extension Table {
+extension SortedMap {
   /// Returns the objects that differ from another table, each with its old (`other`) and new value.
-  func differences<Object: StoreObject>(from other: Table) -> [(old: Object?, new: Object?)]
+  func differences<Object: StoreObject>(from other: SortedMap) -> [(old: Object?, new: Object?)]
   where Value == Shared<Object> {
     var found: [(old: Object?, new: Object?)] = []
     changes(since: other) { _, old, new in

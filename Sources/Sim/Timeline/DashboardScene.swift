@@ -11,7 +11,7 @@ struct DashboardScene: Sendable {
   }
 
   /// Rows by kind and name. In a set of changes, null marks a removed row.
-  typealias Rows = Table<Kind, Table<String, JSON>>
+  typealias Rows = SortedMap<Kind, SortedMap<String, JSON>>
 
   private(set) var rows = Rows()
   private var changes = Rows()
@@ -19,12 +19,12 @@ struct DashboardScene: Sendable {
   /// Sets a row, or removes it if `row` is nil.
   mutating func set(_ kind: Kind, _ name: String, _ row: JSON?) {
     if rows[kind]?[name] == row { return }
-    rows[kind, default: Table()][name] = row
-    changes[kind, default: Table()][name] = row ?? .null
+    rows[kind, default: SortedMap()][name] = row
+    changes[kind, default: SortedMap()][name] = row ?? .null
   }
 
   /// Replaces all rows of one kind.
-  mutating func replace(_ kind: Kind, by new: Table<String, JSON>) {
+  mutating func replace(_ kind: Kind, by new: SortedMap<String, JSON>) {
     for name in rows[kind]?.keys ?? [] where !new.contains(name) { set(kind, name, nil) }
     for (name, row) in new { set(kind, name, row) }
   }
@@ -41,7 +41,7 @@ extension JSON {
   static func of(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
   static func of(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
   static func of(_ number: some BinaryInteger) -> JSON { .int(Int64(clamping: number)) }
-  static func of(_ labels: Table<String, String>) -> JSON { .of(labels.map { "\($0.key)=\($0.value)" }) }
+  static func of(_ labels: SortedMap<String, String>) -> JSON { .of(labels.map { "\($0.key)=\($0.value)" }) }
   /// Converts an instant to the feed's format: milliseconds since the lab started, with microsecond precision.
   public static func of(_ instant: Instant) -> JSON { .double(Double(instant.nanoseconds / 1_000) / 1_000) }
 }

@@ -8,12 +8,12 @@ import World
 
 /// Maps machines to their swarms and node IDs. The mapping is cached, because a machine that is down cannot be queried.
 struct MembershipCache: Sendable {
-  private var hosts = Table<NodeID, HostID>()
-  private var clusters = Table<HostID, ClusterID>()
+  private var hosts = SortedMap<NodeID, HostID>()
+  private var clusters = SortedMap<HostID, ClusterID>()
   /// The leader that each manager last followed.
-  private(set) var leaders = Table<HostID, NodeID>()
+  private(set) var leaders = SortedMap<HostID, NodeID>()
   /// When each machine was last seen down.
-  private(set) var outages = Table<HostID, Instant>()
+  private(set) var outages = SortedMap<HostID, Instant>()
 
   /// Records a machine's current node ID, swarm and leader.
   mutating func update(_ host: HostID, in world: World) {

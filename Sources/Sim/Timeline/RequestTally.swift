@@ -43,7 +43,7 @@ struct RequestTally: Sendable {
 
   private var counts: [RequestRoute: Int] = [:]
   /// The current outages by request target.
-  private var outages: Table<String, Outage> = Table()
+  private var outages: SortedMap<String, Outage> = SortedMap()
   /// The earliest time at which an outage can end.
   private var nextRecovery: Instant = .distantFuture
 
@@ -53,9 +53,9 @@ struct RequestTally: Sendable {
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns and resets the request counts.
-  mutating func takeCounts() -> Table<RequestRoute, Int> {
+  mutating func takeCounts() -> SortedMap<RequestRoute, Int> {
     defer { counts = [:] }
-    return Table(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
+    return SortedMap(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
   }
 
   /// Counts a completed request, and returns a timeline event if it starts an outage.

@@ -9,7 +9,7 @@ public struct TimelineFrame: Sendable {
   var rows: DashboardScene.Rows
   var happenings: [TimelineEvent] = []
   /// The number of completed requests by route.
-  var requests = Table<RequestRoute, Int>()
+  var requests = SortedMap<RequestRoute, Int>()
 
   /// The frame's approximate size in rows; 0 if nothing has changed.
   var weight: Int { rows.reduce(happenings.count + requests.count) { $0 + $1.value.count } }
@@ -17,7 +17,7 @@ public struct TimelineFrame: Sendable {
   /// Merges the following frame into this frame.
   mutating func merge(_ later: TimelineFrame) {
     at = later.at
-    for (kind, changed) in later.rows { for (name, row) in changed { rows[kind, default: Table()][name] = row } }
+    for (kind, changed) in later.rows { for (name, row) in changed { rows[kind, default: SortedMap()][name] = row } }
     happenings += later.happenings
     for (route, count) in later.requests { requests[route, default: 0] += count }
   }

@@ -18,8 +18,8 @@ import World
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
   private var scene = DashboardScene()
-  private var pulses = Table<HostID, NodeFingerprint>()
-  private var swarms = Table<ClusterID, CommittedState>()
+  private var pulses = SortedMap<HostID, NodeFingerprint>()
+  private var swarms = SortedMap<ClusterID, CommittedState>()
   private var faults: [ActiveFault]
   private var fleetMark: Int
   private var roster = MembershipCache()
@@ -28,7 +28,7 @@ public struct TimelineRecorder: Sendable {
   /// The frame being recorded. The fields below track the nodes and stores that it must still describe.
   private var open: TimelineFrame?
   private var staleNodes: Set<HostID> = []
-  private var shownStores = Table<ClusterID, Store>()
+  private var shownStores = SortedMap<ClusterID, Store>()
   private var haveManagersMoved = true
   private var frames: [TimelineFrame] = []
 
@@ -180,7 +180,7 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func describeSwarms(in world: World) {
-    var (obstacles, beliefs) = (Table<String, JSON>(), Table<String, JSON>())
+    var (obstacles, beliefs) = (SortedMap<String, JSON>(), SortedMap<String, JSON>())
     for (cluster, agreed) in swarms {
       let isOver = !roster.hasMachines(in: cluster, world)
       let rows = SwarmRows(store: isOver ? Store() : agreed.store, world: world, roster: roster)

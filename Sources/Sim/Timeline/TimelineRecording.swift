@@ -46,7 +46,7 @@ public struct TimelineRecording: Sendable {
       weight -= frame.weight
       (opening.since, opening.at, hasLostBeginning) = (frame.at, frame.at, true)
       for (kind, changed) in frame.rows {
-        for (name, row) in changed { opening.rows[kind, default: Table()][name] = row.isNull ? nil : row }
+        for (name, row) in changed { opening.rows[kind, default: SortedMap()][name] = row.isNull ? nil : row }
       }
     }
     frames = Array(rest)

@@ -10,7 +10,7 @@ struct Fleet: Sendable, Equatable {
   /// The machines added after creation, in order of host ID. Their IDs follow those of the plan's nodes.
   var added: [WorldPlan.NodePlan] = []
   /// Maps each node container on the laptop to its machine.
-  var machines = Table<ContainerID, HostID>()
+  var machines = SortedMap<ContainerID, HostID>()
   /// Machines that the user has switched off.
   var off: [HostID] = []
   /// Machines whose containers were removed. Their host IDs are never reused.

@@ -21,7 +21,7 @@ extension World {
       }
       if !cluster.value.spec.externalCAs.isEmpty { gaps.append(SimulationGap("the swarm", "no external CA is asked")) }
     }
-    var subjects: Table<String, Table<String, Bool>> = [:]
+    var subjects: SortedMap<String, SortedMap<String, Bool>> = [:]
     for gap in gaps { subjects[gap.text, default: [:]][gap.subject] = true }
     return subjects.map { text, names in
       names.keys.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": "

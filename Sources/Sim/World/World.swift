@@ -120,9 +120,9 @@ public struct World: Sendable {
   public internal(set) var fleetRevision = 0
   /// Node container events from the laptop's engine that have not been handled yet.
   var machineNews: [MachineNews] = []
-  var nodeCommands: Table<Int, NodeCommand> = [:]
+  var nodeCommands: SortedMap<Int, NodeCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
-  var shownFiles: Table<HostID, (files: FileTree, disk: KeptNode)> = [:]
+  var shownFiles: SortedMap<HostID, (files: FileTree, disk: KeptNode)> = [:]
   /// Messages for the user about how disks written by an earlier version were migrated.
   public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
@@ -130,7 +130,7 @@ public struct World: Sendable {
   public internal(set) var faults = FaultTable()
   /// The number of messages that each active fault has affected. If the network keeps that count, this holds the
   /// negated count at the fault's start.
-  var faultHits: Table<FaultID, Int> = [:]
+  var faultHits: SortedMap<FaultID, Int> = [:]
   /// How many of the healed faults had an effect.
   public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<Event>()
@@ -144,9 +144,9 @@ public struct World: Sendable {
   /// The files written to external file servers, in one folder per server.
   var outsideFiles: FileTree = FileTree()
   /// The last time that a container failed to start because a server was unreachable, by server address.
-  var missingServers: Table<String, Instant> = [:]
+  var missingServers: SortedMap<String, Instant> = [:]
   var shareMounts: [ShareMount] = []
-  private var hostsByRequest = Table<RequestID, HostID>()
+  private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineOutput] = []
   var realOrders: [(host: HostID, order: RealOrder)] = []
   private var hasher = TraceHasher()

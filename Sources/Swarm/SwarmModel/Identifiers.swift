@@ -34,7 +34,7 @@ public typealias VolumeID = ID<ObjectTag.Volume>
 public typealias SessionID = ID<ObjectTag.Session>
 
 /// Labels or options: a string-to-string map, sorted by key as in Go's JSON output.
-public typealias Labels = Table<String, String>
+public typealias Labels = SortedMap<String, String>
 
 /// The version and timestamps of a stored object.
 ///

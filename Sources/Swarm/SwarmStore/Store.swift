@@ -12,27 +12,27 @@ public struct Store: Sendable {
   /// The cluster object; nil until the first leader made it.
   public private(set) var cluster: Shared<Cluster>?
   /// Nodes by ID.
-  public private(set) var nodes = Table<NodeID, Shared<Node>>()
+  public private(set) var nodes = SortedMap<NodeID, Shared<Node>>()
   /// Services by ID.
-  public private(set) var services = Table<ServiceID, Shared<Service>>()
+  public private(set) var services = SortedMap<ServiceID, Shared<Service>>()
   /// Tasks by ID.
-  public private(set) var tasks = Table<TaskID, Shared<SwarmTask>>()
+  public private(set) var tasks = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Networks by ID.
-  public private(set) var networks = Table<NetworkID, Shared<Network>>()
+  public private(set) var networks = SortedMap<NetworkID, Shared<Network>>()
   /// Secrets by ID.
-  public private(set) var secrets = Table<SecretID, Shared<Secret>>()
+  public private(set) var secrets = SortedMap<SecretID, Shared<Secret>>()
   /// Configs by ID.
-  public private(set) var configs = Table<ConfigID, Shared<Config>>()
+  public private(set) var configs = SortedMap<ConfigID, Shared<Config>>()
   /// Cluster volumes by ID.
-  public private(set) var volumes = Table<VolumeID, Shared<ClusterVolume>>()
+  public private(set) var volumes = SortedMap<VolumeID, Shared<ClusterVolume>>()
 
-  private var tasksByService = Table<IndexKey<ServiceID, TaskID>, Shared<SwarmTask>>()
-  private var tasksByNode = Table<IndexKey<NodeID, TaskID>, Shared<SwarmTask>>()
-  private var serviceNames = Table<String, ServiceID>()
-  private var networkNames = Table<String, NetworkID>()
-  private var secretNames = Table<String, SecretID>()
-  private var configNames = Table<String, ConfigID>()
-  private var volumeNames = Table<String, VolumeID>()
+  private var tasksByService = SortedMap<IndexKey<ServiceID, TaskID>, Shared<SwarmTask>>()
+  private var tasksByNode = SortedMap<IndexKey<NodeID, TaskID>, Shared<SwarmTask>>()
+  private var serviceNames = SortedMap<String, ServiceID>()
+  private var networkNames = SortedMap<String, NetworkID>()
+  private var secretNames = SortedMap<String, SecretID>()
+  private var configNames = SortedMap<String, ConfigID>()
+  private var volumeNames = SortedMap<String, VolumeID>()
 
   /// An empty store.
   public init() {}
@@ -164,7 +164,7 @@ public struct Store: Sendable {
   }
 
   private func scan<Key: Comparable, Value>(
-    _ index: Table<Key, Value>, _ start: Key, while belongs: (Key) -> Bool
+    _ index: SortedMap<Key, Value>, _ start: Key, while belongs: (Key) -> Bool
   ) -> [Value] {
     var found: [Value] = []
     for (key, value) in index.from(start) {
@@ -190,7 +190,7 @@ struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Com
   }
 }
 
-extension Table {
+extension SortedMap {
   /// Puts a value and returns the one it replaces.
   mutating func exchange(_ key: Key, _ value: Value) -> Value? {
     let old = self[key]

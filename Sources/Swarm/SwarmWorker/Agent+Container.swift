@@ -297,7 +297,7 @@ extension [GenericResource] {
   ///
   /// Source: moby/swarmkit `api/genericresource/helpers.go` (`EnvFormat`).
   fileprivate var environment: [String] {
-    var held: Table<String, [String]> = [:]
+    var held: SortedMap<String, [String]> = [:]
     for resource in self {
       switch resource {
       case .discrete(let kind, let value): held[kind] = [String(value)]

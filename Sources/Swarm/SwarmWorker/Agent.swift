@@ -16,16 +16,16 @@ public struct Agent: Sendable {
   /// The node that the agent runs on.
   public let node: NodeID
 
-  var tasks = Table<TaskID, TaskRunner>()
-  var byContainer = Table<ContainerID, TaskID>()
-  var byPull = Table<PullID, TaskID>()
+  var tasks = SortedMap<TaskID, TaskRunner>()
+  var byContainer = SortedMap<ContainerID, TaskID>()
+  var byPull = SortedMap<PullID, TaskID>()
   var deadlines = DeadlineHeap<TaskID>()
-  var secrets = Table<SecretID, Shared<Secret>>()
-  var configs = Table<ConfigID, Shared<Config>>()
+  var secrets = SortedMap<SecretID, Shared<Secret>>()
+  var configs = SortedMap<ConfigID, Shared<Config>>()
   /// The node object from the dispatcher's last session message, with its network addresses, name and platform.
   var nodeObject: Shared<Node>?
   /// The time at which each task began to wait for the node's network addresses.
-  var networkWaits = Table<TaskID, Instant>()
+  var networkWaits = SortedMap<TaskID, Instant>()
   private var recordCount = 0
   private var logs = LogPublisher()
 
@@ -221,7 +221,7 @@ public struct Agent: Sendable {
   private mutating func applyAssignments(
     _ assignments: Assignments, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
   ) {
-    var listed = Table<TaskID, Bool>()
+    var listed = SortedMap<TaskID, Bool>()
     if assignments.isComplete {
       secrets.removeAll()
       configs.removeAll()

@@ -74,8 +74,8 @@ public struct AgentSession: Sendable {
   private var reportTimeout: Instant?
   private var assignmentNumber: UInt64 = 0
   private var description: NodeDescription
-  private var known = Table<TaskID, TaskStatus>()
-  private var unreported = Table<TaskID, Bool>()
+  private var known = SortedMap<TaskID, TaskStatus>()
+  private var unreported = SortedMap<TaskID, Bool>()
   private var reporting: TaskID?
 
   /// Creates an idle session.

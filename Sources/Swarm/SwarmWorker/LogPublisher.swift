@@ -14,12 +14,12 @@ struct LogPublisher: Sendable {
     var next: Int
   }
 
-  private var subscriptions = Table<UInt64, LogSelector>()
-  private var followers = Table<ContainerID, [Follower]>()
+  private var subscriptions = SortedMap<UInt64, LogSelector>()
+  private var followers = SortedMap<ContainerID, [Follower]>()
 
   /// Starts serving a subscription, and returns the existing log lines.
   mutating func begin(
-    _ subscription: LogSubscription, _ tasks: Table<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
+    _ subscription: LogSubscription, _ tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     if subscription.selector.follow { subscriptions[subscription.id] = subscription.selector }
     var lines: [TaskLogLine] = []
@@ -42,7 +42,7 @@ struct LogPublisher: Sendable {
 
   /// Returns a container's new log lines for each subscription that follows it.
   mutating func readNewLines(
-    _ container: ContainerID, _ tasks: Table<TaskID, TaskRunner>, node: NodeID, engine: Engine
+    _ container: ContainerID, _ tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     guard var list = followers[container] else { return [] }

@@ -8,8 +8,8 @@ extension SwarmTask {
   /// ingress network.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`serviceConfig`, `virtualIP`).
-  var endpointServices: Table<EngineNetworkID, ServiceRecord> {
-    var services = Table<EngineNetworkID, ServiceRecord>()
+  var endpointServices: SortedMap<EngineNetworkID, ServiceRecord> {
+    var services = SortedMap<EngineNetworkID, ServiceRecord>()
     guard let id = serviceID?.description else { return services }
     for attachment in networks where !attachment.network.value.isNodeLocal {
       let network = attachment.network.value

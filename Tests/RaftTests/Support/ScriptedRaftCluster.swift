@@ -15,7 +15,7 @@ struct ScriptedRaftCluster {
     var taken: Ready?
   }
 
-  private var members = Table<RaftID, Member>()
+  private var members = SortedMap<RaftID, Member>()
   private var network: [Message] = []
   private var cuts: Set<[RaftID]> = []
   private var config = RaftConfig()

@@ -111,7 +111,7 @@ struct ProjectDocumentWriter {
 
   func document() throws(CLIError) -> JSON {
     let writer = ModelWriter(isJSON: isJSON)
-    func table(_ entries: Table<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
+    func table(_ entries: SortedMap<String, JSON>, _ structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
       for (key, value) in entries { fields.append(.init(key, try writer.structure(structure, value))) }
       return .object(fields)

@@ -20,7 +20,7 @@ enum Projects {
     if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw CLIError("invalid filter '\(other.key)'") }
     var query = Filters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
     if call.flags.isOn("all") { query["all"] = "1" }
-    var projects = Table<String, [ComposeContainer]>()
+    var projects = SortedMap<String, [ComposeContainer]>()
     for container in try call.engine.get("/containers/json", query).array ?? [] {
       let replica = ComposeContainer(container)
       projects[replica.label(ComposeLabel.project), default: []].append(replica)
@@ -28,7 +28,7 @@ enum Projects {
     let names = wanted.values("name")
     let rows = projects.filter { row in names.isEmpty || names.contains { row.key.includes($0) } }.map {
       name, replicas in
-      var states = Table<String, Int>()
+      var states = SortedMap<String, Int>()
       var files: [String] = []
       for replica in replicas {
         states[replica.state, default: 0] += 1

@@ -9,7 +9,7 @@ enum Scale {
     use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimum: 1,
     options: [Option("no-deps", nil, .bool, "Don't start linked services")],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      var counts = Table<String, Int>()
+      var counts = SortedMap<String, Int>()
       for text in call.arguments {
         guard let (name, count) = text.cut("="), !name.isEmpty, !count.isEmpty else {
           throw CLIError("invalid scale specifier: \(text)")

@@ -62,8 +62,8 @@ enum Restart {
     var project = try call.loadOrDiscoverProject([]).enabling(call.arguments)
     // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
-      let bound = (project.services[name]?.dependencies ?? Table()).filter { $0.value.restarts }
-      project.services[name]?.dependencies = Table(bound.map { ($0.key, $0.value) })
+      let bound = (project.services[name]?.dependencies ?? SortedMap()).filter { $0.value.restarts }
+      project.services[name]?.dependencies = SortedMap(bound.map { ($0.key, $0.value) })
     }
     if call.flags.isOn("no-deps") { project = try project.selecting(call.arguments, reaching: .none) }
     if !call.arguments.isEmpty { project = try project.selecting(call.arguments, reaching: .dependents) }
@@ -73,7 +73,7 @@ enum Restart {
       for wave in project.waves {
         for name in wave {
           try DependencyWaiter(call: call, project: project, progress: progress)
-            .wait(for: project.services[name]?.dependencies ?? Table(), by: name, among: replicas)
+            .wait(for: project.services[name]?.dependencies ?? SortedMap(), by: name, among: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }
         progress.begin(own.map(\.name), "Restarting")

@@ -62,7 +62,7 @@ struct ContainerRequest {
     return body
   }
 
-  private var allLabels: Table<String, String> {
+  private var allLabels: SortedMap<String, String> {
     var all = service["labels"].textTable
     all[ComposeLabel.project] = project.name
     all[ComposeLabel.service] = service.name
@@ -116,7 +116,7 @@ struct ContainerRequest {
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }
     if !mounts.isEmpty { host[field: "Mounts"] = .array(mounts) }
     host[field: "NetworkMode"] = .string(networkMode)
-    var bindings = Table<String, [JSON]>()
+    var bindings = SortedMap<String, [JSON]>()
     for port in ports { bindings[port.key, default: []].append(port.binding) }
     host[field: "PortBindings"] = .object(bindings.map { .init($0.key, .array($0.value)) })
     host[field: "RestartPolicy"] = restartPolicy

@@ -32,10 +32,10 @@ final class Convergence {
   let progress: Progress
   let options: CreateOptions
   /// The current containers of each service.
-  private var replicas = Table<String, [ComposeContainer]>()
-  private var images = Table<String, String>()
-  private var networks = Table<String, String>()
-  private var volumes = Table<String, String>()
+  private var replicas = SortedMap<String, [ComposeContainer]>()
+  private var images = SortedMap<String, String>()
+  private var networks = SortedMap<String, String>()
+  private var volumes = SortedMap<String, String>()
 
   init(_ call: ComposeInvocation, _ project: Project, _ options: CreateOptions, _ progress: Progress) {
     (self.call, self.project, self.options, self.progress) = (call, project, options, progress)

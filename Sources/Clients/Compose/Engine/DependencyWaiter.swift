@@ -30,7 +30,7 @@ struct DependencyWaiter {
 
   /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
   func wait(
-    for dependencies: Table<String, Dependency>, by dependant: String, among replicas: [ComposeContainer]
+    for dependencies: SortedMap<String, Dependency>, by dependant: String, among replicas: [ComposeContainer]
   ) throws(CLIError) {
     var waits: [PendingDependency] = []
     for (name, dependency) in dependencies where dependency.condition != "service_started" {

@@ -29,8 +29,8 @@ extension Project {
   }
 
   /// Parses a `depends_on` label such as `db:service_healthy:false,job:service_started:false`.
-  private static func dependencies(_ label: String) -> Table<String, Dependency> {
-    Table(
+  private static func dependencies(_ label: String) -> SortedMap<String, Dependency> {
+    SortedMap(
       label.split(separator: ",").map { entry in
         let parts = entry.split(separator: ":").map(String.init)
         return (

@@ -12,12 +12,12 @@ struct ProjectImageProvider {
   /// Whether missing images are built; false with `--no-build`.
   var builds = true
   /// The IDs of the images that the engine has, by name.
-  private(set) var known = Table<String, String>()
+  private(set) var known = SortedMap<String, String>()
 
   init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
-  mutating func ensureImages(_ progress: Progress) throws(CLIError) -> Table<String, String> {
+  mutating func ensureImages(_ progress: Progress) throws(CLIError) -> SortedMap<String, String> {
     try inspectLocalImages()
     let missing = project.services.map { $0.value }.filter(mustPull)
     if !missing.isEmpty { try pull(missing) }

@@ -28,8 +28,8 @@ struct ProjectResources {
 
   /// Ensures that the networks exist and returns their IDs by key. The ID is `swarm` for a swarm network that this
   /// node cannot see until it uses it.
-  func ensureNetworks() throws(CLIError) -> Table<String, String> {
-    var result = Table<String, String>()
+  func ensureNetworks() throws(CLIError) -> SortedMap<String, String> {
+    var result = SortedMap<String, String>()
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
       result[key] = try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key, name, network)
@@ -131,8 +131,8 @@ struct ProjectResources {
   // MARK: Volumes
 
   /// Ensures that the volumes exist and returns their names by key.
-  func ensureVolumes() throws(CLIError) -> Table<String, String> {
-    var result = Table<String, String>()
+  func ensureVolumes() throws(CLIError) -> SortedMap<String, String> {
+    var result = SortedMap<String, String>()
     for (key, volume) in project.volumes {
       let name = volume["name"].string ?? key
       result[key] = name

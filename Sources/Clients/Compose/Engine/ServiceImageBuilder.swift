@@ -17,12 +17,12 @@ struct ServiceImageBuilder {
   init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
 
   /// Builds the services' images in dependency order and returns the new image IDs by image name.
-  func build(_ services: [String], _ progress: Progress) throws(CLIError) -> Table<String, String> {
-    if !services.contains(where: { project.services[$0]?.hasBuild == true }) { return Table() }
+  func build(_ services: [String], _ progress: Progress) throws(CLIError) -> SortedMap<String, String> {
+    if !services.contains(where: { project.services[$0]?.hasBuild == true }) { return SortedMap() }
     if call.session.host.environment("DOCKER_BUILDKIT") == "0", call.form == .plugin {
       call.notices.warn("Docker Compose is configured to build using Bake, but buildkit isn't enabled")
     }
-    var result = Table<String, String>()
+    var result = SortedMap<String, String>()
     var built: [String] = []
     for name in project.waves.flatMap({ $0 }) where services.contains(name) {
       guard let service = project.services[name], service.hasBuild else { continue }

@@ -35,7 +35,7 @@ struct ServiceStarter {
       if let failure { throw failure }
     }
     if !waitsForAll { return }
-    var all = Table<String, Dependency>()
+    var all = SortedMap<String, Dependency>()
     for name in project.services.keys {
       let isJob = project.services.contains {
         $0.value.dependencies[name]?.condition == "service_completed_successfully"
@@ -77,7 +77,7 @@ struct InlineSecretWriter {
   }
 
   private func write(
-    _ key: String, _ kind: String, _ known: Table<String, JSON>, _ folder: String, _ id: String
+    _ key: String, _ kind: String, _ known: SortedMap<String, JSON>, _ folder: String, _ id: String
   ) throws(CLIError) {
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""

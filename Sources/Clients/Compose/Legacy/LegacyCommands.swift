@@ -100,7 +100,7 @@ enum LegacyPs {
   }
 
   private static func ports(_ json: JSON) -> String {
-    var targets = Table<String, [String]>()
+    var targets = SortedMap<String, [String]>()
     for port in json.array ?? [] {
       let target = "\(port["PrivatePort"].int ?? 0)/\(port["Type"].string ?? "")"
       let published = port["PublicPort"].int.flatMap { $0 == 0 ? nil : "\(port["IP"].string ?? ""):\($0)->" } ?? ""

@@ -11,17 +11,17 @@ struct Project: Sendable {
   var files: [String] = []
   /// The `--env-file` paths as given.
   var environmentFiles: [String] = []
-  var services = Table<String, Service>()
+  var services = SortedMap<String, Service>()
   /// Services whose profile is inactive, or that were not selected on the command line.
-  var disabled = Table<String, Service>()
+  var disabled = SortedMap<String, Service>()
   var profiles: [String] = []
   /// The networks by their key in the file; each has a `name`.
-  var networks = Table<String, JSON>()
-  var volumes = Table<String, JSON>()
-  var secrets = Table<String, JSON>()
-  var configs = Table<String, JSON>()
+  var networks = SortedMap<String, JSON>()
+  var volumes = SortedMap<String, JSON>()
+  var secrets = SortedMap<String, JSON>()
+  var configs = SortedMap<String, JSON>()
   /// The values of secrets and configs that come from environment variables, by `secrets.NAME` or `configs.NAME`.
-  var contents = Table<String, String>()
+  var contents = SortedMap<String, String>()
   var extensions: [JSON.Field] = []
   /// The separator between the parts of a container's name.
   var separator = "-"
@@ -54,7 +54,7 @@ struct Project: Sendable {
     var result = self
     result.profiles = profiles
     let all = services.map { $0.value } + disabled.map { $0.value }
-    (result.services, result.disabled) = (Table(), Table())
+    (result.services, result.disabled) = (SortedMap(), SortedMap())
     for service in all {
       let isOn =
         service.profiles.isEmpty || profiles.contains("*") || service.profiles.contains(where: profiles.contains)
@@ -117,9 +117,9 @@ struct Project: Sendable {
   /// The project without the networks, volumes, secrets and configs that no service uses.
   var withoutUnused: Project {
     var result = self
-    func keep(_ table: Table<String, JSON>, _ used: (Service) -> [String]) -> Table<String, JSON> {
+    func keep(_ table: SortedMap<String, JSON>, _ used: (Service) -> [String]) -> SortedMap<String, JSON> {
       let names = Set(services.flatMap { used($0.value) })
-      return Table(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
+      return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }
     func sources(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
     result.networks = keep(networks) { $0.networks }

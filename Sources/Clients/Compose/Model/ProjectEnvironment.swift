@@ -6,9 +6,9 @@ import SimBase
 struct ProjectEnvironment {
   let host: any CLIHost
   /// Variables from env files. The process environment overrides them.
-  var fromFiles = Table<String, String>()
+  var fromFiles = SortedMap<String, String>()
   /// Variables that override all others: the project's name, once it is known.
-  var fixed = Table<String, String>()
+  var fixed = SortedMap<String, String>()
 
   subscript(name: String) -> String? { fixed[name] ?? host.environment(name) ?? fromFiles[name] }
 
@@ -43,7 +43,7 @@ struct DotEnv {
 
   /// Parses a file into `values`. `known` looks up variables from outside the file.
   static func read(
-    _ path: String, into values: inout Table<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
+    _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
   ) throws(CLIError) {
     let saved = SavedText(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.
@@ -57,7 +57,7 @@ struct DotEnv {
     self.known = known
   }
 
-  private mutating func parse(into values: inout Table<String, String>) throws(CLIError) {
+  private mutating func parse(into values: inout SortedMap<String, String>) throws(CLIError) {
     while skipToStatement() {
       let (key, isInherited) = try parseName()
       if key.contains(" ") { throw CLIError("line \(line): key cannot contain a space") }
@@ -102,7 +102,7 @@ struct DotEnv {
     return (String(key).trimmed(), isInherited)
   }
 
-  private mutating func parseValue(with values: Table<String, String>) throws(CLIError) -> String {
+  private mutating func parseValue(with values: SortedMap<String, String>) throws(CLIError) -> String {
     guard let quote = rest.first, quote == "\"" || quote == "'" else {
       var text = String(rest.prefix { $0 != "\n" })
       rest = rest.dropFirst(text.count + 1)
@@ -141,7 +141,7 @@ struct DotEnv {
     return result
   }
 
-  private func expanded(_ text: String, _ values: Table<String, String>) throws(CLIError) -> String {
+  private func expanded(_ text: String, _ values: SortedMap<String, String>) throws(CLIError) -> String {
     let known = known
     do throws(InterpolationError) {
       return try VariableTemplate(text) { known($0) ?? values[$0] }.value

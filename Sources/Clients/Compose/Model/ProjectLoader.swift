@@ -103,8 +103,8 @@ struct ProjectLoader {
     project.environmentFiles = options.environmentFiles
     if options.isLegacy || options.isCompatible || environment.isOn("COMPOSE_COMPATIBILITY") { project.separator = "_" }
     let writer = ModelWriter(isJSON: true)
-    func table(_ section: String, _ structure: String) throws(CLIError) -> Table<String, JSON> {
-      var result = Table<String, JSON>()
+    func table(_ section: String, _ structure: String) throws(CLIError) -> SortedMap<String, JSON> {
+      var result = SortedMap<String, JSON>()
       for field in document[section].fields ?? [] {
         result[field.key] = try writer.structure(
           structure, field.value.isNull ? .object([]) : field.value, at: "\(section)[\(field.key)]")
@@ -132,7 +132,7 @@ struct ProjectLoader {
   /// Loads each service's `label_file`. The service's own `labels` take precedence.
   private func resolveLabels(_ project: inout Project) throws(CLIError) {
     for (key, service) in project.services where !service["label_file"].isNull {
-      var labels = Table<String, String>()
+      var labels = SortedMap<String, String>()
       for path in service["label_file"].texts {
         if !session.host.fileExists(path) {
           throw CLIError("label file \(path) not found: stat \(path): no such file or directory")
@@ -152,7 +152,7 @@ struct ProjectLoader {
     for key in project.services.keys {
       guard var service = project.services[key] else { continue }
       let own = service["environment"]
-      var variables = Table<String, String>()
+      var variables = SortedMap<String, String>()
       for file in service["env_file"].array ?? [] {
         let path = file["path"].string ?? file.string ?? ""
         if !session.host.fileExists(path) {

@@ -30,8 +30,8 @@ struct Service: Sendable {
   }
 
   /// The service's `depends_on` entries, by service name.
-  var dependencies: Table<String, Dependency> {
-    get { Table((json["depends_on"].fields ?? []).map { ($0.key, Dependency($0.value)) }) }
+  var dependencies: SortedMap<String, Dependency> {
+    get { SortedMap((json["depends_on"].fields ?? []).map { ($0.key, Dependency($0.value)) }) }
     set { json[field: "depends_on"] = newValue.isEmpty ? nil : .object(newValue.map { .init($0.key, $0.value.json) }) }
   }
 

@@ -56,7 +56,7 @@ struct RunRequest {
   private func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
 
   private func emptyObjects(_ keys: [String]) -> GoValue {
-    .map(.any, Table(keys.map { ($0, GoValue.map(.any, Table())) }))
+    .map(.any, SortedMap(keys.map { ($0, GoValue.map(.any, SortedMap())) }))
   }
 
   /// Splits the `-v` values into binds, which have a source, and anonymous volumes, which have only a target.
@@ -78,7 +78,7 @@ struct RunRequest {
   private func ports() throws(CLIError) -> (exposed: [String], bindings: GoValue) {
     var exposed = Set<String>()
     let type = GoType.structure(containerStructs["container.PortBinding"])
-    var bindings = Table<String, GoValue>()
+    var bindings = SortedMap<String, GoValue>()
     do throws(FlagError) {
       for text in flags.list("publish") {
         let mapping = try PortMapping(text.includes("target=") ? Self.shortForm(text) : text)
@@ -169,7 +169,7 @@ struct RunRequest {
     }
     text("ContainerIDFile", "cidfile")
     config["StorageOpt"] = .strings(flags.map("storage-opt"))
-    config["Tmpfs"] = .strings(Table(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
+    config["Tmpfs"] = .strings(SortedMap(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
     size("ShmSize", "shm-size")
     config["Sysctls"] = .strings(flags.map("sysctl"))
     number("CPUShares", "cpu-shares")

@@ -178,12 +178,12 @@ extension JSON {
 
 /// A URL query, encoded with its keys sorted as Go does.
 package struct Query: ExpressibleByDictionaryLiteral {
-  private var fields = Table<String, String>()
+  private var fields = SortedMap<String, String>()
   /// Parameters that may occur more than once.
-  private var repeated = Table<String, [String]>()
+  private var repeated = SortedMap<String, [String]>()
 
   package init() {}
-  package init(dictionaryLiteral elements: (String, String)...) { fields = Table(elements) }
+  package init(dictionaryLiteral elements: (String, String)...) { fields = SortedMap(elements) }
 
   package subscript(key: String) -> String? {
     get { fields[key] }
@@ -206,14 +206,14 @@ package struct Query: ExpressibleByDictionaryLiteral {
 
 /// The filters of a list request, encoded as Docker's Go client sends them.
 package struct Filters {
-  private var fields = Table<String, Table<String, Bool>>()
+  private var fields = SortedMap<String, SortedMap<String, Bool>>()
 
   package init() {}
   package init(_ pairs: (String, String)...) { for (key, value) in pairs { add(key, value) } }
 
   package var isEmpty: Bool { fields.isEmpty }
 
-  package mutating func add(_ key: String, _ value: String) { fields[key, default: Table()][value] = true }
+  package mutating func add(_ key: String, _ value: String) { fields[key, default: SortedMap()][value] = true }
 
   package func contains(_ key: String) -> Bool { fields.contains(key) }
   package func values(_ key: String) -> [String] { fields[key]?.keys ?? [] }

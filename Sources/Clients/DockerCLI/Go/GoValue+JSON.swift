@@ -21,7 +21,7 @@ extension GoValue {
     case .pointer(let target): self = .pointer(target, json.isNull ? nil : GoValue(json, as: target))
     case .slice(let element): self = .slice(element, json.array?.map { GoValue($0, as: element) })
     case .map(let element):
-      self = .map(element, json.fields.map { Table($0.map { ($0.key, GoValue($0.value, as: element)) }) })
+      self = .map(element, json.fields.map { SortedMap($0.map { ($0.key, GoValue($0.value, as: element)) }) })
     case .named(let name, let type): self = .named(name, GoValue(json, as: type))
     case .structure(let type):
       self = .record(
@@ -38,7 +38,7 @@ extension GoValue {
     case .double(let value): self = .float(value)
     case .string(let text): self = .string(text)
     case .array(let elements): self = .slice(.any, elements.map { GoValue(untyped: $0) })
-    case .object(let fields): self = .map(.any, Table(fields.map { ($0.key, GoValue(untyped: $0.value)) }))
+    case .object(let fields): self = .map(.any, SortedMap(fields.map { ($0.key, GoValue(untyped: $0.value)) }))
     }
   }
 

@@ -62,7 +62,7 @@ enum NetworkCreate {
       }
     }
     let type = GoType.structure(engineStructs["network.IPAMConfig"])
-    var configs = Table<String, GoValue>()
+    var configs = SortedMap<String, GoValue>()
     for subnet in subnets {
       var config = type.zero
       config["Subnet"] = .string(subnet)
@@ -81,7 +81,7 @@ enum NetworkCreate {
     }
     for (name, address) in flags.map("aux-address") {
       let subnet = try containingSubnet(of: address, subnets, "aux-address \(address)")
-      var addresses = configs[subnet]?["AuxAddress"].textMap ?? Table()
+      var addresses = configs[subnet]?["AuxAddress"].textMap ?? SortedMap()
       addresses[name] = address
       configs[existing: subnet]["AuxAddress"] = .strings(addresses)
     }

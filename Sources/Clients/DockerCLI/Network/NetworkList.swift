@@ -48,11 +48,11 @@ enum NetworkList {
 }
 
 /// Converts a JSON object of labels into a sorted map.
-func labelTable(_ json: JSON) -> Table<String, String> {
-  Table((json.fields ?? []).map { ($0.key, $0.value.string ?? "") })
+func labelTable(_ json: JSON) -> SortedMap<String, String> {
+  SortedMap((json.fields ?? []).map { ($0.key, $0.value.string ?? "") })
 }
 
 /// Formats labels for listings: `a=b,c=d`.
-func joinedLabels(_ labels: Table<String, String>) -> String {
+func joinedLabels(_ labels: SortedMap<String, String>) -> String {
   labels.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
 }

@@ -104,7 +104,7 @@ private struct ReplicatedProgress: TaskProgress {
       if replicas <= barLimit { for i in 0..<replicas { printer.show("\(i + 1)/\(replicas)", " ") } }
       isInitialized = true
     }
-    var bySlot = Table<Int64, ObservedTask>()
+    var bySlot = SortedMap<Int64, ObservedTask>()
     for task in tasks where task.isKnown {
       if let other = bySlot[task.slot], !task.supersedes(other) { continue }
       if !task.node.isEmpty, !activeNodes.contains(task.node) { continue }
@@ -138,7 +138,7 @@ private struct GlobalProgress: TaskProgress {
     _ service: JSON, _ tasks: [ObservedTask], _ activeNodes: Set<String>, _ isRollingBack: Bool,
     _ printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
-    var byNode = Table<String, ObservedTask>()
+    var byNode = SortedMap<String, ObservedTask>()
     for task in tasks where task.isKnown {
       if let other = byNode[task.node], !task.supersedes(other) { continue }
       byNode[task.node] = task
@@ -242,7 +242,7 @@ private struct GlobalJobProgress: TaskProgress {
       showOverall(0, &printer)
       isInitialized = true
     }
-    var byNode = Table<String, ObservedTask>()
+    var byNode = SortedMap<String, ObservedTask>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
       if let other = byNode[task.node], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) { continue }
       byNode[task.node] = task

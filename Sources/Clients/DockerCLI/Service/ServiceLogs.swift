@@ -79,7 +79,7 @@ private struct ServiceLogFormatter {
     guard words.count == parts else {
       throw CLIError("invalid context in log message: \(String(decoding: bytes, as: UTF8.self))")
     }
-    var details = Table<String, String>()
+    var details = SortedMap<String, String>()
     for pair in String(decoding: words[parts - 2], as: UTF8.self).split(separator: ",") {
       guard let (key, value) = String(pair).cut("=") else { continue }
       details[queryUnescaped(key)] = queryUnescaped(value)

@@ -149,7 +149,7 @@ struct ServiceSpecUpdater {
 
   private func changeUlimits(_ spec: inout GoValue) {
     let removed = flags.list("ulimit-rm")
-    var limits = Table<String, GoValue>()
+    var limits = SortedMap<String, GoValue>()
     for limit in spec["Ulimits"].elements where !removed.contains(limit["Name"].string ?? "") {
       limits[limit["Name"].string ?? ""] = limit
     }

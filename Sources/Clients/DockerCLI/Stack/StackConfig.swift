@@ -19,7 +19,7 @@ enum StackConfig {
     })
 
   private static func document(_ file: ComposeFile) -> JSON {
-    func section(_ entries: Table<String, JSON>, _ record: ComposeRecord) -> JSON {
+    func section(_ entries: SortedMap<String, JSON>, _ record: ComposeRecord) -> JSON {
       YAMLWriter.map(entries.map { .init($0.key, canonicalValue($0.value, .record(record))) })
     }
     var fields: [JSON.Field] = [

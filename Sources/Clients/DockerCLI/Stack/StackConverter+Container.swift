@@ -102,7 +102,7 @@ extension StackConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func references(_ json: JSON, kind: String, _ declared: Table<String, JSON>) throws(CLIError) -> [GoValue] {
+  private func references(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue] {
     var values: [FileReferenceValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""
@@ -116,7 +116,7 @@ extension StackConverter {
     return try ServiceSpecParts.resolve(values, kind: kind, in: session)
   }
 
-  private func name(of key: String, kind: String, _ declared: Table<String, JSON>) throws(CLIError) -> String {
+  private func name(of key: String, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> String {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
     return namespace.name(of: object, key)
   }

@@ -158,7 +158,7 @@ private struct StackDeployment {
   }
 
   /// Creates the stack's secrets or configs, or updates those that exist. All files are read first.
-  func deploySecretsOrConfigs(_ kind: String, _ objects: Table<String, JSON>) throws(CLIError) {
+  func deploySecretsOrConfigs(_ kind: String, _ objects: SortedMap<String, JSON>) throws(CLIError) {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
       if json["external"].bool == true { continue }

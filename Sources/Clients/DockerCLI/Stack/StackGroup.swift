@@ -39,7 +39,7 @@ struct StackNamespace {
   var filters: Filters { Filters(("label", "\(Self.label)=\(name)")) }
 
   /// Returns the given labels plus the stack's namespace label.
-  func labels(_ json: JSON) -> Table<String, String> {
+  func labels(_ json: JSON) -> SortedMap<String, String> {
     var labels = json.textTable
     labels[Self.label] = name
     return labels

@@ -14,7 +14,7 @@ enum StackList {
 
   private static func run(_ call: Invocation) throws(CLIError) {
     let filters = Filters(("label", StackNamespace.label))
-    var counts = Table<String, Int>()
+    var counts = SortedMap<String, Int>()
     for service in try call.session.engine().get("/services", filters.query).array ?? [] {
       guard let name = service["Spec"]["Labels"][StackNamespace.label].string else { continue }
       counts[name, default: 0] += 1

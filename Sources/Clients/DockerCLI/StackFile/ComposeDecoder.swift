@@ -49,7 +49,7 @@ struct ComposeDecoder {
     case .exposed: return .array(value.texts.map(JSON.string))
     case .labels, .options: return .object(ComposeForms.map(value).map { .init($0.key, .string($0.value)) })
     case .variables:
-      let variables = Table((ComposeForms.dictionary(value).fields ?? []).map { ($0.key, $0.value) })
+      let variables = SortedMap((ComposeForms.dictionary(value).fields ?? []).map { ($0.key, $0.value) })
       return .object(variables.map { .init($0.key, $0.value.isNull ? .null : .string(ComposeForms.scalar($0.value))) })
     case .hosts: return .array(hosts(value).map(JSON.string))
     case .ports:

@@ -10,15 +10,15 @@ import SimBase
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
 struct ComposeFile {
   /// A top-level section other than `services`. The section `networks:` has the kind `network`.
-  typealias Section = (kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, Table<String, JSON>>)
+  typealias Section = (kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, SortedMap<String, JSON>>)
 
   let version: String
   /// Each section's entries by name, ascending.
-  private(set) var services = Table<String, JSON>()
-  private(set) var networks = Table<String, JSON>()
-  private(set) var volumes = Table<String, JSON>()
-  private(set) var secrets = Table<String, JSON>()
-  private(set) var configs = Table<String, JSON>()
+  private(set) var services = SortedMap<String, JSON>()
+  private(set) var networks = SortedMap<String, JSON>()
+  private(set) var volumes = SortedMap<String, JSON>()
+  private(set) var secrets = SortedMap<String, JSON>()
+  private(set) var configs = SortedMap<String, JSON>()
   /// The `x-` entries of the first file.
   private(set) var extensions: [JSON.Field] = []
   private(set) var unsupportedKeys = UnsupportedStackKeys()

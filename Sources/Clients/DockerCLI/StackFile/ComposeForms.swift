@@ -29,7 +29,7 @@ package enum ComposeForms {
   }
 
   /// Converts `K: v` or `- K=v` to a map of strings.
-  package static func map(_ json: JSON) -> Table<String, String> {
-    Table((dictionary(json).fields ?? []).map { ($0.key, scalar($0.value)) })
+  package static func map(_ json: JSON) -> SortedMap<String, String> {
+    SortedMap((dictionary(json).fields ?? []).map { ($0.key, scalar($0.value)) })
   }
 }

@@ -33,9 +33,9 @@ enum ComposeMerge {
     case .test, .textOrTexts, .exposed, .hosts, .list: return .array(both)
     case .labels, .options, .ulimits: return joined(old, new) { $1 }
     case .variables: return joined(old, new) { $1.isZero && !$0.isZero ? $0 : $1 }
-    case .ports: return .array(Table(both.map { ($0["published"].int ?? 0, $0) }).values)
-    case .mounts: return .array(Table(both.map { ($0["target"].string ?? "", $0) }).values)
-    case .references: return .array(Table(both.map { ($0["source"].string ?? "", $0) }).values)
+    case .ports: return .array(SortedMap(both.map { ($0["published"].int ?? 0, $0) }).values)
+    case .mounts: return .array(SortedMap(both.map { ($0["target"].string ?? "", $0) }).values)
+    case .references: return .array(SortedMap(both.map { ($0["source"].string ?? "", $0) }).values)
     case .attachments: return joined(old, new, attachments)
     case .build: return records(old, new, ComposeSchema.build)
     case .record(let record): return records(old, new, record)

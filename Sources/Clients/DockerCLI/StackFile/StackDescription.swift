@@ -5,22 +5,22 @@ import SimBase
 package struct StackDescription: Sendable {
   package let name: String
   /// The services in long syntax, keyed by their full names in the swarm, as are the other sections.
-  package let services: Table<String, JSON>
-  package let networks: Table<String, JSON>
-  package let volumes: Table<String, JSON>
-  package let secrets: Table<String, JSON>
-  package let configs: Table<String, JSON>
+  package let services: SortedMap<String, JSON>
+  package let networks: SortedMap<String, JSON>
+  package let volumes: SortedMap<String, JSON>
+  package let secrets: SortedMap<String, JSON>
+  package let configs: SortedMap<String, JSON>
 
   /// Loads the files as `docker stack deploy` does, and throws the same errors.
   package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
     let namespace = try StackNamespace(name)
     let file = try ComposeFile(files, in: Session(host: host, globals: GlobalOptions()))
     try file.checkImages()
-    func named(_ entries: Table<String, JSON>) -> Table<String, JSON> {
-      Table(entries.map { (namespace.name(of: $0.value, $0.key), $0.value) })
+    func named(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
+      SortedMap(entries.map { (namespace.name(of: $0.value, $0.key), $0.value) })
     }
     self.name = name
-    services = Table(file.services.map { (namespace.scoped($0.key), $0.value) })
+    services = SortedMap(file.services.map { (namespace.scoped($0.key), $0.value) })
     (networks, volumes) = (named(file.networks), named(file.volumes))
     (secrets, configs) = (named(file.secrets), named(file.configs))
   }

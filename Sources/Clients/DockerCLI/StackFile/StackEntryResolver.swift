@@ -56,7 +56,7 @@ struct StackEntryResolver {
 
   /// Merges `env_file` and then `environment`. A variable with no value or an empty one takes the caller's, if set.
   private func environment(of service: JSON) throws(CLIError) -> JSON {
-    var variables = Table<String, JSON>()
+    var variables = SortedMap<String, JSON>()
     for path in service["env_file"].texts {
       for (name, value) in keyValues(try Environment.read(absolutePath(path), in: session.host)) {
         variables[name] = .string(value)

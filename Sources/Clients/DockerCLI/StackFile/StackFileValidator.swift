@@ -91,7 +91,7 @@ struct StackFileValidator {
   }
 
   private mutating func checkUniqueItems(in elements: [JSON], at path: String) {
-    var places = Table<String, Int>()
+    var places = SortedMap<String, Int>()
     for (place, element) in elements.enumerated() {
       let text = YAMLWriter.withSortedKeys(element).text
       if let earlier = places[text] { recordError(path, "array items[\(earlier),\(place)] must be unique") }

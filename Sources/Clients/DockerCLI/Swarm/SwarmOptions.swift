@@ -87,7 +87,7 @@ enum SwarmOptions {
   ) throws(FlagError) -> GoValue {
     var authority = GoValue.zero("swarm.ExternalCA")
     authority["CACert"] = .string(root)
-    var options = Table<String, String>()
+    var options = SortedMap<String, String>()
     var hasProtocol = false
     var hasURL = false
     for field in try csvFields(text) {

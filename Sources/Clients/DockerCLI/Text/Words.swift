@@ -33,8 +33,8 @@ package func capitalizedWord(_ text: String) -> String { text.prefix(1).uppercas
 package func prettyDate(_ date: Timestamp?) -> String { goTime(date).lowercased() }
 
 /// Converts `key=value` strings to a map. A string without `=` has an empty value.
-package func keyValues(_ words: [String]) -> Table<String, String> {
-  Table(words.map { word in word.cut("=").map { ($0.before, $0.after) } ?? (word, "") })
+package func keyValues(_ words: [String]) -> SortedMap<String, String> {
+  SortedMap(words.map { word in word.cut("=").map { ($0.before, $0.after) } ?? (word, "") })
 }
 
 /// Percent-encodes the characters of `text` that a URL path cannot contain.

@@ -56,7 +56,7 @@ package struct Flags: Sendable {
   }
 
   /// Returns a flag's `key=value` pairs as a map. A later value for a key replaces an earlier one.
-  package func map(_ name: String) -> Table<String, String> { keyValues(list(name)) }
+  package func map(_ name: String) -> SortedMap<String, String> { keyValues(list(name)) }
 
   /// Returns the `--filter` values as filters for an API request.
   package func filters(_ name: String = "filter") -> Filters {

@@ -9,7 +9,7 @@ import SimBase
 struct NetworkValue {
   var name: String
   var aliases: [String] = []
-  var driverOptions = Table<String, String>()
+  var driverOptions = SortedMap<String, String>()
 
   static let kind = Option.Kind.custom("network", .many) { (text, _) throws(FlagError) in _ = try NetworkValue(text) }
 

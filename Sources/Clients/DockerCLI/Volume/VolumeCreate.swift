@@ -37,7 +37,7 @@ enum VolumeCreate {
       throw CLIError("conflicting options: cannot specify a volume-name through both --name and as a positional arg")
     }
     var request: [JSON.Field] = [.init("Driver", .string(flags.text("driver")))]
-    func texts(_ key: String, _ map: Table<String, String>) {
+    func texts(_ key: String, _ map: SortedMap<String, String>) {
       if !map.isEmpty { request.append(.init(key, GoValue.strings(map).json)) }
     }
     texts("DriverOpts", flags.map("opt"))
@@ -83,7 +83,7 @@ enum VolumeCreate {
   private static func topology(_ key: String, _ places: [String]) -> [JSON.Field] {
     if places.isEmpty { return [] }
     let topologies = places.map { place in
-      var segments = Table<String, String>()
+      var segments = SortedMap<String, String>()
       for segment in place.split(separator: ",", omittingEmptySubsequences: false) {
         let parts = segment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         segments[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go` (`parseFilters`, `filterHost`).
 struct MachineFilters {
-  private var wanted = Table<String, [String]>()
+  private var wanted = SortedMap<String, [String]>()
 
   init(_ texts: [String]) throws(CLIError) {
     for text in texts {

@@ -34,7 +34,7 @@ struct MachineRow {
 
   /// The table's column headers by field name. An unknown field has no value.
   static let headers = GoValue.strings(
-    Table([
+    SortedMap([
       ("Name", "NAME"), ("Active", "ACTIVE"), ("ActiveHost", "ACTIVE_HOST"), ("ActiveSwarm", "ACTIVE_SWARM"),
       ("DriverName", "DRIVER"), ("State", "STATE"), ("URL", "URL"), ("SwarmOptions", "SWARM_OPTIONS"),
       ("Swarm", "SWARM"), ("EngineOptions", "ENGINE_OPTIONS"), ("Error", "ERRORS"), ("DockerVersion", "DOCKER"),

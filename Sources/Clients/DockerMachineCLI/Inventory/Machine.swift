@@ -65,7 +65,7 @@ extension Machine {
     state = standing
     let written = (try? JSON.parse(Array((config["Labels"][Label.flags].string ?? "").utf8))) ?? .null
     flags = MachineFlags(
-      given: Table((written.fields ?? []).map { ($0.key, ($0.value.array ?? []).compactMap(\.string)) }))
+      given: SortedMap((written.fields ?? []).map { ($0.key, ($0.value.array ?? []).compactMap(\.string)) }))
     reservedAddress = endpoint["IPAMConfig"]["IPv4Address"].string ?? ""
     guard standing == .running else { return }
     address = endpoint["IPAddress"].string ?? ""

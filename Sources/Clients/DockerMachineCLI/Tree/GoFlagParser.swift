@@ -20,7 +20,7 @@ struct GoFlagParser {
   func parse(_ words: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
     var values = MachineFlags(flags, environment: environment)
     var rest = words[...]
-    var seen = Table<String, String>()
+    var seen = SortedMap<String, String>()
     while let word = rest.first, word.hasPrefix("-"), word != "-" {
       rest.removeFirst()
       if word == "--" { break }

@@ -70,8 +70,8 @@ struct MachineFlag: Sendable {
 /// The parsed flag values of a docker-machine command line.
 struct MachineFlags: Sendable {
   /// The values that were given, by the flag's first name.
-  private(set) var given = Table<String, [String]>()
-  private var standards = Table<String, String>()
+  private(set) var given = SortedMap<String, [String]>()
+  private var standards = SortedMap<String, String>()
 
   /// Creates the initial values from the environment variables and the flags' defaults.
   init(_ flags: [MachineFlag] = [], environment: (String) -> String? = { _ in nil }) {
@@ -88,7 +88,7 @@ struct MachineFlags: Sendable {
   }
 
   /// Creates flags from previously stored values.
-  init(given: Table<String, [String]>) { self.given = given }
+  init(given: SortedMap<String, [String]>) { self.given = given }
 
   mutating func set(_ flag: MachineFlag, _ value: String) {
     given[flag.name] = (flag.kind == .list ? given[flag.name] ?? [] : []) + [value]

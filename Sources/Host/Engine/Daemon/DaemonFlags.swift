@@ -59,7 +59,7 @@ public struct DaemonFlags: Sendable, Equatable {
     for label in labels where label.first == "=" || !label.contains("=") {
       throw ConfigurationError(text: "bad attribute format: \(label)")
     }
-    var offers: Table<String, [String]> = [:]
+    var offers: SortedMap<String, [String]> = [:]
     for value in settings.list("node-generic-resource") {
       let parts = value.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2 else {
@@ -78,8 +78,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public var logDriver: String { settings["log-driver"] ?? "json-file" }
 
   /// The options of the default log driver.
-  var logOptions: Table<String, String> {
-    Table(settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
+  var logOptions: SortedMap<String, String> {
+    SortedMap(settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
   }
 
   /// Returns these flags merged with the `daemon.json` found in `files`.

@@ -69,7 +69,7 @@ package struct DaemonOption: Sendable {
   private static let sizes: [DaemonOption] = [DaemonOption("lab-cpus", .text), DaemonOption("lab-memory", .text)]
 
   /// The long option name for each single-letter shorthand.
-  static let letters: Table<Character, String> = [
+  static let letters: SortedMap<Character, String> = [
     "b": "bridge", "D": "debug", "G": "group", "h": "help", "H": "host", "l": "log-level", "p": "pidfile",
     "s": "storage-driver", "v": "version",
   ]

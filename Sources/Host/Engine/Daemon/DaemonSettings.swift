@@ -6,7 +6,7 @@ import SimBase
 /// Source: moby/moby `cmd/dockerd/daemon.go` (`loadDaemonCliConfig`), `daemon/config/config.go`; spf13/pflag.
 package struct DaemonSettings: Sendable, Equatable {
   /// The values of the options that are set, by name.
-  package var values: Table<String, [String]> = [:]
+  package var values: SortedMap<String, [String]> = [:]
   /// The unknown flags that lenient parsing skipped.
   private(set) var unknownFlags: [String] = []
 

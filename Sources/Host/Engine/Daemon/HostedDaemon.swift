@@ -8,7 +8,7 @@ public struct HostedDaemon: Sendable, Equatable {
   /// The directory that holds the engine's persistent state.
   public var dataRoot = ""
   /// The address of each of the machine's interfaces, by name.
-  public var interfaces: Table<String, String> = [:]
+  public var interfaces: SortedMap<String, String> = [:]
   /// The address or interface that a new swarm advertises if none is specified.
   public var defaultAdvertiseAddress = "lo"
   /// Whether tasks use the local image instead of pulling it.

@@ -5,7 +5,7 @@ import Workloads
 
 /// An engine's volatile state for the processes that run on the real Docker engine.
 struct RealProcessState: Sendable {
-  var owners: Table<RealProcessID, ProcessOwner> = [:]
+  var owners: SortedMap<RealProcessID, ProcessOwner> = [:]
   var orders: [RealOrder] = []
 
   func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }

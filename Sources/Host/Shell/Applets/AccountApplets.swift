@@ -5,7 +5,7 @@ import SimBase
 enum AccountApplets {
   /// A command's parsed options, keyed by letter or long name, and its operands.
   private struct ParsedArguments {
-    private var options = Table<String, String>()
+    private var options = SortedMap<String, String>()
     let operands: [String]
 
     private static let withValue = [

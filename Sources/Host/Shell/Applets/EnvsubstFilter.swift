@@ -3,7 +3,7 @@ import SimBase
 /// The `envsubst` applet, which entrypoint scripts use to fill in configuration templates.
 struct EnvsubstFilter: LineFilter {
   var pendingInput: ByteQueue = ByteQueue()
-  private let environment: Table<String, String>
+  private let environment: SortedMap<String, String>
   /// The variables to substitute, from the first argument; nil substitutes all.
   private let wanted: [String]?
 

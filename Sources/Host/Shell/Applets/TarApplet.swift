@@ -51,7 +51,7 @@ struct TarApplet {
     names = reader.operands
   }
 
-  private static let longNames: Table<String, String> = [
+  private static let longNames: SortedMap<String, String> = [
     "--create": "c", "--directory": "C", "--extract": "x", "--file": "f", "--gzip": "z", "--list": "t",
     "--preserve-permissions": "p", "--verbose": "v",
   ]

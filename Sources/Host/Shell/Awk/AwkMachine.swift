@@ -36,7 +36,7 @@ struct AwkMachine: Sendable {
   private var walks: [(keys: [AwkKey], next: Int)] = []
   private var isInRange: [Bool]
   /// Arrays by slot: first those of global variables, then temporary ones for function parameters.
-  private var arrays: [Table<AwkKey, AwkValue>]
+  private var arrays: [SortedMap<AwkKey, AwkValue>]
   private var heldInArrays = 0
 
   private(set) var record = ""
@@ -49,7 +49,7 @@ struct AwkMachine: Sendable {
     self.code = code
     self.directory = directory
     globals = code.names.map { _ in .unset }
-    arrays = code.names.map { _ in Table() }
+    arrays = code.names.map { _ in SortedMap() }
     isInRange = Array(repeating: false, count: code.rangeCount)
     for (variable, value) in [
       (AwkVariable.FS, " "), (.OFS, " "), (.ORS, "\n"), (.RS, "\n"), (.SUBSEP, "\u{1C}"), (.CONVFMT, "%.6g"),
@@ -98,8 +98,8 @@ struct AwkMachine: Sendable {
     set(.global(number), .input(String(decoding: Escapes.resolved(Array(value.utf8)).bytes, as: UTF8.self)), "")
   }
 
-  mutating func setEnvironment(_ environment: Table<String, String>) {
-    arrays[AwkVariable.ENVIRON.number] = Table(environment.map { (AwkKey($0.key), .input($0.value)) })
+  mutating func setEnvironment(_ environment: SortedMap<String, String>) {
+    arrays[AwkVariable.ENVIRON.number] = SortedMap(environment.map { (AwkKey($0.key), .input($0.value)) })
   }
 
   mutating func setRecord(_ text: String) {
@@ -353,7 +353,7 @@ struct AwkMachine: Sendable {
   private mutating func clear(_ number: Int) {
     if arrays[number].isEmpty { return }
     for (key, value) in arrays[number] { heldInArrays -= AwkMachine.size(key, value) }
-    arrays[number] = Table()
+    arrays[number] = SortedMap()
   }
 
   // MARK: Calls
@@ -370,7 +370,7 @@ struct AwkMachine: Sendable {
         localArrays.append(array)
       } else {
         localArrays.append(arrays.count)
-        arrays.append(Table())
+        arrays.append(SortedMap())
       }
     }
     calls.append(call)

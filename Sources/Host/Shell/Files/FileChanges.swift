@@ -3,9 +3,9 @@ import SimBase
 /// A set of writes to a file tree, which can be applied even if the tree has changed since.
 public struct FileChanges: Sendable, Equatable, Archivable {
   /// The new entries by path; nil marks a removed path.
-  var entries: Table<String, FileEntry?> = [:]
+  var entries: SortedMap<String, FileEntry?> = [:]
   /// Attribute changes by path, which leave the entry's content untouched.
-  var attributes: Table<String, FileAttributes> = [:]
+  var attributes: SortedMap<String, FileAttributes> = [:]
 
   public init() {}
 
@@ -37,7 +37,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
       if isThere { entry.archive(&a) }
       item.entry = isThere ? entry : nil
     }
-    entries = Table(list.map { ($0.path, $0.entry) })
+    entries = SortedMap(list.map { ($0.path, $0.entry) })
     // Journals before format 6 end here.
     if a.isReading ? a.isAtEnd : attributes.isEmpty { return }
     a.table(&attributes, "", FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })

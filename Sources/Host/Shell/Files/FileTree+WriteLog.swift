@@ -12,12 +12,12 @@ extension FileTree {
   }
 
   /// Starts recording writes, discarding any earlier record.
-  public mutating func recordWrites() { writeLog = Table() }
+  public mutating func recordWrites() { writeLog = SortedMap() }
 
   /// Stops recording and returns the recorded writes.
   public mutating func takeWrites() -> FileChanges {
     var changes = FileChanges()
-    for (path, kind) in writeLog.take() ?? Table() {
+    for (path, kind) in writeLog.take() ?? SortedMap() {
       switch kind {
       case .content: changes.entries[path] = .some(entries[path])
       case .attributes: changes.attributes[path] = entries[path].map(FileAttributes.init)

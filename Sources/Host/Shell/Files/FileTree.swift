@@ -8,7 +8,7 @@ import SimBase
 /// **Differs from Docker:** no inodes, so a hard link is a copy, and an open descriptor does not follow a renamed file.
 public struct FileTree: Sendable, Equatable {
   /// Invariant: every entry's parent is a directory in the table; the root is always there.
-  var entries: Table<String, FileEntry>
+  var entries: SortedMap<String, FileEntry>
   /// The read-only mount points. A path with a `!` prefix is a writable exception below one of them. Not archived.
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
@@ -18,17 +18,17 @@ public struct FileTree: Sendable, Equatable {
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
   public var kernel: KernelFiles?
   /// What was written since `recordWrites`; nil while nothing is recorded. Not archived, and ignored by `==`.
-  var writeLog: Table<String, WriteKind>?
+  var writeLog: SortedMap<String, WriteKind>?
 
   /// Creates a tree that contains only the root directory.
   public init() {
-    entries = Table([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
+    entries = SortedMap([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
   /// An empty placeholder, used while the real tree is moved elsewhere.
-  static let none = FileTree(entries: Table())
+  static let none = FileTree(entries: SortedMap())
 
-  private init(entries: Table<String, FileEntry>) { self.entries = entries }
+  private init(entries: SortedMap<String, FileEntry>) { self.entries = entries }
 
   /// Two trees are equal if they have the same entries and the same read-only paths.
   public static func == (a: FileTree, b: FileTree) -> Bool { a.entries == b.entries && a.readOnly == b.readOnly }

@@ -39,8 +39,8 @@ enum ReadResult {
 
 /// The open files and pipes of a shell's processes, like the kernel's open file table.
 struct OpenFileTable: Sendable {
-  private(set) var open = Table<Int, OpenFile>()
-  private var pipes = Table<Int, Pipe>()
+  private(set) var open = SortedMap<Int, OpenFile>()
+  private var pipes = SortedMap<Int, Pipe>()
   private var lastID = 0
   /// Unread bytes on the shell's standard input.
   private(set) var input = ByteQueue()

@@ -140,7 +140,7 @@ extension ShellProcess {
       shell.name = name
       shell.positional = arguments
       shell.options = options
-      shell.functions = Table()
+      shell.functions = SortedMap()
       shell.variables = Variables(exported: shell.variables.environment)
       shell.isTested = false
     }
@@ -169,9 +169,9 @@ extension ShellProcess {
       }
     }
     task.frames = [.leave, .dispatch(arguments)]
-    task.functions = Table()
+    task.functions = SortedMap()
     // Traps are reset, but ignored signals stay ignored.
-    task.traps = Table(task.traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
+    task.traps = SortedMap(task.traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
   }
 
   // MARK: Output

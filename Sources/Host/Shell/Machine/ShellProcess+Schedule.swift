@@ -302,7 +302,7 @@ extension ShellProcess {
       if configuration.isSession { return }
     }
     for file in task.descriptors.values { openFiles.release(file) }
-    task.descriptors = Table()
+    task.descriptors = SortedMap()
     if let parent = task.parent {
       let child = task.processID
       tasks.update(parent) { parent in

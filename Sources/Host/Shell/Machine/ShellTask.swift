@@ -50,23 +50,23 @@ struct ShellTask: Sendable {
   var filter: FilterRun?
   var wait: Wait?
   var variables: Variables
-  var functions = Table<String, Command>()
+  var functions = SortedMap<String, Command>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
   /// Whether the positional parameters were set by this task instead of inherited.
   private(set) var hasOwnPositional = true
   var directory: String
-  var descriptors = Table<Int, Int>()
+  var descriptors = SortedMap<Int, Int>()
   var options = Options()
   /// The `ulimit` values that differ from the defaults.
-  var limits = Table<String, ProcessLimit>()
+  var limits = SortedMap<String, ProcessLimit>()
   /// The value of `$?`.
   var status = 0
   var lastBackground: Int?
   /// The children that are still running; `ended` holds the exit statuses of those not yet reaped.
   var running: [Int] = []
-  var ended = Table<Int, Int>()
+  var ended = SortedMap<Int, Int>()
   /// Trap commands by signal number; 0 is EXIT. An empty command ignores the signal.
-  var traps = Table<Int, String>()
+  var traps = SortedMap<Int, String>()
   var pendingSignals: [Int] = []
   /// Whether the task was started within a condition, so that `set -e` does not apply.
   var isTested = false
@@ -99,7 +99,7 @@ struct ShellTask: Sendable {
     task.limits = limits
     task.status = status
     task.lastBackground = lastBackground
-    task.traps = Table(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
+    task.traps = SortedMap(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
     task.isTested = isInCondition
     return task
   }

@@ -20,7 +20,7 @@ struct Variables: Sendable {
     fileprivate func size(in generation: Int32) -> Int { self.generation == generation ? value?.utf8.count ?? 0 : 0 }
   }
 
-  private var table = Table<String, Variable>()
+  private var table = SortedMap<String, Variable>()
   private var generation: Int32 = 0
   /// The total size in bytes of the values set in this process. Inherited values count towards the parent.
   private(set) var memoryUsage = 0
@@ -28,7 +28,7 @@ struct Variables: Sendable {
   init() {}
 
   /// Creates variables from a program's initial environment; all are exported.
-  init(exported: Table<String, String>) {
+  init(exported: SortedMap<String, String>) {
     generation = 1
     for (name, value) in exported { table[name] = Variable(value: value, isExported: true) }
   }
@@ -62,8 +62,8 @@ struct Variables: Sendable {
   }
 
   /// The exported variables, which form the environment of a new program.
-  var environment: Table<String, String> {
-    Table(table.compactMap { entry in entry.value.isExported ? entry.value.value.map { (entry.key, $0) } : nil })
+  var environment: SortedMap<String, String> {
+    SortedMap(table.compactMap { entry in entry.value.isExported ? entry.value.value.map { (entry.key, $0) } : nil })
   }
 
   /// The names that are set, with their values, in the order of names.

@@ -170,7 +170,7 @@ struct CaddyReader {
     if !token.hasPrefix("@") { return .path(token) }
     guard let named = scope.last(where: { $0.words.first == token }) else { return nil }
     let tests = named.block.isEmpty ? [Array(named.words.dropFirst())] : named.block.map(\.words)
-    let kinds: Table<String, @Sendable (String) -> ProxyRoute.Match> = [
+    let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
       "host": { match(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
     let known = tests.compactMap { words in

@@ -71,7 +71,7 @@ struct NginxReader {
     let templates = folder == "/etc/nginx/conf.d" && fillsTemplates ? place.list("/etc/nginx/templates") ?? [] : []
     let names =
       (place.list(folder) ?? []) + templates.filter { $0.hasSuffix(".template") }.map { String($0.dropLast(9)) }
-    return Table(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
+    return SortedMap(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
   }
 
   private func parse(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {

@@ -71,7 +71,7 @@ public struct ProxyConfig: Hashable, Sendable {
 
   /// The features that the routes use but that are not modelled, without duplicates.
   public var unmodelledFeatures: [String] {
-    Table(routes.compactMap { if case .notModelled(let what) = $0.action { (what, true) } else { nil } }).keys
+    SortedMap(routes.compactMap { if case .notModelled(let what) = $0.action { (what, true) } else { nil } }).keys
   }
 }
 

@@ -51,7 +51,7 @@ struct TraefikSettings: Hashable, Sendable {
   }
 
   /// The distinct first components of the keys, sorted.
-  var names: [String] { Table(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty } }
+  var names: [String] { SortedMap(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty } }
 
   static func + (a: Self, b: Self) -> Self { Self((a.entries + b.entries).map { ($0.key, $0.value) }) }
 }

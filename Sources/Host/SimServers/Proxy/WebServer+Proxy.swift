@@ -18,12 +18,12 @@ struct ProxyState: Sendable {
   }
 
   var config: ProxyConfig
-  var addresses: Table<String, [IPv4Address]> = [:]
+  var addresses: SortedMap<String, [IPv4Address]> = [:]
   /// The host names that are still being resolved at startup.
   var awaitedNames: [String] = []
-  var roundRobinCounters: Table<String, Int> = [:]
+  var roundRobinCounters: SortedMap<String, Int> = [:]
   /// The forwarded requests, keyed by the number of their current upstream socket.
-  var forwards: Table<Int, ForwardedRequest> = [:]
+  var forwards: SortedMap<Int, ForwardedRequest> = [:]
   var deadlines: DeadlineHeap<Int> = DeadlineHeap()
   var lastSocket: Int = 0
   var reportedGaps: [String] = []
@@ -76,7 +76,7 @@ extension WebServer {
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
-    for name in Table(names.map { ($0, true) }).keys { out.post(.resolve(NameLookup(name))) }
+    for name in SortedMap(names.map { ($0, true) }).keys { out.post(.resolve(NameLookup(name))) }
     proxy?.config.discovery?.nextPoll = now
     reportUnmodelledFeatures(into: &out)
   }

@@ -32,10 +32,10 @@ package struct ExperimentSpec: Sendable {
   package var labels: [Label] = []
   package var stacks: [Stack] = []
   /// Variables for the stack files. They take precedence over the environment.
-  package var variables: Table<String, String> = [:]
+  package var variables: SortedMap<String, String> = [:]
   package var personas: String?
   /// Start-up times by image name. The empty name applies to all generic stand-ins.
-  package var startups: Table<String, Duration> = [:]
+  package var startups: SortedMap<String, Duration> = [:]
   package var rate: Int = 10
   package var timeout: Duration = .seconds(1)
   /// The probes to run. If empty, every published port is probed.

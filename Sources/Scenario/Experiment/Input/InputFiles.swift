@@ -6,9 +6,9 @@ import SimBase
 /// experiment on another thread or machine.
 package struct InputFiles: Sendable, Archivable {
   package var workingDirectory: String = "/"
-  var files: Table<String, [UInt8]> = [:]
-  var folders: Table<String, [String]> = [:]
-  var variables: Table<String, String> = [:]
+  var files: SortedMap<String, [UInt8]> = [:]
+  var folders: SortedMap<String, [String]> = [:]
+  var variables: SortedMap<String, String> = [:]
 
   package init() {}
 

@@ -8,17 +8,17 @@ import SimServers
 /// It never sees the user's Docker configuration. A secret, config or `env_file` that is missing gets a placeholder.
 final class StackHost: CLIHost {
   private let input: InputReader
-  private let variables: Table<String, String>
+  private let variables: SortedMap<String, String>
   private let engine: (any EngineClient)?
   /// File contents that docker reads in place of the user's files, by absolute path.
-  var substitutes: Table<String, [UInt8]>
+  var substitutes: SortedMap<String, [UInt8]>
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []
   private var errors: [UInt8] = []
 
   /// Without an `engine`, the host only reads stack files, and records the missing files and variables.
   init(
-    _ input: InputReader, variables: Table<String, String>, substitutes: Table<String, [UInt8]> = [:],
+    _ input: InputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil
   ) {
     (self.input, self.variables, self.substitutes, self.engine) = (input, variables, substitutes, engine)

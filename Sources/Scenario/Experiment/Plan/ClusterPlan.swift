@@ -9,9 +9,9 @@ package struct ClusterPlan: Sendable {
   struct Node: Sendable {
     var name: String
     let isManager: Bool
-    var labels: Table<String, String> = [:]
-    var engineLabels: Table<String, String> = [:]
-    var genericResources: Table<String, Int64> = [:]
+    var labels: SortedMap<String, String> = [:]
+    var engineLabels: SortedMap<String, String> = [:]
+    var genericResources: SortedMap<String, Int64> = [:]
   }
 
   /// A constraint of a service: `node.labels.zone == a`.
@@ -25,7 +25,7 @@ package struct ClusterPlan: Sendable {
       (subject, wantsEqual, value) = (String(match.1), match.2 == "=", String(match.3))
     }
 
-    var label: (table: WritableKeyPath<Node, Table<String, String>>, key: String)? {
+    var label: (table: WritableKeyPath<Node, SortedMap<String, String>>, key: String)? {
       if subject.hasPrefix("node.labels.") { return (\.labels, String(subject.dropFirst(12))) }
       if subject.hasPrefix("engine.labels.") { return (\.engineLabels, String(subject.dropFirst(14))) }
       return nil
@@ -167,7 +167,7 @@ package struct ClusterPlan: Sendable {
   }
 
   private mutating func describeLabels(besides given: [String]) {
-    var holders = Table<String, [String]>()
+    var holders = SortedMap<String, [String]>()
     for node in nodes {
       for (key, value) in node.labels where !given.contains("node.labels." + key) {
         holders["node label \(key)=\(value)", default: []].append(node.name)

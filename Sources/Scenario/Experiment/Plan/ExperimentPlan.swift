@@ -19,7 +19,7 @@ package struct ExperimentPlan: Sendable {
   /// The lines of the report's "Not covered" section.
   private(set) var gaps: [String] = []
   private let files: InputFiles
-  private let substitutes: Table<String, [UInt8]>
+  private let substitutes: SortedMap<String, [UInt8]>
 
   package init(_ design: ExperimentSpec, _ input: InputReader, isReal: Bool = false) throws(ExperimentError) {
     if design.stacks.allSatisfy(\.files.isEmpty) {
@@ -37,7 +37,7 @@ package struct ExperimentPlan: Sendable {
       stacks.append((try Self.read(stack, in: host, input, unset: &unset), input.absolute(stack.files[0] + "/..")))
     }
     let all = stacks.flatMap(\.description.services.values)
-    let first = Table(stacks.prefix(design.stacks.count).flatMap(\.description.services))
+    let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
     cluster = try ClusterPlan(design, services: all, supplies: !isReal)
     supplies = StackPrerequisites(for: stacks, input, reachesNodes: !isReal)
     let names = isReal ? [] : all.compactMap { $0["image"].string }

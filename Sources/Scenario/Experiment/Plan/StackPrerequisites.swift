@@ -23,7 +23,7 @@ struct StackPrerequisites: Sendable {
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
   init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader, reachesNodes: Bool) {
     let descriptions = stacks.map(\.description)
-    func external(_ section: KeyPath<StackDescription, Table<String, JSON>>, besides known: [String] = []) -> [String] {
+    func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = []) -> [String] {
       let entries = descriptions.flatMap { $0[keyPath: section] }
       let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
       return Set(entries.map(\.key)).subtracting(made).sorted()
@@ -42,8 +42,8 @@ struct StackPrerequisites: Sendable {
   }
 
   private mutating func supplyServers(of stacks: [StackDescription]) {
-    func options(_ object: JSON) -> Table<String, String> {
-      Table((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
+    func options(_ object: JSON) -> SortedMap<String, String> {
+      SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
     }
     let services = stacks.flatMap(\.services.values)
     let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }

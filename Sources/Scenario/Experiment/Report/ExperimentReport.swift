@@ -183,7 +183,7 @@ extension ExperimentReport.Section {
   fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [RunResult]) {
     let runs = all.filter { $0.undecided == nil }
     func rows(_ measures: KeyPath<RunResult, [RunResult.Measure]>) -> [ExperimentReport.Row] {
-      var samples = Table<String, [(seed: UInt64, measure: RunResult.Measure)]>()
+      var samples = SortedMap<String, [(seed: UInt64, measure: RunResult.Measure)]>()
       for run in runs {
         for measure in run[keyPath: measures] { samples[measure.name, default: []].append((run.seed, measure)) }
       }

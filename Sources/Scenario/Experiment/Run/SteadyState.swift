@@ -9,12 +9,12 @@ import SimServers
 /// The deployed and stable state of an experiment's stacks, from which every scenario starts.
 struct SteadyState {
   /// The replica count of each running service. Services whose tasks have completed are left out.
-  private(set) var replicas: Table<String, Int> = [:]
+  private(set) var replicas: SortedMap<String, Int> = [:]
   /// The usable probes, each with `onlyConnects` determined by a trial.
   private(set) var probes: [Probe] = []
   /// The ports and routes that turned out not to be measurable, a line each.
   private(set) var gaps: [String] = []
-  private(set) var nodeNames: Table<String, String> = [:]
+  private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmView
 
   private static let patience: Duration = .minutes(10)
@@ -44,10 +44,10 @@ struct SteadyState {
   }
 
   /// Adds the planned labels to the nodes. Returns the nodes' names by ID.
-  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) -> Table<
+  private static func labelNodes(_ plan: ExperimentPlan, on testbed: any Testbed) throws(ExperimentError) -> SortedMap<
     String, String
   > {
-    var names = Table<String, String>()
+    var names = SortedMap<String, String>()
     for node in try testbed.call("GET", "/nodes", at: manager).array ?? [] {
       let (id, name) = (node["ID"].string ?? "", node["Description"]["Hostname"].string ?? "")
       names[id] = name
@@ -81,15 +81,15 @@ struct SteadyState {
 
   /// Waits until every service has had all its replicas for a while.
   private static func awaitReplicas(
-    of services: [String], on testbed: any Testbed, nodeNames: Table<String, String>
-  ) throws(ExperimentError) -> Table<String, Int> {
+    of services: [String], on testbed: any Testbed, nodeNames: SortedMap<String, String>
+  ) throws(ExperimentError) -> SortedMap<String, Int> {
     var (services, began, calmSince, nextLook) = (services, testbed.now, testbed.now, testbed.now + .seconds(20))
     while true {
       try testbed.advanceTime(until: testbed.now + .milliseconds(500))
       let counts = zip(services, testbed.census(of: services, from: manager).services)
       let short = counts.filter { $0.1.serving != $0.1.desired || $0.1.serving == 0 }
       if !short.isEmpty { calmSince = testbed.now }
-      if testbed.now - calmSince >= stablePeriod { return Table(counts.map { ($0, $1.serving) }) }
+      if testbed.now - calmSince >= stablePeriod { return SortedMap(counts.map { ($0, $1.serving) }) }
       if testbed.now < nextLook { continue }
       nextLook = testbed.now + .seconds(20)
       let view = try SwarmView(on: testbed, at: manager, nodeNames: nodeNames)

@@ -17,15 +17,15 @@ struct SwarmView {
   }
 
   /// The services as the Engine API returns them, by name.
-  let services: Table<String, JSON>
+  let services: SortedMap<String, JSON>
   /// All tasks, least recently updated first.
   let tasks: [Task]
 
   /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
-  init(on testbed: any Testbed, at manager: HostID, nodeNames: Table<String, String>) throws(ExperimentError) {
+  init(on testbed: any Testbed, at manager: HostID, nodeNames: SortedMap<String, String>) throws(ExperimentError) {
     let objects = try testbed.call("GET", "/services", at: manager).array ?? []
-    services = Table(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
-    let names = Table(services.map { ($0.value["ID"].string ?? "", $0.key) })
+    services = SortedMap(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
+    let names = SortedMap(services.map { ($0.value["ID"].string ?? "", $0.key) })
     let all = try testbed.call("GET", "/tasks", at: manager).array ?? []
     tasks = all.sorted { $0["Version"]["Index"].int ?? 0 < $1["Version"]["Index"].int ?? 0 }.map { task in
       Task(

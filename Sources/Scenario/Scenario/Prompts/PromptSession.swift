@@ -122,7 +122,7 @@ extension LabLocation {
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }
 
   func shellSettings(on backend: any ClusterBackend, for console: Console) -> ShellProcess.Configuration {
-    let environment: Table<String, String> = [
+    let environment: SortedMap<String, String> = [
       "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": name,
       "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",
       "USER": self == .laptop ? "you" : "root",

@@ -7,7 +7,7 @@ import SimBase
 /// It is a single request, and so a single input in a lab's history. The response is a stream of ``BuildEvent``.
 public struct BuildKitRequest: Sendable {
   /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
-  public var options: Table<String, String>
+  public var options: SortedMap<String, String>
   /// The names to give the image; nil if no image is to be exported.
   public var names: [String]?
   /// The text of the Dockerfile.
@@ -17,9 +17,9 @@ public struct BuildKitRequest: Sendable {
   /// Whether the context contains only the paths that the Dockerfile names.
   public var isPartial = false
   /// The main build context and those of `--build-context`, by name.
-  public var folders = Table<String, TarArchive>()
+  public var folders = SortedMap<String, TarArchive>()
   /// The secrets that the Dockerfile mounts and the client has provided.
-  public var secrets = Table<String, [UInt8]>()
+  public var secrets = SortedMap<String, [UInt8]>()
 
   /// The route that the request is posted to. It is not part of Docker's API.
   public static let route = "/lab/build"
@@ -27,11 +27,11 @@ public struct BuildKitRequest: Sendable {
   public static let context = "context"
 
   /// Creates a request without files.
-  public init(options: Table<String, String>, names: [String]?) { (self.options, self.names) = (options, names) }
+  public init(options: SortedMap<String, String>, names: [String]?) { (self.options, self.names) = (options, names) }
 
   /// Returns the options with a prefix such as `label`, keyed by the rest of their name.
-  public func options(_ kind: String) -> Table<String, String> {
-    Table(options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
+  public func options(_ kind: String) -> SortedMap<String, String> {
+    SortedMap(options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
   }
 
   /// The encoded request body: a tar archive of a JSON document, the folders and the secrets.
@@ -55,7 +55,7 @@ public struct BuildKitRequest: Sendable {
     for case .file(let part) in TarArchive(bytes)?.items.map(\.kind) ?? [] { parts.append(part) }
     guard let first = parts.popFirst(), let document = try? JSON.parse(first) else { return nil }
     func list(_ key: String) -> [String]? { document[key].array?.compactMap(\.string) }
-    options = Table((document["options"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
+    options = SortedMap((document["options"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
     names = list("names")
     dockerfile = document["dockerfile"].string ?? ""
     ignoreFileBytes = Int(document["ignoreFileBytes"].int ?? 0)

@@ -46,12 +46,12 @@ public struct StageGraph: Sendable {
   /// The images that the build needs, each with the line numbers that refer to it.
   public private(set) var images: [(reference: ImageReference, lines: [Int])] = []
   /// The paths that the build needs from each of the client's contexts, as written.
-  public private(set) var paths = Table<String, [String]>()
+  public private(set) var paths = SortedMap<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []
   /// Whether step titles include the stage name. BuildKit counts every mount or `--from` source as a stage.
   public private(set) var showsNames = false
-  private let contexts: Table<String, String>
+  private let contexts: SortedMap<String, String>
 
   /// The platform of a lab's machines.
   public static let platform = "linux/amd64"

@@ -15,7 +15,7 @@ struct ContainerCreation {
   /// Warnings for the client, such as settings that the engine will ignore.
   private(set) var warnings: [String] = []
   /// Storage driver options for the container's writable layer (`StorageOpt`).
-  let storage: Table<String, String>
+  let storage: SortedMap<String, String>
 
   /// Decodes a create request according to the client's API version.
   init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(DecodingFault) {

@@ -9,7 +9,7 @@ import SwarmModel
 ///
 /// Source: moby/moby `daemon/internal/filters/parse.go`.
 public struct FilterArguments: Sendable, Equatable {
-  private var fields = Table<String, Table<String, Bool>>()
+  private var fields = SortedMap<String, SortedMap<String, Bool>>()
 
   /// No filters.
   public init() {}
@@ -24,12 +24,12 @@ public struct FilterArguments: Sendable, Equatable {
       switch entry.value {
       case .object(let values):
         guard values.allSatisfy({ $0.value.bool != nil }) else { throw .invalidFilter }
-        fields[entry.key] = Table(values.map { ($0.key, true) })
+        fields[entry.key] = SortedMap(values.map { ($0.key, true) })
       case .array(let values):
         let texts = values.compactMap(\.string)
         if texts.count != values.count { throw .invalidFilter }
-        fields[entry.key] = Table(texts.map { ($0, true) })
-      case .null: fields[entry.key] = Table()
+        fields[entry.key] = SortedMap(texts.map { ($0, true) })
+      case .null: fields[entry.key] = SortedMap()
       default: throw .invalidFilter
       }
     }

@@ -16,9 +16,9 @@ public struct EngineService: Sendable {
     var hasEnded = false
   }
 
-  private var operations = Table<RequestID, any EngineOperation>()
+  private var operations = SortedMap<RequestID, any EngineOperation>()
   /// The requests that are connected but wait for the engine to start.
-  private var queuedRequests = Table<RequestID, QueuedRequest>()
+  private var queuedRequests = SortedMap<RequestID, QueuedRequest>()
 
   /// Creates a service with no requests.
   public init() {}
@@ -123,7 +123,7 @@ public struct EngineService: Sendable {
     on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
   ) {
     let waiting = queuedRequests
-    queuedRequests = Table()
+    queuedRequests = SortedMap()
     for (id, one) in waiting {
       begin(id, one.request, on: &node, at: now, into: &out)
       if !one.bytes.isEmpty { received(one.bytes, for: id, on: &node, at: now, into: &out) }

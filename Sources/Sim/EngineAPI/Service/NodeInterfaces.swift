@@ -9,7 +9,7 @@ import SwarmNode
 /// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`,
 /// `resolveDataPathAddr`).
 struct NodeInterfaces {
-  private let interfaces: Table<String, String>
+  private let interfaces: SortedMap<String, String>
   private let defaultAdvertised: String
 
   init(_ node: SwarmNode) {

@@ -82,7 +82,7 @@ extension JSONWriter {
     if config.labels.isEmpty {
       null("Labels")
     } else {
-      field("Labels", Table(config.labels.map { ($0.key, $0.value) }))
+      field("Labels", SortedMap(config.labels.map { ($0.key, $0.value) }))
     }
     fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let shell = config.shell { field("Shell", shell) }

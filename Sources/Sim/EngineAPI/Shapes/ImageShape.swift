@@ -35,7 +35,7 @@ struct ImageView {
   }
 
   /// The image's labels, by key.
-  var labels: Table<String, String> { Table(image.config.labels.map { ($0.key, $0.value) }) }
+  var labels: SortedMap<String, String> { SortedMap(image.config.labels.map { ($0.key, $0.value) }) }
 }
 
 extension Image {

@@ -16,7 +16,7 @@ enum SwarmFolder {
   static let rootCertificate: String = root + "/certificates/swarm-root-ca.crt"
 
   /// Maps each record file's path to the name of the file on the simulated disk.
-  static let recordFiles: Table<String, String> = [
+  static let recordFiles: SortedMap<String, String> = [
     root + "/certificates/swarm-node.crt": SwarmNode.identityFile,
     root + "/certificates/swarm-node.key": SwarmNode.secretsFile, log: SwarmNode.walFile,
     root + "/worker/tasks.db": SwarmNode.tasksFile,

@@ -49,8 +49,8 @@ struct MachineRows {
     ]
   }
 
-  var faults: Table<String, JSON> {
-    Table(
+  var faults: SortedMap<String, JSON> {
+    SortedMap(
       world.faults.active.map { active in
         let sides: [[HostID]] =
           switch active.fault {

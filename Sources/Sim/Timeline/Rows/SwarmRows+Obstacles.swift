@@ -16,8 +16,8 @@ package struct PlacementObstacle {
 /// Explains why tasks are pending. Docker only counts the unsuitable nodes; this names each node and its reason.
 extension SwarmRows {
   /// Adds a row with the placement obstacles for each service that has an unschedulable task.
-  func addObstacles(to rows: inout Table<String, JSON>) {
-    var stuck = Table<ServiceID, SwarmTask>()
+  func addObstacles(to rows: inout SortedMap<String, JSON>) {
+    var stuck = SortedMap<ServiceID, SwarmTask>()
     for (_, task) in store.tasks where task.value.isStuck {
       if let service = task.value.serviceID { stuck[service] = task.value }
     }
@@ -33,7 +33,7 @@ extension SwarmRows {
     var (scheduler, rng) = (Scheduler(), SeededRNG(seed: 0, label: "obstacles"))
     scheduler.start(store, at: world.now, rng: &rng)
     return tasks.map { task in
-      var groups = Table<String, (verb: String, obstacle: PlacementObstacle)>()
+      var groups = SortedMap<String, (verb: String, obstacle: PlacementObstacle)>()
       for (id, failed) in scheduler.filterResults(on: task) where task.nodeID ?? id == id {
         guard let failed, let node = store.nodes[id]?.value else { continue }
         let (one, many, object) = failurePhrase(of: node, failed, for: task)

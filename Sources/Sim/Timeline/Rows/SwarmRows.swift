@@ -16,7 +16,7 @@ package struct SwarmRows {
   /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
   func changes(since other: Store, _ set: (DashboardScene.Kind, String, JSON?) -> Void) {
     func compare<Key, Object: StoreObject>(
-      _ kind: DashboardScene.Kind, _ table: (Store) -> Table<Key, Shared<Object>>, _ row: (Object) -> JSON?
+      _ kind: DashboardScene.Kind, _ table: (Store) -> SortedMap<Key, Shared<Object>>, _ row: (Object) -> JSON?
     ) {
       for (old, new) in table(store).differences(from: table(other)) {
         if let id = (new ?? old)?.id { set(kind, "\(id)", new.flatMap(row)) }
@@ -29,7 +29,7 @@ package struct SwarmRows {
   }
 
   /// Adds rows for the objects that differ in a manager's own store from the committed state.
-  func addDivergentRows(of host: HostID, to beliefs: inout Table<String, JSON>) {
+  func addDivergentRows(of host: HostID, to beliefs: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)
     SwarmRows(store: own, world: world, roster: roster).changes(since: store) { kind, id, row in

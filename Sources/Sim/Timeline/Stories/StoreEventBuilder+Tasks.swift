@@ -23,8 +23,8 @@ extension StoreEventBuilder {
   private func label(_ task: SwarmTask) -> String { task.label(on: task.nodeID.map(name)) }
 
   /// Returns the tasks that previously occupied the slots of these tasks' services, by task label.
-  private func previousTasks(ofSlotsLike made: [SwarmTask]) -> Table<String, SwarmTask> {
-    var holders = Table<String, SwarmTask>()
+  private func previousTasks(ofSlotsLike made: [SwarmTask]) -> SortedMap<String, SwarmTask> {
+    var holders = SortedMap<String, SwarmTask>()
     for service in Set(made.compactMap(\.serviceID)).sorted() {
       let wanted = old.tasks(of: service).map(\.value).filter { $0.desiredState <= .complete }
       for task in wanted.sorted(by: { $0.meta.createdAt < $1.meta.createdAt }) { holders[label(task)] = task }

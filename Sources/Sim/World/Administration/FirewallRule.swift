@@ -19,7 +19,7 @@ struct FirewallRule: Equatable {
   /// An address, a subnet or `any`.
   var source: String = "any"
 
-  private static let services: Table<String, String> = [
+  private static let services: SortedMap<String, String> = [
     "any": "1:65535", "dhcpv6-client": "546/udp", "docker-registry": "5000/tcp",
     "docker-swarm": "2377/tcp 7946 4789/udp", "esp": "", "http": "80/tcp", "https": "443/tcp",
     "nfs": "2049", "openssh": "22/tcp", "ssh": "22/tcp",

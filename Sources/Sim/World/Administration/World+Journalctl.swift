@@ -96,7 +96,7 @@ private struct JournalQuery {
     guard text.first == "-" || text.hasSuffix("ago") else { return nil }
     let digits = text.drop { $0 == "-" }.prefix(while: \.isNumber)
     let letter = text.drop { !$0.isLetter }.prefix(1)
-    let units: Table<String, Int64> = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
+    let units: SortedMap<String, Int64> = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
     guard let number = UInt16(digits), let unit = units[String(letter)] else { return nil }
     return now - .seconds(Int64(number) * unit)
   }

@@ -81,7 +81,7 @@ extension World: FaultContext {
       throw FaultParser.ParseError(reason: "nobody leads the swarm, so that nobody knows where \(name) runs")
     }
     guard let service = store.service(named: name) else { return nil }
-    let byID = Table(hosts.compactMap { host in self[host].nodeID.map { ($0, host) } })
+    let byID = SortedMap(hosts.compactMap { host in self[host].nodeID.map { ($0, host) } })
     return store.tasks(of: service.value.id).map(\.value).compactMap { task -> TaskTarget? in
       guard task.status.state == .running, task.desiredState <= .complete, let host = task.nodeID.flatMap({ byID[$0] })
       else { return nil }

@@ -21,7 +21,7 @@ struct FaultTargets {
   /// Whether the selectors belong to a remedy. Roles and labels then also match nodes that are down.
   private let areForRemedy: Bool
   /// The selectors that chose each node.
-  private(set) var selectors: Table<HostID, [String]> = [:]
+  private(set) var selectors: SortedMap<HostID, [String]> = [:]
 
   init(_ cluster: any FaultContext, forRemedy: Bool = false) {
     (self.cluster, rng, areForRemedy) = (cluster, cluster.targetRNG, forRemedy)
@@ -33,7 +33,7 @@ struct FaultTargets {
     let earlier =
       areForRemedy ? cluster.activeFaults.filter { $0.selectors.contains(word) }.flatMap(\.fault.hosts) : []
     let others = earlier.isEmpty ? try select(word) : word.contains("(") ? [] : (try? select(word)) ?? []
-    let found = Table((earlier + others).map { ($0, true) }).keys
+    let found = SortedMap((earlier + others).map { ($0, true) }).keys
     for host in found { selectors[host, default: []].append(word) }
     return found
   }

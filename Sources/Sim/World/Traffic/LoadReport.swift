@@ -10,7 +10,7 @@ struct LoadReport: Sendable {
 
   private let plan: LoadPlan
   /// How long each request took, in microseconds.
-  private var times = Table<Kind, [UInt32]>()
+  private var times = SortedMap<Kind, [UInt32]>()
   /// When each lost request was sent.
   private var losses: [Duration] = []
 

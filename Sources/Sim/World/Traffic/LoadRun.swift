@@ -17,7 +17,7 @@ struct LoadRun: NetProgram {
   private var began: Instant?
   private var sent: Int64 = 0
   /// The requests in flight, keyed by sequence number.
-  private var pending = Table<Int, PendingRequest>()
+  private var pending = SortedMap<Int, PendingRequest>()
   private var report: LoadReport
   private var isOver = false
 

@@ -19,21 +19,21 @@ struct Traffic: Sendable {
   var endpoints = EndpointTable()
   var gossip: Gossip
   /// The swarm that each node is in, or was in when it went down.
-  var clusters = Table<HostID, ClusterID>()
+  var clusters = SortedMap<HostID, ClusterID>()
   var balancer = Balancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [MeshPort] = []
   /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
   var previousBackend: ContainerID?
   /// The open and opening connections.
-  var flows = Table<FlowID, Flow>()
+  var flows = SortedMap<FlowID, Flow>()
   var lastFlow: UInt64 = 0
   /// Maps each connection end (a program's socket or an external client) to its connection.
-  var sockets = Table<FlowEnd, FlowID>()
+  var sockets = SortedMap<FlowEnd, FlowID>()
   /// Programs that users run directly on machines.
-  var hostCommands = Table<RequestID, HostCommand>()
+  var hostCommands = SortedMap<RequestID, HostCommand>()
   /// Engine API requests that programs inside the lab have made to their own machine.
-  var guestRequests = Table<RequestID, GuestRequest>()
+  var guestRequests = SortedMap<RequestID, GuestRequest>()
   var lastGuestRequest: UInt64 = 0
   /// Events in transit to programs and clients.
   var deliveries = Slab<Delivery>()
@@ -44,7 +44,7 @@ struct Traffic: Sendable {
   /// The observations made while handling the current event.
   var observations: [TrafficObservation] = []
   /// Cached network views, by node and network.
-  var cachedViews = Table<NetworkViewKey, CachedNetworkView>()
+  var cachedViews = SortedMap<NetworkViewKey, CachedNetworkView>()
 
   init(rng: SeededRNG) {
     gossip = Gossip(rng: rng.forked("gossip"))

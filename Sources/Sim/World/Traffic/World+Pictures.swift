@@ -49,7 +49,7 @@ extension World {
       let now = now
       withUplink(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
     }
-    var clusters = Table<ClusterID, [HostID]>()
+    var clusters = SortedMap<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }
     for members in clusters.values {
       let network = network

@@ -70,7 +70,7 @@ extension Container {
 /// for all of them.
 public struct PortSurvey: Sendable {
   private let isShared: Bool
-  private var meshes = Table<EngineNetworkID, [MeshPort]>()
+  private var meshes = SortedMap<EngineNetworkID, [MeshPort]>()
 
   /// Starts a survey of the world's current state.
   public init(of world: World) {
@@ -82,7 +82,7 @@ public struct PortSurvey: Sendable {
   /// or the node, and those listened on in the host network.
   public mutating func ports(of host: HostID, in world: inout World) -> [NodePort] {
     if !world[host].isUp { return [] }
-    var ports = Table<NodePort, Bool>()
+    var ports = SortedMap<NodePort, Bool>()
     for record in world[host].engine.networks where record.isIngress {
       let known = isShared ? meshes[record.id] : nil
       let mesh = known ?? world.networkView(of: record.id, at: host).meshPorts

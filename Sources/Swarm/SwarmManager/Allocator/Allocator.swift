@@ -83,17 +83,17 @@ public struct Allocator: LeaderComponent {
   var failedNow = PendingTaskQueue()
   /// Tasks that failed earlier and are tried again.
   var unallocated = PendingTaskQueue()
-  var unallocatedNetworks = Table<NetworkID, AllocationError>()
+  var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
   /// Services whose allocation failed, as the attempt left them: it may have released their earlier allocations.
-  var unallocatedServices = Table<ServiceID, (service: Service, reason: AllocationError)>()
+  var unallocatedServices = SortedMap<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
-  private var needs = Table<NodeOnNetwork, Int>()
+  private var needs = SortedMap<NodeOnNetwork, Int>()
   /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
   /// Other nodes are checked only when they or their networks change.
-  var nodesToCheck = Table<NodeID, SetMarker>()
+  var nodesToCheck = SortedMap<NodeID, SetMarker>()
   private var queue: [Work] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.

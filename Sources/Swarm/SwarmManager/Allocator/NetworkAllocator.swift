@@ -19,15 +19,15 @@ struct NetworkAllocator: Sendable {
     var pools: [PoolID] = []
     var vxlans: [UInt32] = []
     /// The addresses assigned to tasks, services and nodes, with the index of their pool.
-    var endpoints = Table<UInt64, Int>()
+    var endpoints = SortedMap<UInt64, Int>()
   }
 
   private var space: AddressSpace
   private var vxlans = VXLANSpace()
-  private var entries = Table<NetworkID, Entry>()
-  private var services = Table<ServiceID, SetMarker>()
-  private var tasks = Table<TaskID, SetMarker>()
-  private var nodes = Table<NodeOnNetwork, SetMarker>()
+  private var entries = SortedMap<NetworkID, Entry>()
+  private var services = SortedMap<ServiceID, SetMarker>()
+  private var tasks = SortedMap<TaskID, SetMarker>()
+  private var nodes = SortedMap<NodeOnNetwork, SetMarker>()
 
   /// Creates an empty allocator that takes subnets from the given pools.
   init(pools: [PredefinedPool]) { space = AddressSpace(pools) }

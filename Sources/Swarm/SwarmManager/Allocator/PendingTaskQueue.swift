@@ -10,8 +10,8 @@ struct PendingTaskQueue: Sendable {
     var reason: AllocationError?
   }
 
-  private var entries = Table<UInt64, Entry>()
-  private var places = Table<TaskID, UInt64>()
+  private var entries = SortedMap<UInt64, Entry>()
+  private var places = SortedMap<TaskID, UInt64>()
   private var arrivals: UInt64 = 0
 
   var isEmpty: Bool { entries.isEmpty }

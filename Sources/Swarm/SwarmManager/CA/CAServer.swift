@@ -63,7 +63,7 @@ public struct CAServer: LeaderComponent {
   /// Whether the first request in `signing` has reached its completion time.
   private var hasSigned = false
   /// Requests that an external authority should have signed.
-  private var unsigned = Table<NodeID, Bool>()
+  private var unsigned = SortedMap<NodeID, Bool>()
   private var retryAt: Instant?
   private var expiry = CAServer.defaultExpiry
   private var rotation = RotationReconciler()
@@ -200,7 +200,7 @@ public struct CAServer: LeaderComponent {
   /// Signs the stored requests that are due, advances a rotation, and stores new requests.
   public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
     let done = signing.prefix { $0.done <= tx.now }
-    var signed = Table<NodeID, Bool>()
+    var signed = SortedMap<NodeID, Bool>()
     var count = 0
     for (id, _) in done where !tx.isFull {
       if !signed.contains(id) { sign(id, &tx) }

@@ -14,7 +14,7 @@ struct RotationReconciler: Sendable {
 
   /// The authority that nodes should have their certificates from.
   private var issuer: RootCA?
-  private var unconverged = Table<NodeID, Bool>()
+  private var unconverged = SortedMap<NodeID, Bool>()
   private var nextCheck: Instant?
   private var toRotate: [NodeID] = []
   private var isFinishing = false

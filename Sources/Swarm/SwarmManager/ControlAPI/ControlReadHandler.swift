@@ -79,12 +79,12 @@ struct ControlReadHandler {
   /// Merges task lists into one list sorted by ID, without duplicates.
   private func merged(_ lists: [[Shared<SwarmTask>]]) -> [Shared<SwarmTask>] {
     if lists.count == 1 { return lists[0] }
-    return Table(lists.joined().map { ($0.value.id, $0) }).values
+    return SortedMap(lists.joined().map { ($0.value.id, $0) }).values
   }
 
   /// Returns the objects to filter: a range of the table if there is exactly one ID prefix, otherwise all objects.
   private func candidates<Object: StoreObject>(
-    _ table: Table<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
+    _ table: SortedMap<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
   ) -> [Shared<Object>] {
     prefixes.count == 1 ? ObjectResolver.scan(table, prefix: prefixes[0]) : table.values
   }

@@ -59,7 +59,7 @@ struct ObjectResolver {
 
   private func find<Object: StoreObject>(
     _ text: String, _ kind: String, absent: APIError.Cause = .notFound,
-    in table: Table<ID<Object.Tag>, Shared<Object>>, named: () -> [Shared<Object>]
+    in table: SortedMap<ID<Object.Tag>, Shared<Object>>, named: () -> [Shared<Object>]
   ) throws(APIError) -> Shared<Object> {
     if let id = ID<Object.Tag>(text), let object = table[id] { return object }
     var hits = named()
@@ -73,7 +73,7 @@ struct ObjectResolver {
 
   /// Returns the objects whose IDs start with `prefix`, in ascending order of ID.
   static func scan<Object: StoreObject>(
-    _ table: Table<ID<Object.Tag>, Shared<Object>>, prefix: String
+    _ table: SortedMap<ID<Object.Tag>, Shared<Object>>, prefix: String
   ) -> [Shared<Object>] {
     guard let low = ID<Object.Tag>(leastWithPrefix: prefix) else { return [] }
     var hits: [Shared<Object>] = []

@@ -50,7 +50,7 @@ enum ServiceValidation {
   }
 
   private static func checkSecrets(of container: ContainerSpec) throws(ControlError) {
-    var targets = Table<String, String>()
+    var targets = SortedMap<String, String>()
     for reference in container.secrets {
       if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed("secret") }
       guard let file = reference.file else { throw .referenceWithoutTarget("secret") }
@@ -59,7 +59,7 @@ enum ServiceValidation {
   }
 
   private static func checkConfigs(of container: ContainerSpec) throws(ControlError) {
-    var targets = Table<String, String>()
+    var targets = SortedMap<String, String>()
     for reference in container.configs {
       if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed("config") }
       if let file = reference.file {
@@ -76,7 +76,7 @@ enum ServiceValidation {
   }
 
   private static func reserveTarget(
-    _ file: String, for name: String, _ kind: String, among targets: inout Table<String, String>
+    _ file: String, for name: String, _ kind: String, among targets: inout SortedMap<String, String>
   ) throws(ControlError) {
     if file.isEmpty { throw .referenceWithoutFileName(kind) }
     if let first = targets[file] { throw .referencesConflict(kind, first, name, target: file) }
@@ -86,7 +86,7 @@ enum ServiceValidation {
   private static func check(_ container: ContainerSpec) throws(ControlError) {
     if container.image.isEmpty { throw .imageMissing }
     if !ImageReferenceSyntax.isValid(container.image) { throw .imageInvalid(container.image) }
-    var mountPoints = Table<String, Bool>()
+    var mountPoints = SortedMap<String, Bool>()
     for mount in container.mounts {
       if mountPoints.contains(mount.target) { throw .mountPointTwice(mount.target) }
       mountPoints[mount.target] = true

@@ -11,10 +11,10 @@ import SwarmStore
 struct AssignmentSet: Sendable {
   /// The agent's assignments stream.
   let ref: CallRef
-  private var tasks = Table<TaskID, Shared<SwarmTask>>()
-  private var secrets = Table<SecretID, Bool>()
-  private var configs = Table<ConfigID, Bool>()
-  private var changed = Table<TaskID, Bool>()
+  private var tasks = SortedMap<TaskID, Shared<SwarmTask>>()
+  private var secrets = SortedMap<SecretID, Bool>()
+  private var configs = SortedMap<ConfigID, Bool>()
+  private var changed = SortedMap<TaskID, Bool>()
   private var number: UInt64 = 0
 
   /// The number of changes at which a message is sent immediately. Source: `modificationBatchLimit`.
@@ -83,8 +83,8 @@ struct AssignmentSet: Sendable {
 
   /// Adds secrets and configs that unfinished tasks need and the agent lacks, and takes away those no longer needed.
   private mutating func addDependencies(in store: Store, to changes: inout [AssignmentChange]) {
-    var neededSecrets = Table<SecretID, Bool>()
-    var neededConfigs = Table<ConfigID, Bool>()
+    var neededSecrets = SortedMap<SecretID, Bool>()
+    var neededConfigs = SortedMap<ConfigID, Bool>()
     for task in tasks.values where task.value.status.state <= .running {
       guard let container = task.value.spec.container else { continue }
       for reference in container.secrets { if let id = SecretID(reference.secretID) { neededSecrets[id] = true } }

@@ -36,16 +36,16 @@ public struct Dispatcher: LeaderComponent {
     var assignments: AssignmentSet?
   }
 
-  private var sessions = Table<NodeID, Session>()
+  private var sessions = SortedMap<NodeID, Session>()
   private var heartbeats = DeadlineHeap<NodeID>()
   private var downNodes = DeadlineHeap<NodeID>()
   private var rates = RegistrationRateLimiter()
-  private var streams = Table<CallRef, NodeID>()
+  private var streams = SortedMap<CallRef, NodeID>()
 
   private var batch: DispatcherBatch
   private var period = Dispatcher.defaultPeriod
   private var assignmentDeadlines = DeadlineHeap<NodeID>()
-  private var sessionsToNotify = Table<NodeID, Bool>()
+  private var sessionsToNotify = SortedMap<NodeID, Bool>()
 
   private var managers: [ManagerPeer] = []
   /// The pending replies, which the manager drains.

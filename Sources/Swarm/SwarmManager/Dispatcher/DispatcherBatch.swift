@@ -22,11 +22,11 @@ struct DispatcherBatch: Sendable {
   static let interval = Duration.milliseconds(100)
 
   /// The UNKNOWN node statuses that a new leader writes first, in a separate transaction.
-  private var unknownStatuses = Table<NodeID, NodeStatus>()
+  private var unknownStatuses = SortedMap<NodeID, NodeStatus>()
   private var registrations: [NodeRegistration] = []
   private var written: [NodeRegistration] = []
-  private var nodeStatuses = Table<NodeID, NodeStatus>()
-  private var taskStatuses = Table<TaskID, TaskStatus>()
+  private var nodeStatuses = SortedMap<NodeID, NodeStatus>()
+  private var taskStatuses = SortedMap<TaskID, TaskStatus>()
   private var orphanedNodes: [NodeID] = []
 
   private let leader: NodeID
@@ -133,7 +133,7 @@ struct DispatcherBatch: Sendable {
     }
   }
 
-  private static func write(_ statuses: inout Table<NodeID, NodeStatus>, _ tx: inout Transaction) {
+  private static func write(_ statuses: inout SortedMap<NodeID, NodeStatus>, _ tx: inout Transaction) {
     while let (id, status) = statuses.first, !tx.isFull {
       statuses[id] = nil
       guard var node = tx.store.nodes[id]?.value, node.status != status else { continue }

@@ -15,7 +15,7 @@ struct RegistrationRateLimiter: Sendable {
     var since: Instant
   }
 
-  private var rates = Table<NodeID, Rate>()
+  private var rates = SortedMap<NodeID, Rate>()
 
   /// Counts a registration, and returns false if the node exceeds the rate limit.
   mutating func admit(_ node: NodeID, at now: Instant) -> Bool {

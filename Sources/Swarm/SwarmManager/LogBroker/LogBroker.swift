@@ -13,16 +13,16 @@ public struct LogBroker: LeaderComponent {
   private struct Subscription: Sendable {
     var selector: LogSelector
     /// The nodes that have not finished publishing.
-    var pendingNodes = Table<NodeID, Bool>()
+    var pendingNodes = SortedMap<NodeID, Bool>()
     /// The nodes to which the subscription was sent.
-    var notifiedNodes = Table<NodeID, Bool>()
+    var notifiedNodes = SortedMap<NodeID, Bool>()
     var warnings: [String] = []
     /// The warnings about unscheduled tasks, which are reported last.
     var unscheduled: [String] = []
   }
 
-  private var listeners = Table<NodeID, CallRef>()
-  private var subscriptions = Table<CallRef, Subscription>()
+  private var listeners = SortedMap<NodeID, CallRef>()
+  private var subscriptions = SortedMap<CallRef, Subscription>()
   /// The pending messages for agents, which the manager drains.
   private var toAgents: [(ref: CallRef, reply: DispatcherReply)] = []
   private var toClients: [(ref: CallRef, reply: LogReply)] = []

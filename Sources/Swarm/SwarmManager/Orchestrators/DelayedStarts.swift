@@ -28,10 +28,10 @@ struct DelayedStarts: Sendable {
     var isDue = false
   }
 
-  private var starts = Table<TaskID, Start>()
+  private var starts = SortedMap<TaskID, Start>()
   private var deadlines = DeadlineHeap<TaskID>()
   /// Replacements by the task that they wait for.
-  private var awaiting = Table<TaskID, [TaskID]>()
+  private var awaiting = SortedMap<TaskID, [TaskID]>()
   private var due = FIFOQueue<TaskID>()
 
   init() {}

@@ -43,7 +43,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
   /// The global services with their parsed constraints.
-  private var services = Table<ServiceID, [Constraint]>()
+  private var services = SortedMap<ServiceID, [Constraint]>()
   private var queue = FIFOQueue<Work>()
   private var waiting: Set<Work> = []
   private var writes = TaskWrites()
@@ -138,7 +138,7 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   private mutating func reconcile(_ id: ServiceID, in tx: inout Transaction) {
     guard let service = tx.store.services[id], let constraints = services[id] else { return }
-    var slots = Table<NodeID, Slot>()
+    var slots = SortedMap<NodeID, Slot>()
     var strays: Slot = []
     for (node, slot) in slotsByNode(tx.store.tasks(of: id)) {
       let updatable = restarts.updatableTasks(in: slot, of: service.value)
@@ -178,7 +178,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     guard let node = store.nodes[id]?.value else { return }
     if node.isInvalid { return writes.raiseDesiredState(globalTasks(on: id, in: store), to: .shutdown) }
     if node.spec.availability == .pause { return }
-    var slots = Table<ServiceID, Slot>()
+    var slots = SortedMap<ServiceID, Slot>()
     for task in globalTasks(on: id, in: store) {
       if let service = task.value.serviceID { slots[service, default: []].append(task) }
     }

@@ -4,7 +4,7 @@ import SimBase
 ///
 /// swarmkit keeps such sets in Go maps and walks them in no order; here it is the order of IDs, so that a seed replays.
 struct PendingSet<Key: Comparable & Sendable>: Sendable {
-  private var keys = Table<Key, Bool>()
+  private var keys = SortedMap<Key, Bool>()
 
   init() {}
 

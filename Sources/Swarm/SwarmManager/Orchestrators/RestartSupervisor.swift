@@ -26,7 +26,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go`.
 struct RestartSupervisor: Sendable {
   private var starts = DelayedStarts()
-  private var histories = Table<ServiceID, Table<SlotKey, RestartHistory>>()
+  private var histories = SortedMap<ServiceID, SortedMap<SlotKey, RestartHistory>>()
 
   init() {}
 
@@ -102,7 +102,7 @@ struct RestartSupervisor: Sendable {
   /// Counts a replacement task against its slot's limit of restart attempts.
   mutating func record(_ replacement: SwarmTask, in place: SlotKey, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
-    histories[place.service, default: Table()][place, default: RestartHistory()].record(replacement, at: now)
+    histories[place.service, default: SortedMap()][place, default: RestartHistory()].record(replacement, at: now)
   }
 
   /// Clears a service's restart history.

@@ -19,7 +19,7 @@ enum TaskInit {
     place: (SwarmTask, ServiceID) -> SlotKey, fix: (SwarmTask) -> Void
   ) -> [TaskID] {
     var orphans: [TaskID] = []
-    var places = Table<SlotKey, Slot>()
+    var places = SortedMap<SlotKey, Slot>()
     for (id, box) in store.tasks {
       guard let serviceID = box.value.serviceID else { continue }
       guard let service = store.services[serviceID] else {

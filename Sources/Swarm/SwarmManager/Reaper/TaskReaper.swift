@@ -104,7 +104,7 @@ public struct TaskReaper: LeaderComponent {
       for place in own { dirtySlots.remove(place) }
       return
     }
-    var slots = Table<SlotKey, Slot>()
+    var slots = SortedMap<SlotKey, Slot>()
     for task in store.tasks(of: id) {
       // A global service's task has a node from its creation on; a replicated one gets it later and keeps its slot.
       let key = SlotKey(

@@ -22,9 +22,9 @@ public struct RoleManager: LeaderComponent {
   static let reconcileInterval = Duration.seconds(5)
 
   /// Nodes whose roles differ, and whether Raft has been asked since the last tick to remove their members.
-  private var pending = Table<NodeID, Bool>()
-  private var removed = Table<NodeID, Bool>()
-  private var toWrite = Table<NodeID, NodeRole>()
+  private var pending = SortedMap<NodeID, Bool>()
+  private var removed = SortedMap<NodeID, Bool>()
+  private var toWrite = SortedMap<NodeID, NodeRole>()
   private var retryAt: Instant?
   /// Raft's membership. The driver refreshes it before `start`, `wake` and each node event.
   public var view = RaftView()

@@ -33,7 +33,7 @@ struct DecisionTree {
     /// The number of the service's active tasks on this subtree's nodes.
     var tasks = 0
     /// The child subtrees by label value; empty for a leaf.
-    var branches = Table<String, Int>()
+    var branches = SortedMap<String, Int>()
     /// The best nodes of a leaf; a heap with the worst on top once it is full.
     var candidates: [NodeCandidate] = []
     /// Whether tasks have been placed on the leaf's nodes before.

@@ -39,7 +39,7 @@ struct NodeLoad: Sendable {
 struct NodeInfo: Sendable {
   var node: Shared<Node>
   /// The node's tasks, with their assigned generic resources.
-  var tasks = Table<TaskID, TaskRecord>()
+  var tasks = SortedMap<TaskID, TaskRecord>()
   /// Generic resources that are left.
   var generic: [GenericResource]
   /// Ports in use.

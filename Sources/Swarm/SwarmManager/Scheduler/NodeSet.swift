@@ -13,7 +13,7 @@ struct NodeSet: Sendable {
   private(set) var loads: [NodeLoad] = []
   private(set) var infos: [NodeInfo] = []
   /// The active task counts by service and node; zero counts are not stored.
-  private var active = Table<ServiceID, Table<NodeID, Int32>>()
+  private var active = SortedMap<ServiceID, SortedMap<NodeID, Int32>>()
 
   var count: Int { ids.count }
 
@@ -116,7 +116,7 @@ struct NodeSet: Sendable {
 
   private mutating func adjustActiveCount(_ service: ServiceID, at position: Int, by step: Int32) {
     loads[position].active += step
-    let isEmpty = active[service, default: Table()].add(step, to: ids[position])
+    let isEmpty = active[service, default: SortedMap()].add(step, to: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -131,7 +131,7 @@ struct NodeSet: Sendable {
   }
 }
 
-extension Table<NodeID, Int32> {
+extension SortedMap<NodeID, Int32> {
   /// Adds to a node's count, and removes it at zero. Returns whether the map became empty.
   fileprivate mutating func add(_ step: Int32, to node: NodeID) -> Bool {
     self[node, default: 0] += step

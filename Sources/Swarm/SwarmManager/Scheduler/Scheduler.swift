@@ -61,11 +61,11 @@ public struct Scheduler: LeaderComponent {
 
   var nodes = NodeSet()
   /// Tasks that wait for a node.
-  var queue = Table<TaskID, Shared<SwarmTask>>()
+  var queue = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Tasks that have a node and wait for its confirmation.
-  private var pendingPreassigned = Table<TaskID, Shared<SwarmTask>>()
+  private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Tasks that came with a node, confirmed or not: their failures are not the scheduler's choice.
-  private var preassigned = Table<TaskID, SetMarker>()
+  private var preassigned = SortedMap<TaskID, SetMarker>()
 
   private var stage = Stage.idle
   /// The current pass's decisions in task ID order; nil for a task without a decision.

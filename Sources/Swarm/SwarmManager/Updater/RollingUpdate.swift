@@ -92,10 +92,10 @@ struct RollingUpdate: Sendable {
   private var writers = FIFOQueue<Int>()
   private var sleepers = DeadlineHeap<Int>()
   /// The workers, keyed by the task whose start they wait for.
-  private var awaiting = Table<TaskID, Int>()
+  private var awaiting = SortedMap<TaskID, Int>()
 
   /// The tasks that this update made, with the instant at which they were seen RUNNING or beyond.
-  private var createdTasks = Table<TaskID, Instant?>()
+  private var createdTasks = SortedMap<TaskID, Instant?>()
   private var failed = PendingSet<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
 

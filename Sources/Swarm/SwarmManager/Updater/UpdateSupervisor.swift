@@ -13,7 +13,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`Supervisor`, `Run`).
 struct UpdateSupervisor: Sendable {
-  private var updates = Table<ServiceID, RollingUpdate>()
+  private var updates = SortedMap<ServiceID, RollingUpdate>()
   private var deadlines = DeadlineHeap<ServiceID>()
   private var writers = PendingSet<ServiceID>()
 

@@ -23,7 +23,7 @@ struct ImageArchive {
   }
 
   private var entries: [Entry] = []
-  private var blobs = Table<String, [UInt8]>()
+  private var blobs = SortedMap<String, [UInt8]>()
 
   /// Collects the images that `names` refer to, each only once.
   init(_ names: [String], of engine: Engine) throws(APIError) {
@@ -149,7 +149,7 @@ struct ImageArchive {
           writer.fieldOrNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
-            for (name, layer) in Table(layers.map { ("sha256:\($0.digest)", $0) }) {
+            for (name, layer) in SortedMap(layers.map { ("sha256:\($0.digest)", $0) }) {
               writer.field(named: name) { $0.object { $0.writeLayer(layer) } }
             }
           }
@@ -162,7 +162,7 @@ struct ImageArchive {
 
   /// Returns the legacy `repositories` file, which maps each name to its top layer.
   private func repositoriesDocument() -> [UInt8]? {
-    var tops = Table<String, Table<String, String>>()
+    var tops = SortedMap<String, SortedMap<String, String>>()
     for entry in entries {
       for name in entry.names {
         tops[name.familiarName, default: [:]][name.tag ?? ""] = entry.image.layers.last?.content?.digest ?? ""

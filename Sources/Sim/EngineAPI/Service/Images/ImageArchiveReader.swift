@@ -19,14 +19,14 @@ struct ImageArchiveReader {
 
   /// The images in the archive, with their names.
   private(set) var images: [(image: Image, names: [ImageReference])] = []
-  private let files: Table<String, [UInt8]>
+  private let files: SortedMap<String, [UInt8]>
   private let packed: [UInt8]
 
   init(_ bytes: [UInt8], for engine: Engine) throws(LoadError) {
     packed = bytes
     let archive: TarArchive
     do { archive = try TarArchive.unpack(bytes).archive } catch { throw LoadError(sentence: error.message) }
-    var files = Table<String, [UInt8]>()
+    var files = SortedMap<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
     // A layer shared by several images is stored once and linked to.
     for item in archive.items {

@@ -73,7 +73,7 @@ extension EngineAnswer {
     for version: APIVersion
   ) throws(APIError) -> EngineAnswer {
     let images = try ImageListing(filters, engine, all: all, at: now).images
-    var shared = Table<ImageID, UInt64>()
+    var shared = SortedMap<ImageID, UInt64>()
     if withSharedSize { for usage in engine.diskUsage.images { shared[usage.image.id] = usage.shared } }
     return .json { writer in
       writer.array(images) { writer, view in

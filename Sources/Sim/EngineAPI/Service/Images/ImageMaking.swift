@@ -183,7 +183,7 @@ extension ImageConfig {
     (config.user, config.exposedPorts, config.env) = (user, exposedPorts, env)
     (config.entrypoint, config.command, config.volumes) = (entrypoint, command, volumes)
     (config.workingDirectory, config.stopSignal, config.healthCheck) = (workingDirectory, stopSignal, healthCheck)
-    config.labels = Table(labels.map { ($0.key, $0.value) })
+    config.labels = SortedMap(labels.map { ($0.key, $0.value) })
     var filled = ImageConfig(config.merged(from: container))
     (filled.triggers, filled.shell) = (triggers, shell)
     return filled

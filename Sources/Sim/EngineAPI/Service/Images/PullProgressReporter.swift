@@ -8,7 +8,7 @@ struct PullProgressReporter: Sendable {
   /// The image being pulled.
   let reference: ImageReference
   private let known: ImageID?
-  private var layers = Table<String, LayerProgressReporter>()
+  private var layers = SortedMap<String, LayerProgressReporter>()
   private var hasBegun = false
 
   /// Creates a reporter. `known` is the image that had this name before the pull.

@@ -43,7 +43,7 @@ struct BuildOperation: EngineOperation {
 
   init(_ wish: ImageBuild, _ context: BuildContext) {
     (self.wish, plan, self.contextFiles) = (wish, context.plan, context.files)
-    arguments = BuildArguments(Table(wish.arguments.map { ($0.key, $0.value) }))
+    arguments = BuildArguments(SortedMap(wish.arguments.map { ($0.key, $0.value) }))
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {

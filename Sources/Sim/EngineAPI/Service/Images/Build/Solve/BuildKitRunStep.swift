@@ -79,7 +79,7 @@ struct BuildKitRunStep: Sendable {
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
   }
 
-  mutating func start(_ options: Table<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveFault) {
+  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveFault) {
     var workplace = stage
     workplace.change.config.volumes = []
     workplace.add(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)

@@ -9,13 +9,13 @@ import SwarmNode
 /// The sources that build steps read files from: images (some still being pulled), stages and the client's directories.
 struct BuildKitSources: Sendable {
   /// The completed stages, by index.
-  var stages = Table<Int, BuildKitStage>()
-  private(set) var folders = Table<String, FileTree>()
-  private var pulls = Table<String, PullID>()
+  var stages = SortedMap<Int, BuildKitStage>()
+  private(set) var folders = SortedMap<String, FileTree>()
+  private var pulls = SortedMap<String, PullID>()
   /// The error messages of failed pulls, by image name.
-  private var pullErrors = Table<String, String>()
+  private var pullErrors = SortedMap<String, String>()
 
-  init(_ archives: Table<String, TarArchive>) throws(APIError) {
+  init(_ archives: SortedMap<String, TarArchive>) throws(APIError) {
     for (name, archive) in archives { folders[name] = try FileTree(buildContext: archive) }
   }
 

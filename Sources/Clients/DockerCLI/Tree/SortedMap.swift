@@ -12,11 +12,11 @@ package struct TableRow: GoObject {
   package var typeName: String
   package var fields: [Field]
   /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
-  package var labels: Table<String, String>?
+  package var labels: SortedMap<String, String>?
   /// Whether this is the header row, in which `.Label` gives the key's last part and unknown fields have no value.
   package var isHeader = false
 
-  package init(_ type: String, _ fields: [(String, GoValue)], labels: Table<String, String>? = nil) {
+  package init(_ type: String, _ fields: [(String, GoValue)], labels: SortedMap<String, String>? = nil) {
     self.typeName = type
     self.fields = fields.map { Field(name: $0.0, value: $0.1) }
     self.labels = labels

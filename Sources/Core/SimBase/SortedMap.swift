@@ -2,7 +2,7 @@
 ///
 /// It is kept in sorted chunks of at most 32 entries, so a copy is cheap to take, the first write after a copy
 /// copies one chunk and the list of chunks, and iteration is as fast as an array's. Look-up is by binary search.
-public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
+public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Keys are stored with their values, so a chunk is one array and copying it retains a single reference.
   fileprivate typealias Entry = (key: Key, value: Value)
 
@@ -187,14 +187,14 @@ public struct Table<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 }
 
-extension Table {
+extension SortedMap {
   /// Calls `body` for every entry that may differ from an earlier copy: first for removed entries (with a nil new
   /// value), then for new and changed ones. Some unchanged neighbours are reported too.
   ///
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
-  public func changes(since old: Table, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
+  public func changes(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if isShared(with: old) { return }
-    let (places, formerPlaces) = (Table.storageAddresses(of: chunks), Table.storageAddresses(of: old.chunks))
+    let (places, formerPlaces) = (SortedMap.storageAddresses(of: chunks), SortedMap.storageAddresses(of: old.chunks))
     let (current, former) = (Set(places), Set(formerPlaces))
     for (place, chunk) in zip(formerPlaces, old.chunks) where !current.contains(place) {
       for entry in chunk where !contains(entry.key) { body(entry.key, entry.value, nil) }
@@ -205,7 +205,7 @@ extension Table {
   }
 
   /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
-  public func isShared(with other: Table) -> Bool { Table.storageAddress(of: chunks) == Table.storageAddress(of: other.chunks) }
+  public func isShared(with other: SortedMap) -> Bool { SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks) }
 
   private static func storageAddresses(of chunks: [[Entry]]) -> [UnsafeRawPointer?] { chunks.map { storageAddress(of: $0) } }
 
@@ -215,7 +215,7 @@ extension Table {
   }
 }
 
-extension Table: Sequence {
+extension SortedMap: Sequence {
   /// The entries in the order of their keys.
   public func makeIterator() -> Entries { Entries(table: self, chunk: 0, index: 0) }
 
@@ -225,7 +225,7 @@ extension Table: Sequence {
     private var chunk: Int
     private var index: Int
 
-    fileprivate init(table: Table, chunk: Int, index: Int) {
+    fileprivate init(table: SortedMap, chunk: Int, index: Int) {
       chunks = table.chunks
       self.chunk = chunk
       self.index = index
@@ -246,13 +246,13 @@ extension Table: Sequence {
   }
 }
 
-extension Table: ExpressibleByDictionaryLiteral {
+extension SortedMap: ExpressibleByDictionaryLiteral {
   public init(dictionaryLiteral elements: (Key, Value)...) { self.init(elements) }
 }
 
-extension Table: Equatable where Value: Equatable {
+extension SortedMap: Equatable where Value: Equatable {
   /// The same keys with the same values.
-  public static func == (a: Table, b: Table) -> Bool {
+  public static func == (a: SortedMap, b: SortedMap) -> Bool {
     a.count == b.count && (a.isShared(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
   }
 }
