@@ -30,7 +30,7 @@ public struct Manager: Sendable {
   var durable: RaftPersistedState<ManagerEntry>
   /// A `Ready` whose records are being written to disk.
   var unpersisted: RaftReady<ManagerEntry>?
-  var components: Aside<LeaderComponents>?
+  var components: CopyOnWriteBox<LeaderComponents>?
   /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
   var isBootstrapping = false
   var bootstrap: Bootstrap
@@ -260,7 +260,7 @@ public struct Manager: Sendable {
     var visitor = StartVisitor(store: store, now: now, rng: rng)
     fresh.visitAll(&visitor)
     rng = visitor.rng
-    components = Aside(fresh)
+    components = CopyOnWriteBox(fresh)
     out.post(.leadershipChanged(isLeading: true))
     retryWaiting(at: now, rng: &rng, into: &out)
     proposeNextWrite(at: now, rng: &rng, into: &out)

@@ -44,7 +44,7 @@ struct SwarmMember: Sendable {
   var remotes = ManagerPicker()
   var agent: Agent?
   /// The node's manager, if any. It is boxed because it is larger than all other fields and most nodes have none.
-  var manager: Aside<Manager>?
+  var manager: CopyOnWriteBox<Manager>?
   var raftJoin: RaftJoin?
 
   var agentChannel: AgentChannel?

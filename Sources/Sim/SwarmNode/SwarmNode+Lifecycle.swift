@@ -55,7 +55,7 @@ extension SwarmNode {
     bootstrap.certificate = identity.certificate
     bootstrap.availability = request.availability
     bootstrap.hasEmptyPools = request.addressPool == []
-    member.manager = Aside(
+    member.manager = CopyOnWriteBox(
       .founding(
         node: identity.node, addr: identity.advertiseAddr, bootstrap: bootstrap, at: now, rng: &rng))
     // The first node's key is derived from the root CA's key, not drawn from the RNG.
@@ -210,7 +210,7 @@ extension SwarmNode {
     // Docker waits here without a limit, and the election alone may take twenty seconds.
     member.waiting = id
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
-    member.manager = Aside(
+    member.manager = CopyOnWriteBox(
       .restarting(
         node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
     swarm = member
@@ -266,7 +266,7 @@ extension SwarmNode {
     scheduleRenewal(at: now)
     if identity.certificate.role == .manager {
       if let durable = readWAL() {
-        swarm?.manager = Aside(
+        swarm?.manager = CopyOnWriteBox(
           .restarting(
             node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
         listen()

@@ -234,7 +234,7 @@ extension SwarmNode {
     let early = swarm?.raftJoin?.early ?? []
     swarm?.raftJoin = nil
     swarm?.joinAddr = nil
-    swarm?.manager = Aside(
+    swarm?.manager = CopyOnWriteBox(
       .joining(
         node: identity.node, addr: identity.advertiseAddr, id: id, members: members, at: now, rng: &rng))
     startWAL()

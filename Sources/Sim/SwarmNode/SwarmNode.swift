@@ -42,7 +42,7 @@ public struct SwarmNode: Sendable {
   /// The machine's IP address.
   public internal(set) var ip: String
   /// The Docker engine. It is copy-on-write, because most events do not touch it and copies of the node can share it.
-  var docker: Aside<Engine>
+  var docker: CopyOnWriteBox<Engine>
   /// Whether the machine is running; false after it has been killed.
   public internal(set) var isUp = true
   /// The disk that holds the node's swarm files.
@@ -105,7 +105,7 @@ public struct SwarmNode: Sendable {
     self.hostname = hostname
     self.ip = ip
     self.rng = rng.forked("node")
-    docker = Aside(
+    docker = CopyOnWriteBox(
       Engine(hostname: hostname, rng: rng.forked("engine"), config: engine, disk: kept?.engine ?? EngineDisk()))
     disk = kept?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime

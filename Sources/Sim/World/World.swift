@@ -42,7 +42,7 @@ public struct World: Sendable {
 
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
   struct NodeSlots: Sendable {
-    private var places: [Aside<Site>] = []
+    private var places: [CopyOnWriteBox<Site>] = []
     /// The nodes modified since `drainTouched`, in order of first modification. `isTouched` indexes the same set by
     /// host.
     private var touched: [HostID] = []
@@ -60,7 +60,7 @@ public struct World: Sendable {
     }
 
     mutating func append(_ site: Site) {
-      places.append(Aside(site))
+      places.append(CopyOnWriteBox(site))
       touched.append(HostID(isTouched.count))
       isTouched.append(true)
     }

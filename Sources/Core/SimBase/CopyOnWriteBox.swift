@@ -3,7 +3,7 @@
 /// An optional value is a `CopyOnWriteBox<Value>?`, which takes one pointer and can be tested for nil without touching
 /// the value. The storage is a one-element array, so the standard library does the copy-on-write and the simulation
 /// state contains no class of ours.
-public struct Aside<Value: Sendable>: Sendable {
+public struct CopyOnWriteBox<Value: Sendable>: Sendable {
   /// Invariant: one element.
   private var place: ContiguousArray<Value>
 
