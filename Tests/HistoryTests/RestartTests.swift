@@ -16,7 +16,7 @@ import World
   func storms() throws {
     for seed in Self.seeds {
       var storm = try Storm(StormPlan(seed: seed))
-      var kept = KeptWorld(nodes: storm.lab.world.hosts.count)
+      var kept = PersistedWorld(nodes: storm.lab.world.hosts.count)
       var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0
       let report = storm.run { storm in
@@ -31,7 +31,7 @@ import World
 
   @Test("persisting a change writes only the change, not the whole state") func changesAreSmall() throws {
     var lab = try Simulation.idle(managers: 1, workers: 3, seed: 5)
-    var kept = KeptWorld(nodes: 4)
+    var kept = PersistedWorld(nodes: 4)
     let whole = lab.changes(since: &kept).reduce(0) { $0 + $1.count }
     _ = try lab.call("POST", "/configs/create", ["Name": "c", "Data": "eA=="], at: HostID(0))
     let change = lab.changes(since: &kept).reduce(0) { $0 + $1.count }

@@ -55,8 +55,8 @@ import World
     #expect(try lab.call("DELETE", "/containers/one?force=1", at: lab.world.laptop).status == 204)
     lab.advance(by: .seconds(1))
     var world = lab.world
-    let bytes = KeptWorld.capture(of: &world).1
-    var kept = KeptWorld(nodes: 1)
+    let bytes = PersistedWorld.capture(of: &world).1
+    var kept = PersistedWorld(nodes: 1)
     let isTaken = kept.applyChanges(bytes)
     #expect(isTaken)
     var plan = WorldPlan(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))

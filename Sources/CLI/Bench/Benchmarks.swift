@@ -211,15 +211,15 @@ enum Benchmarks {
       let start = try Simulation.makeSwarm(managers: 3, workers: 997, seed: 1, checker: nil)
       var plain = start
       let without = try Clock.time { for _ in 0..<30 { plain.advance(by: .seconds(1)) } }.wall
-      var kept: [Simulation] = []
+      var persisted: [Simulation] = []
       var snapped = start
       let with = try Clock.time {
         for _ in 0..<30 {
-          kept.append(snapped)
+          persisted.append(snapped)
           snapped.advance(by: .seconds(1))
         }
       }.wall
-      precondition(kept.count == 30 && snapped.world.traceHash == plain.world.traceHash)
+      precondition(persisted.count == 30 && snapped.world.traceHash == plain.world.traceHash)
       return with / without
     }
   }
@@ -228,12 +228,12 @@ enum Benchmarks {
   private static var checkpoint: Double {
     get throws {
       var lab = try running(100, workers: 3)
-      var kept = KeptWorld(nodes: lab.world.hosts.count)
-      _ = lab.changes(since: &kept)
+      var persisted = PersistedWorld(nodes: lab.world.hosts.count)
+      _ = lab.changes(since: &persisted)
       return try median(
         (0..<50).map { number in
           _ = try lab.call("POST", "/services/create", service("more\(number)", replicas: 1), at: HostID(0))
-          return try Clock.time { _ = lab.changes(since: &kept) }.wall
+          return try Clock.time { _ = lab.changes(since: &persisted) }.wall
         })
     }
   }

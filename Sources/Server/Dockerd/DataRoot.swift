@@ -16,12 +16,12 @@ final class DataRoot {
   /// The engine's UUID.
   let engineID: String
   /// The node's disk, as it was read or last written.
-  private(set) var disk = KeptNode.new
+  private(set) var disk = PersistedNode.new
 
   private let path: String
   private var lock: FileLock?
   /// The open state files, to which changes are appended. A half that has no open file is written in full.
-  private var files: [KeptNode.Part: StateFile] = [:]
+  private var files: [PersistedNode.Part: StateFile] = [:]
   private var credentials: NodeCredentials?
 
   /// Returns the error for a second daemon that uses the same data root.
@@ -40,7 +40,7 @@ final class DataRoot {
     if FileLock.isHeld(path + "/swarmlab/lock") { throw DataRoot.inUse(path) }
     lock = try FileLock(waitingFor: path + "/swarmlab/lock")
     engineID = try DataRoot.identity(at: path + "/engine-id")
-    for half in KeptNode.Part.allCases { try read(half) }
+    for half in PersistedNode.Part.allCases { try read(half) }
   }
 
   /// Whether the data root has been deleted.
@@ -51,7 +51,7 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.kept
     do {
-      for half in KeptNode.Part.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
+      for half in PersistedNode.Part.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
     } catch {
       files = [:]
       throw error
@@ -83,9 +83,9 @@ final class DataRoot {
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }
 
-  private func folder(of half: KeptNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
+  private func folder(of half: PersistedNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
 
-  private func read(_ half: KeptNode.Part) throws(LabError) {
+  private func read(_ half: PersistedNode.Part) throws(LabError) {
     let (file, bodies) = (folder(of: half) + "/disk", BlobStore(folder(of: half) + "/blobs"))
     if !Files.exists(file) { return }
     let content: StateFile.Content?
@@ -101,14 +101,14 @@ final class DataRoot {
     if content.repaired.isEmpty { bodies.removeUnused() }
   }
 
-  private func write(_ half: KeptNode.Part, of fresh: KeptNode) throws(LabError) {
+  private func write(_ half: PersistedNode.Part, of fresh: PersistedNode) throws(LabError) {
     if let file = files[half], !file.needsCompaction {
       return try file.add(ServerState(), fresh.changes(in: half, since: disk))
     }
     let folder = folder(of: half)
     try Files.makeFolder(folder)
     let file = files[half] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", comeAgain: true))
-    try file.writeWhole(ServerState(), fresh.changes(in: half, since: KeptNode()))
+    try file.writeWhole(ServerState(), fresh.changes(in: half, since: PersistedNode()))
     files[half] = file
   }
 }

@@ -3,19 +3,19 @@ import World
 
 extension Simulation {
   /// Returns the encoded changes of the machines' disks since `kept`, for a server to persist, and updates `kept`.
-  public mutating func changes(since kept: inout KeptWorld) -> [[UInt8]] { kept.encodeChanges(in: &world) }
+  public mutating func changes(since persisted: inout PersistedWorld) -> [[UInt8]] { persisted.encodeChanges(in: &world) }
 
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
   /// `inGoodOrder`, containers shut down first. Open client connections are lost.
   ///
   /// `kept` is the previously persisted state, and is updated with the changes since then. Returns their size in bytes.
   @discardableResult
-  public mutating func restart(from kept: inout KeptWorld, inGoodOrder: Bool = false) -> Int {
+  public mutating func restart(from persisted: inout PersistedWorld, inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }
-    var read = kept
-    let changes = changes(since: &kept)
+    var read = persisted
+    let changes = changes(since: &persisted)
     precondition(read.applyChanges(changes), "what was written cannot be read")
-    kept = read
+    persisted = read
     dropAllConnections()
     var plan = world.plan
     var rng = SeededRNG(seed: plan.seed, label: "restart")

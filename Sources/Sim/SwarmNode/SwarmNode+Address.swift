@@ -40,12 +40,12 @@ extension SwarmNode {
   }
 }
 
-extension KeptNode {
+extension PersistedNode {
   /// The machine's stored address, if it may differ from the one in the lab's plan.
   public var address: String? { files.records(SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) } }
 
   /// Returns whether a shell would see the same files as on an earlier copy of the disk.
-  public func showsSameFiles(as old: KeptNode) -> Bool {
+  public func showsSameFiles(as old: PersistedNode) -> Bool {
     files.isUntouched(since: old.files) && engine.showsSameFiles(as: old.engine)
   }
 }

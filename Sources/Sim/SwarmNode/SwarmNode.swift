@@ -98,7 +98,7 @@ public struct SwarmNode: Sendable {
 
   /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
-    host: HostID, hostname: String, ip: String, kept: KeptNode? = nil, syncTime: Duration, rng: SeededRNG,
+    host: HostID, hostname: String, ip: String, kept: PersistedNode? = nil, syncTime: Duration, rng: SeededRNG,
     engine: EngineConfig
   ) {
     self.host = host
@@ -114,7 +114,7 @@ public struct SwarmNode: Sendable {
   }
 
   /// The node's persistent state.
-  public var kept: KeptNode { KeptNode(engine: docker.value.onDisk, files: disk) }
+  public var kept: PersistedNode { PersistedNode(engine: docker.value.onDisk, files: disk) }
 
   // MARK: State
 

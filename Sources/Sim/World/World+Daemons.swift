@@ -7,7 +7,7 @@ import SwarmNode
 /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
 public enum DaemonEvent: Sendable {
   /// The daemon starts from this disk, either as a new machine or under its previous host ID.
-  case started(hostname: String, DaemonFlags, KeptNode)
+  case started(hostname: String, DaemonFlags, PersistedNode)
   /// The daemon receives a notification from the real machine.
   case told(HostedDaemonEvent)
   /// The daemon begins a graceful shutdown.
@@ -48,7 +48,7 @@ extension World {
     }
   }
 
-  private mutating func start(_ node: WorldPlan.NodePlan, as host: HostID, from disk: KeptNode) {
+  private mutating func start(_ node: WorldPlan.NodePlan, as host: HostID, from disk: PersistedNode) {
     if host.index == plan.nodes.count {
       plan.nodes.append(node)
       install(node, as: host, kept: disk)

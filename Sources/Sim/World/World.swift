@@ -122,7 +122,7 @@ public struct World: Sendable {
   var machineNews: [MachineNews] = []
   var nodeCommands: SortedMap<Int, NodeCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
-  var shownFiles: SortedMap<HostID, (files: FileTree, disk: KeptNode)> = [:]
+  var shownFiles: SortedMap<HostID, (files: FileTree, disk: PersistedNode)> = [:]
   /// Messages for the user about how disks written by an earlier version were migrated.
   public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
@@ -157,8 +157,8 @@ public struct World: Sendable {
   ///
   /// Persisted machines boot from their disks at the saved time, unless a fault keeps them down. Faults with a duration
   /// end at their original time.
-  public init(_ plan: WorldPlan, from kept: KeptWorld? = nil) {
-    fleet = kept?.fleet ?? Fleet()
+  public init(_ plan: WorldPlan, from persisted: PersistedWorld? = nil) {
+    fleet = persisted?.fleet ?? Fleet()
     laptop = HostID(plan.nodes.count)
     self.plan = plan
     self.plan.nodes += fleet.added
@@ -168,20 +168,20 @@ public struct World: Sendable {
       link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), rng: rng.forked("network"))
     traffic = Traffic(rng: rng)
     for (number, node) in self.plan.nodes.enumerated() {
-      install(node, as: HostID(number), kept: kept.flatMap { $0.node(number) })
+      install(node, as: HostID(number), kept: persisted.flatMap { $0.node(number) })
     }
-    if let kept {
-      (now, outside, outsideFiles) = (kept.now, kept.outside, kept.outsideFiles)
+    if let persisted {
+      (now, outside, outsideFiles) = (persisted.now, persisted.outside, persisted.outsideFiles)
       for (container, host) in fleet.machines {
         setAsideStaleCopy(of: host, in: container)
         showFiles(of: host, in: container)
       }
-      restore(kept.faults)
+      restore(persisted.faults)
     }
   }
 
   /// Creates a machine's node slot and attaches the machine to the network.
-  mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?) {
+  mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?) {
     var node = node
     if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
     addresses.append(IPv4Address(node.ip) ?? .any)
@@ -198,7 +198,7 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG derived from `label`.
-  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: KeptNode?, rng label: String) -> SwarmNode {
+  func machine(of node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?, rng label: String) -> SwarmNode {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)

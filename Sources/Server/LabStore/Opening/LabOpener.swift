@@ -165,7 +165,7 @@ package struct LabOpener {
   // MARK: From the disks
 
   /// Begins a new epoch by booting the machines from their persisted disks.
-  func startFromDisks(_ kept: KeptWorld, _ serverState: ServerState) throws(LabError) -> Opened {
+  func startFromDisks(_ persisted: PersistedWorld, _ serverState: ServerState) throws(LabError) -> Opened {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
       Journal.hasDamage(folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
@@ -179,7 +179,7 @@ package struct LabOpener {
       start, start, 0, true, false
     )
     let state = StateFile(folder.disksPath, bodies: blobs)
-    let whole = kept.fullEncoding
+    let whole = persisted.fullEncoding
     try state.writeWhole(serverState, whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
     let header = JournalHeader(build: Build.identity, seed: plan.seed, epoch: serverState.epoch)
@@ -190,7 +190,7 @@ package struct LabOpener {
     serverState.hasGap = false
     for store in [bodies, blobs] { store.removeUnused() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
-    let world = ServedWorld(plan, from: kept, epoch: serverState.epoch)
+    let world = ServedWorld(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
     return Opened(world: world, store: store(world, journal, state, serverState, blobs.used), isBooting: true)
   }
@@ -205,8 +205,8 @@ package struct LabOpener {
 
 extension StateFile.Content {
   /// Decodes the world's persisted state from the records.
-  package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> KeptWorld {
-    var kept = KeptWorld(nodes: plan.nodes.count)
+  package func world(_ plan: LabPlan, _ path: String) throws(LabError) -> PersistedWorld {
+    var kept = PersistedWorld(nodes: plan.nodes.count)
     for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
       throw .damaged(path, why: "a record makes no sense")
     }

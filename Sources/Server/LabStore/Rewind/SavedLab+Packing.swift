@@ -23,7 +23,7 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.inMemory(serverState, KeptWorld.capture(of: &world).1)
+    let state = try StateFile.inMemory(serverState, PersistedWorld.capture(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progress(at: snapshot.now) }

@@ -38,11 +38,11 @@ package class ServedWorld {
   package final var simulation: Simulation
   package final weak var delegate: (any ServedWorldDelegate)?
   /// The state that has been written to disk already.
-  private var persisted: KeptWorld
+  private var persisted: PersistedWorld
 
   package final var world: World { _read { yield simulation.world } }
 
-  package init(_ simulation: Simulation, persisted: KeptWorld = KeptWorld(nodes: 0)) {
+  package init(_ simulation: Simulation, persisted: PersistedWorld = PersistedWorld(nodes: 0)) {
     self.simulation = simulation
     self.persisted = persisted
   }
@@ -50,7 +50,7 @@ package class ServedWorld {
   /// Creates a world whose nodes have just booted, either new or from their persisted disks.
   ///
   /// Each epoch has its own seed, so that no ID is generated twice.
-  package init(_ plan: LabPlan, from kept: KeptWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
+  package init(_ plan: LabPlan, from kept: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
     let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldPlan(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
@@ -65,7 +65,7 @@ package class ServedWorld {
     let simulation = Simulation(
       World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
     self.simulation = simulation
-    persisted = kept ?? KeptWorld(nodes: simulation.world.hosts.count)
+    persisted = kept ?? PersistedWorld(nodes: simulation.world.hosts.count)
   }
 
   // MARK: Running
@@ -198,7 +198,7 @@ package class ServedWorld {
 
   /// Encodes all persistent state.
   func wholeState() -> [[UInt8]] {
-    let (state, bytes) = KeptWorld.capture(of: &simulation.world)
+    let (state, bytes) = PersistedWorld.capture(of: &simulation.world)
     persisted = state
     return bytes
   }

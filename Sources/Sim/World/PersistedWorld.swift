@@ -11,24 +11,24 @@ import SwarmNode
 /// behaves as after a reboot of the laptop: every machine starts again from its disk.
 ///
 /// The field numbers and their order must never change; add new fields at the end.
-public struct KeptWorld: Sendable {
+public struct PersistedWorld: Sendable {
   /// The virtual time.
   public private(set) var now = Instant.zero
   private(set) var faults = FaultTable()
   private(set) var outside = RegistryShelf()
   private(set) var fleet = Fleet()
   private(set) var outsideFiles: FileTree = FileTree()
-  private var nodes: [KeptNode]
+  private var nodes: [PersistedNode]
 
   /// Creates the empty state of `count` new machines.
-  public init(nodes count: Int) { nodes = Array(repeating: KeptNode(), count: count) }
+  public init(nodes count: Int) { nodes = Array(repeating: PersistedNode(), count: count) }
 
   /// Returns a machine's persisted disk; nil if the machine is new.
-  func node(_ number: Int) -> KeptNode? { nodes.indices.contains(number) ? nodes[number] : nil }
+  func node(_ number: Int) -> PersistedNode? { nodes.indices.contains(number) ? nodes[number] : nil }
 
   /// Returns the world's persistent state, and its full encoding for `applyChanges`.
-  public static func capture(of world: inout World) -> (KeptWorld, [[UInt8]]) {
-    var kept = KeptWorld(nodes: world.plan.nodes.count)
+  public static func capture(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
+    var kept = PersistedWorld(nodes: world.plan.nodes.count)
     world.touchAllHosts()
     let bytes = kept.encodeChanges(in: &world)
     return (kept, bytes)
@@ -36,14 +36,14 @@ public struct KeptWorld: Sendable {
 
   /// Catches up with the world, and returns the encoded delta for `applyChanges`.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
-    while nodes.count < world.plan.nodes.count { nodes.append(KeptNode()) }
+    while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
     let touched = world.drainTouchedHosts().map { ($0, world[$0].kept) }
     return update(to: world.now, world.faults, world.outside, world.fleet, world.outsideFiles, touched)
   }
 
   /// The full state, encoded for `applyChanges`.
   public var fullEncoding: [[UInt8]] {
-    var blank = KeptWorld(nodes: nodes.count)
+    var blank = PersistedWorld(nodes: nodes.count)
     return blank.update(to: now, faults, outside, fleet, outsideFiles, nodes.enumerated().map { (HostID($0), $1) })
   }
 
@@ -57,7 +57,7 @@ public struct KeptWorld: Sendable {
 
   private mutating func update(
     to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryShelf, _ newFleet: Fleet, _ newFiles: FileTree,
-    _ disks: [(host: HostID, disk: KeptNode)]
+    _ disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {
     var a = Archive()
     var (hasOtherFaults, hasOtherFleet) = (newFaults != faults, newFleet != fleet)
@@ -68,7 +68,7 @@ public struct KeptWorld: Sendable {
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: oldOutside)
     var touched = disks.filter { !$0.disk.isUntouched(since: nodes[$0.host.index]) }
-    a.list(&touched, (HostID(0), KeptNode())) { a, node in
+    a.list(&touched, (HostID(0), PersistedNode())) { a, node in
       a.field(&node.host.number)
       node.disk.archiveChanges(&a, since: nodes[node.host.index])
       nodes[node.host.index] = node.disk
@@ -93,9 +93,9 @@ public struct KeptWorld: Sendable {
     a.list(&touched, HostID(0)) { a, host in
       a.field(&host.number)
       // Machines may have been added since the lab was created.
-      if host.index > nodes.count + KeptWorld.maxAddedNodes { return a.markBroken() }
-      while nodes.count <= host.index { nodes.append(KeptNode()) }
-      nodes[host.index].archiveChanges(&a, since: KeptNode())
+      if host.index > nodes.count + PersistedWorld.maxAddedNodes { return a.markBroken() }
+      while nodes.count <= host.index { nodes.append(PersistedNode()) }
+      nodes[host.index].archiveChanges(&a, since: PersistedNode())
     }
     // Up to format 2 the record ends here.
     if a.isAtEnd { return a.isValid }

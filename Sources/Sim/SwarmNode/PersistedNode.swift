@@ -3,7 +3,7 @@ import SimBase
 import SimKernel
 
 /// A node's persistent state: its engine's data and its swarm membership files.
-public struct KeptNode: Sendable {
+public struct PersistedNode: Sendable {
   var engine = EngineDisk.blank
   var files = Disk(syncTime: .zero)
 
@@ -21,19 +21,19 @@ public struct KeptNode: Sendable {
   }
 
   /// Returns whether nothing has been written since the copy `old` was made.
-  public func isUntouched(since old: KeptNode) -> Bool {
+  public func isUntouched(since old: PersistedNode) -> Bool {
     engine.isUntouched(since: old.engine) && files.isUntouched(since: old.files)
   }
 
   /// Writes the changes since the copy `old` to an archive or, when reading, applies them.
-  public mutating func archiveChanges(_ a: inout Archive, since old: KeptNode) {
+  public mutating func archiveChanges(_ a: inout Archive, since old: PersistedNode) {
     engine.archiveChanges(&a, since: old.engine)
     files.archiveChanges(&a, since: old.files)
   }
 }
 
 /// The disk has two parts, stored separately as in Docker's data root. Either can be removed or restored from a copy.
-extension KeptNode {
+extension PersistedNode {
   /// One of the two separately stored parts of a node's disk.
   public enum Part: CaseIterable, Sendable {
     /// Images, containers, volumes and networks.
@@ -43,18 +43,18 @@ extension KeptNode {
   }
 
   /// The disk of a machine that has never run.
-  public static var new: KeptNode { KeptNode(engine: EngineDisk(), files: Disk(syncTime: .zero)) }
+  public static var new: PersistedNode { PersistedNode(engine: EngineDisk(), files: Disk(syncTime: .zero)) }
 
   /// Whether the disk holds a swarm identity.
   public var isInSwarm: Bool { files.count(SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to one part since the copy `old` was made.
-  public func isUntouched(_ half: Part, since old: KeptNode) -> Bool {
+  public func isUntouched(_ half: Part, since old: PersistedNode) -> Bool {
     half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
   /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
-  public func changes(in half: Part, since old: KeptNode) -> [[UInt8]] {
+  public func changes(in half: Part, since old: PersistedNode) -> [[UInt8]] {
     var (a, disk) = (Archive(), self)
     disk.archive(half, &a, since: old)
     return a.exactPieces
@@ -65,12 +65,12 @@ extension KeptNode {
     if half == .engine { engine = .blank }
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
-      archive(half, &a, since: KeptNode())
+      archive(half, &a, since: PersistedNode())
       return a.isValid && a.isAtEnd
     }
   }
 
-  private mutating func archive(_ half: Part, _ a: inout Archive, since old: KeptNode) {
+  private mutating func archive(_ half: Part, _ a: inout Archive, since old: PersistedNode) {
     switch half {
     case .engine: engine.archiveChanges(&a, since: old.engine)
     case .swarm: files.archiveChanges(&a, since: old.files)
