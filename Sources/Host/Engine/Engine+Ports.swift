@@ -49,7 +49,7 @@ extension Engine {
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw refusal("address already in use")
       }
-      let error = NetworkFault.portAllocated(
+      let error = NetworkError.portAllocated(
         endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
       throw .network(error)
     }

@@ -154,7 +154,7 @@ extension EngineError.ImageUse {
   }
 }
 
-extension EngineError.ConfigFault {
+extension EngineError.ConfigError {
   /// Source: moby/moby `daemon/container.go` (`validateContainerConfig`, `validateHostConfig`),
   /// `api/types/container/hostconfig.go`.
   var sentence: String {

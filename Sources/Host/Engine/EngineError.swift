@@ -35,7 +35,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// The image reference is malformed.
   case invalidReference(ImageReference.ParseError)
   /// A container setting is invalid.
-  case invalidConfig(ConfigFault)
+  case invalidConfig(ConfigError)
   /// Two mounts have the same target.
   case duplicateMountPoint(String)
 
@@ -135,7 +135,7 @@ public enum EngineError: Error, Sendable, Hashable {
 
   // Networks.
   /// A network operation failed.
-  case network(NetworkFault)
+  case network(NetworkError)
 
   /// The operation for which a signal was specified, with the container's name.
   public enum SignalUse: Sendable, Hashable {
@@ -157,7 +157,7 @@ public enum EngineError: Error, Sendable, Hashable {
   }
 
   /// An invalid container setting.
-  public enum ConfigFault: Sendable, Hashable {
+  public enum ConfigError: Sendable, Hashable {
     /// A duration of a health check is under a millisecond.
     case shortHealthDuration(String)
     /// A health check's retries are negative.

@@ -9,7 +9,7 @@ extension HostConfig {
   }
 
   /// The error for the first invalid namespace mode, if any.
-  var namespaceError: EngineError.ConfigFault? {
+  var namespaceError: EngineError.ConfigError? {
     let modes: [(kind: String, mode: String, known: [String], canShare: Bool)] = [
       ("IPC", ipcMode, ["", "none", "private", "shareable", "host"], true),
       ("PID", pidMode, ["", "host"], true),
@@ -52,7 +52,7 @@ extension HostConfig {
   /// The error for the first unknown capability, if any.
   ///
   /// Source: moby/moby `daemon/container.go` (`validateCapabilities`), `daemon/pkg/oci/caps/utils.go`.
-  var capabilityError: EngineError.ConfigFault? {
+  var capabilityError: EngineError.ConfigError? {
     for (list, names) in [("CapAdd", capAdd), ("CapDrop", capDrop)] {
       for name in names ?? [] where Capabilities(named: name) == nil {
         let upper = name.uppercased()

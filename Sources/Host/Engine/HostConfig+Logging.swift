@@ -31,7 +31,7 @@ extension HostConfig {
   }
 
   /// The error for an unknown log driver or log option, if any.
-  var logConfigError: EngineError.ConfigFault? {
+  var logConfigError: EngineError.ConfigError? {
     if logDriver == "none" { return nil }
     guard let own = Self.ownLogOptions[logDriver] else { return .logDriver(logDriver) }
     if logOptions.isEmpty { return nil }

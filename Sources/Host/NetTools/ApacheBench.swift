@@ -42,7 +42,7 @@ struct ApacheBench: NetProgram {
     case .started: open(place, now, &out)
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return begin(first, now, &out) }
-      out.complain("apr_sockaddr_info_get() for \(options.url.host): \(ToolFault.lookup(answer)) (670002)")
+      out.complain("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
       out.post(.exit(50))
     case .due:
       if let span = options.span, start + span <= now { return printReportAndExit(now, code: 0, &out) }
@@ -60,7 +60,7 @@ struct ApacheBench: NetProgram {
         case .noRoute: 113
         case .timedOut: 110
         }
-      fail("apr_socket_recv: \(ToolFault.connect(failure, .debian)) (\(code))", code: code, &out)
+      fail("apr_socket_recv: \(ToolErrorMessages.connect(failure, .debian)) (\(code))", code: code, &out)
     case .received(.own(let number), let bytes):
       lastActivity = now
       handleResponseBytes(bytes, number, now, &out)

@@ -140,7 +140,7 @@ extension Curl {
 
   /// Ends a transfer with an error. `isGone` means that the connection is already closed.
   mutating func fail(
-    _ fault: CurlFault, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetOrder>
+    _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     if connection >= 0, !isGone { out.post(.close(.own(connection))) }
     if options.isVerbose {
@@ -151,7 +151,7 @@ extension Curl {
     finishTransfer(fault, now, &out)
   }
 
-  private mutating func finishTransfer(_ fault: CurlFault?, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetOrder>) {
     (connectDeadline, deadline) = (nil, nil)
     facts.end = now
     if showsMeter { out.complain(CurlMeter.line(facts, at: now)) }
@@ -170,8 +170,8 @@ extension Curl {
     stage = .between
   }
 
-  private func retryReason(_ fault: CurlFault?) -> String? {
-    guard let fault else { return CurlFault.status(facts.status).reason }
+  private func retryReason(_ fault: CurlError?) -> String? {
+    guard let fault else { return CurlError.status(facts.status).reason }
     let isRefusal = fault.code == 7
     if let reason = fault.reason, !isRefusal || options.retriesRefused { return reason }
     return options.retriesAll ? "(retrying all errors)" : nil

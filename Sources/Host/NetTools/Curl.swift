@@ -58,7 +58,7 @@ struct Curl: NetProgram {
   /// The redirect target of the response that is being read.
   var location: String?
   /// The HTTP status error for `--fail-with-body`, which is reported after the body has been read.
-  var statusError: CurlFault?
+  var statusError: CurlError?
 
   var idle: [IdleConnection] = []
   var connection = -1
@@ -91,7 +91,7 @@ struct Curl: NetProgram {
     case .failed(.own(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
         let source = "\(place.addresses.first ?? .any) port \(facts.local.port)"
-        let reason = ToolFault.connect(failure, .busybox)
+        let reason = ToolErrorMessages.connect(failure, .busybox)
         out.complain("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)

@@ -68,7 +68,7 @@ struct GNUWget: NetProgram {
       sendRequest(now, &out)
     case .failed(.own(connection), let failure):
       deadline = nil
-      log("failed: \(ToolFault.connect(failure, .debian)).\n", &out)
+      log("failed: \(ToolErrorMessages.connect(failure, .debian)).\n", &out)
       if failure == .timedOut { return retryOrGiveUp(nil, place, now, &out) }
       finishURL(4, place, now, &out)
     case .received(.own(connection), let bytes): handleResponseBytes(bytes, place, now, &out)
@@ -131,7 +131,7 @@ struct GNUWget: NetProgram {
     _ answer: NameAnswer, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
-      log("failed: \(ToolFault.lookup(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
+      log("failed: \(ToolErrorMessages.lookup(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
       return finishURL(4, place, now, &out)
     }
     log(all.map(\.description).joined(separator: ", ") + "\n", &out)

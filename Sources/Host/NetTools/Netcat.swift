@@ -95,19 +95,19 @@ struct Netcat: NetProgram {
         address = first
         dial(now, &out)
       } else {
-        let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolFault.lookup(answer))"
-        out.complain("nc: " + (flavor == .busybox ? ToolFault.badHost(host, answer, flavor) : reason))
+        let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookup(answer))"
+        out.complain("nc: " + (flavor == .busybox ? ToolErrorMessages.badHost(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(place, now, &out) }
     case .connected(.own(index)): handleConnected(place, now, &out)
-    case .failed(.own(index), let failure): handleConnectFailure(ToolFault.connect(failure, flavor), now, &out)
+    case .failed(.own(index), let failure): handleConnectFailure(ToolErrorMessages.connect(failure, flavor), now, &out)
     case .received(.own(index), let bytes):
       out.post(.write(.output, bytes))
       resetIdleTimer(from: now)
     case .finished(.own(index)), .reset(.own(index)):
       // In a UDP scan, this means that the port is unreachable.
-      if isScan { return handleConnectFailure(ToolFault.connect(.refused, flavor), now, &out) }
+      if isScan { return handleConnectFailure(ToolErrorMessages.connect(.refused, flavor), now, &out) }
       isPeerOver = true
       endIfOver(&out)
     case .input(let bytes): handleInput(bytes, now, &out)
@@ -157,7 +157,7 @@ struct Netcat: NetProgram {
   }
 
   private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
-    let isRefusal = reason == ToolFault.connect(.refused, flavor)
+    let isRefusal = reason == ToolErrorMessages.connect(.refused, flavor)
     switch flavor {
     case .busybox:
       if verbosity > 1 || (verbosity == 1 && !isRefusal), let address {
@@ -187,7 +187,7 @@ struct Netcat: NetProgram {
     }
     if transport == .udp { return succeed(place, now, &out) }
     out.post(.close(.own(index)))
-    guard flavor == .debian else { return handleConnectFailure(ToolFault.connect(.timedOut, flavor), now, &out) }
+    guard flavor == .debian else { return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out) }
     if verbosity > 0 {
       out.complain(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")

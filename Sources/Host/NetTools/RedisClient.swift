@@ -81,13 +81,13 @@ struct RedisClient: NetProgram {
         address = first
         connect(&out)
       } else {
-        handleConnectFailure(ToolFault.lookup(answer), &out)
+        handleConnectFailure(ToolErrorMessages.lookup(answer), &out)
       }
     case .connected(.own(connection)):
       isUp = true
       sendNextCommand(&out)
       if isUp, !isWaiting { prompt(&out) }
-    case .failed(.own(connection), let failure): handleConnectFailure(ToolFault.connect(failure, .debian), &out)
+    case .failed(.own(connection), let failure): handleConnectFailure(ToolErrorMessages.connect(failure, .debian), &out)
     case .received(.own(connection), let bytes): handleReplies(bytes, now, &out)
     case .finished(.own(connection)), .reset(.own(connection)): handleDisconnect(&out)
     case .input(let bytes): handleInput(bytes, &out)

@@ -47,8 +47,8 @@ struct Telnet: NetProgram {
       if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return dial(first, &out) }
-      let reason = "Server lookup failure:  \(host):\(port), \(ToolFault.lookup(answer))"
-      out.complain(flavor == .busybox ? "telnet: " + ToolFault.badHost(host, answer, flavor) : reason)
+      let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookup(answer))"
+      out.complain(flavor == .busybox ? "telnet: " + ToolErrorMessages.badHost(host, answer, flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true
@@ -61,7 +61,7 @@ struct Telnet: NetProgram {
       early = []
       if isInputOver { end(0, &out) }
     case .failed(_, let failure):
-      let reason = ToolFault.connect(failure, flavor)
+      let reason = ToolErrorMessages.connect(failure, flavor)
       out.complain(
         flavor == .busybox
           ? "telnet: can't connect to remote host (\(address)): \(reason)"

@@ -75,7 +75,7 @@ struct Traceroute: NetProgram {
       } else {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.complain(
-          flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolFault.badHost(host, answer, flavor) + hint)
+          flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolErrorMessages.badHost(host, answer, flavor) + hint)
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:

@@ -42,7 +42,7 @@ struct Wget: NetProgram {
       out.post(.send(.own(connection), options.requestBytes(url)))
       resetTimeout(from: now)
     case .failed(.own(connection), let failure):
-      fail("can't connect to remote host (\(address)): \(ToolFault.connect(failure, .busybox))", &out)
+      fail("can't connect to remote host (\(address)): \(ToolErrorMessages.connect(failure, .busybox))", &out)
     case .received(.own(connection), let bytes):
       resetTimeout(from: now)
       for part in reader.parseParts(bytes) where !handleResponsePart(part, place, now, &out) { return }

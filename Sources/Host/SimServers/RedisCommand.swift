@@ -61,21 +61,21 @@ struct RedisRequest {
   /// Returns the argument at this index in upper case, for comparing with option names.
   func option(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
 
-  func integer(_ place: Int) throws(RedisFault) -> Int {
+  func integer(_ place: Int) throws(RedisError) -> Int {
     guard place < words.count else { throw .syntax }
     guard let number = RedisReader.number(words[place]) else { throw .notInteger }
     return number
   }
 
   /// Parses an argument as an expiry time: a duration in `unit`, or with `isDate` a Unix time in `unit`.
-  func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisFault) -> Instant {
+  func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
     let number = try integer(place)
     let (span, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
-    if overflow { throw RedisFault("ERR invalid expire time in '\(name)' command") }
+    if overflow { throw RedisError("ERR invalid expire time in '\(name)' command") }
     return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: span)) : now + .nanoseconds(span)
   }
 
-  static func parseFloat(_ bytes: [UInt8]) throws(RedisFault) -> Double {
+  static func parseFloat(_ bytes: [UInt8]) throws(RedisError) -> Double {
     let text = String(decoding: bytes, as: UTF8.self)
     guard let number = Double(text), !number.isNaN else { throw .notFloat }
     return number

@@ -38,8 +38,8 @@ struct RedisPersistence: Sendable {
 
 extension RedisServer {
   /// Applies one setting of `CONFIG SET`.
-  mutating func configure(_ name: String, as value: String) throws(RedisFault) {
-    let refusal = RedisFault("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
+  mutating func configure(_ name: String, as value: String) throws(RedisError) {
+    let refusal = RedisError("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
     switch name {
     case "appendonly":
       if !["yes", "no"].contains(value) { throw refusal }

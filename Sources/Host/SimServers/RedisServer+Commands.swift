@@ -55,12 +55,12 @@ extension RedisServer {
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
   ) -> [RedisReply] {
-    do throws(RedisFault) {
+    do throws(RedisError) {
       if place.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
-        throw RedisFault("NOAUTH Authentication required.")
+        throw RedisError("NOAUTH Authentication required.")
       }
       guard let command = RedisCommand.all[name] else { throw RedisServer.unknownCommandError(words) }
-      if !command.acceptsArgumentCount(words.count) { throw RedisFault("ERR wrong number of arguments for '\(name)' command") }
+      if !command.acceptsArgumentCount(words.count) { throw RedisError("ERR wrong number of arguments for '\(name)' command") }
       if clients[existing: socket].transaction != nil, !["multi", "exec", "discard", "watch"].contains(name) {
         clients[existing: socket].transaction?.append(words)
         return [.status("QUEUED")]
@@ -74,12 +74,12 @@ extension RedisServer {
   }
 
   /// Returns the error for an unknown subcommand of a command such as `CONFIG`.
-  func unknownSubcommand(_ name: String, _ words: [[UInt8]]) -> RedisFault {
+  func unknownSubcommand(_ name: String, _ words: [[UInt8]]) -> RedisError {
     let word = words.count > 1 ? String(decoding: words[1], as: UTF8.self) : ""
-    return RedisFault("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
+    return RedisError("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
 
-  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant) throws(RedisFault)
+  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant) throws(RedisError)
     -> RedisReply
   {
     if RedisCommand.all[name]?.brings == true {
@@ -91,10 +91,10 @@ extension RedisServer {
   }
 
   /// Source: redis `src/server.c` (`processCommand`).
-  private static func unknownCommandError(_ words: [[UInt8]]) -> RedisFault {
+  private static func unknownCommandError(_ words: [[UInt8]]) -> RedisError {
     let texts = words.map { String(decoding: $0.prefix(128), as: UTF8.self) }
     let rest = texts.dropFirst().map { "'\($0)' " }.joined()
-    return RedisFault("ERR unknown command '\(texts[0])', with args beginning with: \(rest)")
+    return RedisError("ERR unknown command '\(texts[0])', with args beginning with: \(rest)")
   }
 
   // MARK: Blocking pops
@@ -102,12 +102,12 @@ extension RedisServer {
   /// Runs `BLPOP` or `BRPOP`. Returns the reply, or nil if the client now blocks.
   mutating func popOrWait(
     _ request: RedisRequest, _ socket: SocketNumber, mayWait: Bool
-  ) throws(RedisFault) -> RedisReply? {
+  ) throws(RedisError) -> RedisReply? {
     guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite, seconds < 1e9
     else {
-      throw RedisFault("ERR timeout is not a float or out of range")
+      throw RedisError("ERR timeout is not a float or out of range")
     }
-    if seconds < 0 { throw RedisFault("ERR timeout is negative") }
+    if seconds < 0 { throw RedisError("ERR timeout is negative") }
     let keys = request.words.indices.dropFirst().dropLast().map { request.key($0) }
     let isLeft = request.name == "blpop"
     for key in keys {

@@ -39,7 +39,7 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
+  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisError)
     -> RedisReply
   {
     let word = request.words.count > 1 ? request.option(1) : ""
@@ -60,7 +60,7 @@ extension RedisServer {
     case ("config", "SET"):
       let texts = request.words.dropFirst(2).map { String(decoding: $0, as: UTF8.self).lowercased() }
       if texts.isEmpty || texts.count % 2 == 1 {
-        throw RedisFault("ERR wrong number of arguments for 'config|set' command")
+        throw RedisError("ERR wrong number of arguments for 'config|set' command")
       }
       for index in stride(from: 0, to: texts.count, by: 2) { try configure(texts[index], as: texts[index + 1]) }
       return .ok

@@ -6,12 +6,12 @@ extension RedisServer {
   mutating func runServerCommand(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
     into out: inout Outbox<NetOrder>
-  ) throws(RedisFault) -> [RedisReply]? {
+  ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
     if !client.channels.isEmpty || !client.patterns.isEmpty {
       let allowed = ["subscribe", "unsubscribe", "psubscribe", "punsubscribe", "ping", "reset"]
       if !allowed.contains(name) {
-        throw RedisFault(
+        throw RedisError(
           "ERR Can't execute '\(name)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
         )
       }
@@ -22,7 +22,7 @@ extension RedisServer {
     case "echo": return [.bulk(words[1])]
     case "select":
       guard let number = RedisReader.number(words[1]) else { throw .notInteger }
-      guard (0..<16).contains(number) else { throw RedisFault("ERR DB index is out of range") }
+      guard (0..<16).contains(number) else { throw RedisError("ERR DB index is out of range") }
       clients[existing: socket].database = UInt8(number)
     case "auth": try authenticate(words, socket, in: place)
     case "reset":
@@ -33,10 +33,10 @@ extension RedisServer {
     case "unsubscribe", "punsubscribe": return unsubscribe(words, socket, isPattern: name == "punsubscribe")
     case "publish": return [.integer(publish(words[1], words[2], into: &out))]
     case "multi":
-      if client.transaction != nil { throw RedisFault("ERR MULTI calls can not be nested") }
+      if client.transaction != nil { throw RedisError("ERR MULTI calls can not be nested") }
       clients[existing: socket].transaction = []
     case "discard":
-      if client.transaction == nil { throw RedisFault("ERR DISCARD without MULTI") }
+      if client.transaction == nil { throw RedisError("ERR DISCARD without MULTI") }
       clients[existing: socket].transaction = nil
     case "exec": return [try runTransaction(socket, in: place, at: now, into: &out)]
     case "watch", "unwatch": break
@@ -50,7 +50,7 @@ extension RedisServer {
       shutDown(saying: false, saves: saves, at: now, into: &out)
       return []
     case "hello":
-      if words.count > 1, words[1] != [UInt8(ascii: "2")] { throw RedisFault("NOPROTO unsupported protocol version") }
+      if words.count > 1, words[1] != [UInt8(ascii: "2")] { throw RedisError("NOPROTO unsupported protocol version") }
       let facts = [
         "server", "redis", "version", RedisServer.version, "proto", "2", "mode", "standalone", "role", "master",
       ]
@@ -67,15 +67,15 @@ extension RedisServer {
 
   static let version = "8.2.1"
 
-  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace) throws(RedisFault)
+  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace) throws(RedisError)
   {
     guard let password = place.redisSetting("requirepass") else {
-      throw RedisFault(
+      throw RedisError(
         "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
       )
     }
     guard words.last == Array(password.utf8) else {
-      throw RedisFault("WRONGPASS invalid username-password pair or user is disabled.")
+      throw RedisError("WRONGPASS invalid username-password pair or user is disabled.")
     }
     clients[existing: socket].isAuthenticated = true
   }
@@ -83,17 +83,17 @@ extension RedisServer {
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
     _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
-  ) throws(RedisFault) -> RedisReply {
-    guard let bundle = clients[existing: socket].transaction else { throw RedisFault("ERR EXEC without MULTI") }
+  ) throws(RedisError) -> RedisReply {
+    guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
     clients[existing: socket].transaction = nil
     if clients[existing: socket].isTransactionAborted {
       clients[existing: socket].isTransactionAborted = false
-      throw RedisFault("EXECABORT Transaction discarded because of previous errors.")
+      throw RedisError("EXECABORT Transaction discarded because of previous errors.")
     }
     return .array(
       bundle.map { words in
         let name = String(decoding: words[0], as: UTF8.self).lowercased()
-        do throws(RedisFault) {
+        do throws(RedisError) {
           if name == "blpop" || name == "brpop" {
             let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
             return try popOrWait(request, socket, mayWait: false) ?? .nullArray

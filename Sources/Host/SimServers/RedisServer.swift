@@ -145,7 +145,7 @@ struct RedisServer: Sendable {
 
 extension RedisStore {
   /// Runs a data command. Returns nil if there is no such command.
-  mutating func run(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func run(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     if let reply = try runStringCommand(request) { return reply }
     if let reply = try runListCommand(request) { return reply }
     if let reply = try runKeyCommand(request) { return reply }

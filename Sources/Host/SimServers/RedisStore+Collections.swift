@@ -3,13 +3,13 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
-  mutating func runListCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runListCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
       if request.name.hasSuffix("x"), entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
           for word in words.dropFirst(2) { list.push(word, left: request.name.hasPrefix("l")) }
           return list.count
         })
@@ -17,15 +17,15 @@ extension RedisStore {
       let isLeft = request.name == "lpop"
       if words.count == 2 { return .optional(try pop(request.key(), left: isLeft, at: now)) }
       let wanted = try request.integer(2)
-      if wanted < 0 { throw RedisFault("ERR value is out of range, must be positive") }
+      if wanted < 0 { throw RedisError("ERR value is out of range, must be positive") }
       if entry(request.key(), at: now) == nil { return .nullArray }
       return .list(
-        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
           (0..<min(wanted, list.count)).compactMap { _ in list.pop(left: isLeft) }
         })
     case "rpoplpush":
       guard let moved = try pop(request.key(), left: false, at: now) else { return .null }
-      try updateCollection(.list, request.key(2), at: now) { list throws(RedisFault) in list.push(moved, left: true) }
+      try updateCollection(.list, request.key(2), at: now) { list throws(RedisError) in list.push(moved, left: true) }
       return .bulk(moved)
     case "llen": return .integer(try read(.list, request.key(), at: now).count)
     case "lindex":
@@ -35,10 +35,10 @@ extension RedisStore {
       return .optional((0..<list.count).contains(place) ? list[place] : nil)
     case "lset":
       let index = try request.integer(2)
-      if entry(request.key(), at: now) == nil { throw RedisFault("ERR no such key") }
-      try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
+      if entry(request.key(), at: now) == nil { throw RedisError("ERR no such key") }
+      try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
         let place = index < 0 ? index + list.count : index
-        guard (0..<list.count).contains(place) else { throw RedisFault("ERR index out of range") }
+        guard (0..<list.count).contains(place) else { throw RedisError("ERR index out of range") }
         list[place] = words[3]
       }
       return .ok
@@ -47,7 +47,7 @@ extension RedisStore {
       return .list(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
     case "ltrim":
       let (first, last) = (try request.integer(2), try request.integer(3))
-      try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
+      try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
         let kept = list.slice(RedisRequest.range(first, last, of: list.count))
         list = RedisList()
         for value in kept { list.push(value, left: false) }
@@ -56,7 +56,7 @@ extension RedisStore {
     case "lrem":
       let count = try request.integer(2)
       return .integer(
-        try updateCollection(.list, request.key(), at: now) { list throws(RedisFault) in
+        try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
           var hits = (0..<list.count).filter { list[$0] == words[3] }
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var (next, place) = (hits[...], -1)
@@ -73,18 +73,18 @@ extension RedisStore {
   }
 
   /// Removes and returns an entry from one end of a list, or returns nil if the list does not exist.
-  mutating func pop(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisFault) -> [UInt8]? {
+  mutating func pop(_ key: RedisKey, left: Bool, at now: Instant) throws(RedisError) -> [UInt8]? {
     if entry(key, at: now) == nil { return nil }
-    return try updateCollection(.list, key, at: now) { list throws(RedisFault) in list.pop(left: left) }
+    return try updateCollection(.list, key, at: now) { list throws(RedisError) in list.pop(left: left) }
   }
 
   /// Runs a hash command, or returns nil for any other command.
-  mutating func runHashCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runHashCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "hset", "hmset":
-      if words.count % 2 == 1 { throw RedisFault("ERR wrong number of arguments for '\(request.name)' command") }
-      let added = try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
+      if words.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
+      let added = try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
         let old = fields.count
         for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
         return fields.count - old
@@ -92,7 +92,7 @@ extension RedisStore {
       return request.name == "hset" ? .integer(added) : .ok
     case "hsetnx":
       return .integer(
-        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
           if fields.contains(RedisKey(words[2])) { return 0 }
           fields[RedisKey(words[2])] = words[3]
           return 1
@@ -100,18 +100,18 @@ extension RedisStore {
     case "hincrby":
       let number = try request.integer(3)
       return .integer(
-        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
           let old = fields[RedisKey(words[2])].map { RedisReader.number($0) } ?? 0
-          guard let old else { throw RedisFault("ERR hash value is not an integer") }
+          guard let old else { throw RedisError("ERR hash value is not an integer") }
           let (sum, overflow) = old.addingReportingOverflow(number)
-          if overflow { throw RedisFault("ERR increment or decrement would overflow") }
+          if overflow { throw RedisError("ERR increment or decrement would overflow") }
           fields[RedisKey(words[2])] = Array(String(sum).utf8)
           return sum
         })
     case "hdel":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisFault) in
+        try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
           words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
     case "hget": return .optional(try read(.hash, request.key(), at: now)[RedisKey(words[2])])
@@ -130,12 +130,12 @@ extension RedisStore {
   }
 
   /// Runs a set command, or returns nil for any other command.
-  mutating func runSetCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "sadd":
       return .integer(
-        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisError) in
           let old = members.count
           for word in words.dropFirst(2) { members[RedisKey(word)] = true }
           return members.count - old
@@ -143,13 +143,13 @@ extension RedisStore {
     case "srem":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisError) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "spop":
       if entry(request.key(), at: now) == nil { return .null }
       return .optional(
-        try updateCollection(.set, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.set, request.key(), at: now) { members throws(RedisError) in
           let first = members.first?.key
           if let first { members[first] = nil }
           return first?.bytes

@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a sorted set command, or returns nil for any other command.
-  mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "zadd": return try addScores(request)
@@ -11,7 +11,7 @@ extension RedisStore {
       let number = try RedisRequest.parseFloat(words[2])
       return .bulk(
         RedisRequest.formatNumber(
-          try updateCollection(.scores, request.key(), at: now) { members throws(RedisFault) in
+          try updateCollection(.scores, request.key(), at: now) { members throws(RedisError) in
             let sum = (members[RedisKey(words[3])] ?? 0) + number
             members[RedisKey(words[3])] = sum
             return sum
@@ -19,7 +19,7 @@ extension RedisStore {
     case "zrem":
       if entry(request.key(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.scores, request.key(), at: now) { members throws(RedisFault) in
+        try updateCollection(.scores, request.key(), at: now) { members throws(RedisError) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "zcard": return .integer(try read(.scores, request.key(), at: now).count)
@@ -45,14 +45,14 @@ extension RedisStore {
   private typealias Ranked = (member: [UInt8], score: Double)
 
   /// Returns the members by score, with ties by name. Sorting on demand is enough, as sets in a lab are small.
-  private mutating func ranking(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisFault) -> [Ranked] {
+  private mutating func ranking(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked] {
     let members = try read(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
     let ranked = sorted.map { (member: $0.key.bytes, score: $0.score) }
     return backwards ? ranked.reversed() : ranked
   }
 
-  private mutating func range(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func range(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var (withScores, backwards) = (false, request.name == "zrevrange")
     for place in request.words.indices.dropFirst(4) {
       switch request.option(place) {
@@ -71,15 +71,15 @@ extension RedisStore {
   }
 
   /// Parses a score bound such as `5`, `(5` or `-inf`.
-  private static func parseScoreBound(_ word: [UInt8]) throws(RedisFault) -> (score: Double, isOpen: Bool) {
+  private static func parseScoreBound(_ word: [UInt8]) throws(RedisError) -> (score: Double, isOpen: Bool) {
     let isOpen = word.first == UInt8(ascii: "(")
     guard let score = try? RedisRequest.parseFloat(isOpen ? Array(word.dropFirst()) : word) else {
-      throw RedisFault("ERR min or max is not a float")
+      throw RedisError("ERR min or max is not a float")
     }
     return (score, isOpen)
   }
 
-  private mutating func addScores(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func addScores(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var place = 2
     var options: [String] = []
     while place < request.words.count, ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.option(place)) {
@@ -93,7 +93,7 @@ extension RedisStore {
       scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(
-      try updateCollection(.scores, request.key(), at: request.now) { members throws(RedisFault) in
+      try updateCollection(.scores, request.key(), at: request.now) { members throws(RedisError) in
         var (added, changed) = (0, 0)
         for (member, score) in scores {
           let old = members[member]

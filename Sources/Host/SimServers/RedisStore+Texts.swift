@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisStore {
   /// Runs a string command, or returns nil for any other command.
-  mutating func runStringCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runStringCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "get": return .optional(try text(request.key(), at: now))
@@ -14,7 +14,7 @@ extension RedisStore {
       return .integer(1)
     case "setex", "psetex":
       let unit = request.name == "setex" ? Duration.seconds(1) : .milliseconds(1)
-      if try request.integer(2) <= 0 { throw RedisFault("ERR invalid expire time in '\(request.name)' command") }
+      if try request.integer(2) <= 0 { throw RedisError("ERR invalid expire time in '\(request.name)' command") }
       set(request.key(), .text(words[3]), expiry: try request.expiry(2, unit: unit))
       return .ok
     case "getset", "getdel":
@@ -39,7 +39,7 @@ extension RedisStore {
       return .array(
         words.indices.dropFirst().map { place in .optional((try? text(request.key(place), at: now)) ?? nil) })
     case "mset", "msetnx":
-      if words.count % 2 == 0 { throw RedisFault("ERR wrong number of arguments for '\(request.name)' command") }
+      if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let places = Array(stride(from: 1, to: words.count, by: 2))
       if request.name == "msetnx", places.contains(where: { entry(request.key($0), at: now) != nil }) {
         return .integer(0)
@@ -50,16 +50,16 @@ extension RedisStore {
     }
   }
 
-  private mutating func increment(_ number: Int, _ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func increment(_ number: Int, _ request: RedisRequest) throws(RedisError) -> RedisReply {
     let old = try text(request.key(), at: request.now)
     guard let value = old.map({ RedisReader.number($0) }) ?? 0 else { throw .notInteger }
     let (sum, overflow) = value.addingReportingOverflow(number)
-    if overflow { throw RedisFault("ERR increment or decrement would overflow") }
+    if overflow { throw RedisError("ERR increment or decrement would overflow") }
     set(request.key(), .text(Array(String(sum).utf8)), expiry: entries[request.key()]?.expiry)
     return .integer(sum)
   }
 
-  private mutating func setString(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
+  private mutating func setString(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var place = 3
     var expiry: Instant?
     var (mustBe, mustNotBe, givesOld, keepsTime) = (false, false, false, false)
@@ -72,7 +72,7 @@ extension RedisStore {
       case "KEEPTTL": keepsTime = true
       case "EX", "PX", "EXAT", "PXAT":
         if expiry != nil { throw .syntax }
-        if try request.integer(place + 1) <= 0 { throw RedisFault("ERR invalid expire time in 'set' command") }
+        if try request.integer(place + 1) <= 0 { throw RedisError("ERR invalid expire time in 'set' command") }
         let unit = option.hasPrefix("EX") ? Duration.seconds(1) : .milliseconds(1)
         expiry = try request.expiry(place + 1, unit: unit, isDate: option.hasSuffix("AT"))
         place += 1
@@ -89,7 +89,7 @@ extension RedisStore {
   }
 
   /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
-  mutating func runKeyCommand(_ request: RedisRequest) throws(RedisFault) -> RedisReply? {
+  mutating func runKeyCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let (words, now) = (request.words, request.now)
     switch request.name {
     case "del", "unlink":
@@ -113,7 +113,7 @@ extension RedisStore {
       expire(request.key(), at: nil)
       return .integer(1)
     case "rename", "renamenx":
-      guard let old = entry(request.key(), at: now) else { throw RedisFault("ERR no such key") }
+      guard let old = entry(request.key(), at: now) else { throw RedisError("ERR no such key") }
       if request.name == "renamenx", entry(request.key(2), at: now) != nil { return .integer(0) }
       _ = remove(request.key(), at: now)
       set(request.key(2), old.value, expiry: old.expiry)
@@ -131,8 +131,8 @@ extension RedisStore {
   }
 
   /// Runs `SCAN`. The cursor is the number of keys already visited.
-  private func scan(_ request: RedisRequest) throws(RedisFault) -> RedisReply {
-    guard let cursor = RedisReader.number(request.words[1]), cursor >= 0 else { throw RedisFault("ERR invalid cursor") }
+  private func scan(_ request: RedisRequest) throws(RedisError) -> RedisReply {
+    guard let cursor = RedisReader.number(request.words[1]), cursor >= 0 else { throw RedisError("ERR invalid cursor") }
     var pattern: [UInt8] = [UInt8(ascii: "*")]
     var kind: String?
     var count = 10

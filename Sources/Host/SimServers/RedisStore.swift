@@ -1,16 +1,16 @@
 import SimBase
 
 /// The error reply of a failed Redis command.
-struct RedisFault: Error, Hashable {
+struct RedisError: Error, Hashable {
   var sentence: String
 
   init(_ sentence: String) { self.sentence = sentence }
 
-  static let wrongType = RedisFault("WRONGTYPE Operation against a key holding the wrong kind of value")
-  static let syntax = RedisFault("ERR syntax error")
-  static let notInteger = RedisFault("ERR value is not an integer or out of range")
-  static let notFloat = RedisFault("ERR value is not a valid float")
-  static let outOfMemory = RedisFault("OOM command not allowed when used memory > 'maxmemory'.")
+  static let wrongType = RedisError("WRONGTYPE Operation against a key holding the wrong kind of value")
+  static let syntax = RedisError("ERR syntax error")
+  static let notInteger = RedisError("ERR value is not an integer or out of range")
+  static let notFloat = RedisError("ERR value is not a valid float")
+  static let outOfMemory = RedisError("OOM command not allowed when used memory > 'maxmemory'.")
 }
 
 /// The data of a Redis server: keys, values and expiry times.
@@ -85,14 +85,14 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the string value of a key, or nil if the key does not exist.
-  mutating func text(_ key: RedisKey, at now: Instant) throws(RedisFault) -> [UInt8]? {
+  mutating func text(_ key: RedisKey, at now: Instant) throws(RedisError) -> [UInt8]? {
     guard let entry = entry(key, at: now) else { return nil }
     guard case .text(let bytes) = entry.value else { throw .wrongType }
     return bytes
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func read<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisFault) -> C {
+  mutating func read<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError) -> C {
     guard var value = entry(key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection
@@ -100,8 +100,8 @@ struct RedisStore: Sendable {
 
   /// Mutates the collection at a key in place, creating it if needed and removing it if it ends up empty.
   mutating func updateCollection<C, Result>(
-    _ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisFault) -> Result
-  ) throws(RedisFault) -> Result {
+    _ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisError) -> Result
+  ) throws(RedisError) -> Result {
     if entry(key, at: now) == nil { entries[key] = Entry(value: kind.value(kind.empty)) }
     guard var collection = kind.take(&entries[existing: key].value) else { throw .wrongType }
     defer {
@@ -118,7 +118,7 @@ struct RedisStore: Sendable {
   }
 
   /// Reserves memory for a write, evicting expired keys if needed. Throws if the limit would be exceeded.
-  mutating func reserveMemory(for bytes: Int, at now: Instant) throws(RedisFault) {
+  mutating func reserveMemory(for bytes: Int, at now: Instant) throws(RedisError) {
     estimatedMemory += bytes + 64
     if estimatedMemory <= RedisStore.limit { return }
     if let since = isFullSince, now - since < .seconds(1) { throw .outOfMemory }

@@ -40,11 +40,11 @@ final class ContextFetcher {
   private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
     progress.report(.done())
     guard let dockerfile else {
-      return session.fail(SolveFault("failed to read dockerfile: open \(wish.filename): no such file or directory"))
+      return session.fail(SolveError("failed to read dockerfile: open \(wish.filename): no such file or directory"))
     }
     order.dockerfile = Dockerfile.text(of: dockerfile)
     order.isPartial = !wantsAll && wish.upload == nil
-    do throws(SolveFault) {
+    do throws(SolveError) {
       let graph = try StageGraph(order)
       var paths = graph.paths
       if wantsAll { paths[BuildKitRequest.context] = ["."] }

@@ -37,12 +37,12 @@ public struct BuildPlan: Sendable {
   ) throws(PlanError) {
     if text.isEmpty { throw PlanError(sentence: "the Dockerfile (\(file)) cannot be empty") }
     let dockerfile: Dockerfile
-    do throws(DockerfileFault) { dockerfile = try Dockerfile(text) } catch {
+    do throws(DockerfileError) { dockerfile = try Dockerfile(text) } catch {
       throw PlanError(sentence: error.sentence(of: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
     if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
-      let parseError = DockerfileFault("unknown flag: --parents", line: dockerfile.lines[place].number)
+      let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[place].number)
       throw PlanError(sentence: parseError.sentence(of: file))
     }
     warnings = dockerfile.warnings

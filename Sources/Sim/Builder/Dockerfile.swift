@@ -39,16 +39,16 @@ public struct Dockerfile: Sendable {
   }
 
   /// Parses a Dockerfile.
-  public init(_ text: String) throws(DockerfileFault) {
+  public init(_ text: String) throws(DockerfileError) {
     if text.utf8.contains(0) {
-      throw DockerfileFault("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
+      throw DockerfileError("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
     }
     var directives = DockerfileDirectives()
     let words = try tokenize(text, &directives)
     syntax = directives.syntax
     for (line, words) in zip(lines, words) {
-      do throws(DockerfileFault) { instructions.append(try Instruction(words)) } catch {
-        throw DockerfileFault(error.reason, line: line.number)
+      do throws(DockerfileError) { instructions.append(try Instruction(words)) } catch {
+        throw DockerfileError(error.reason, line: line.number)
       }
     }
   }
@@ -56,7 +56,7 @@ public struct Dockerfile: Sendable {
   /// Splits the file into tokenised instructions. The whole file is tokenised before any instruction is validated.
   private mutating func tokenize(
     _ text: String, _ directives: inout DockerfileDirectives
-  ) throws(DockerfileFault) -> [TokenizedInstruction] {
+  ) throws(DockerfileError) -> [TokenizedInstruction] {
     var found: [TokenizedInstruction] = []
     var rest = SavedText.lines(of: text)[...]
     let count = rest.count
@@ -92,15 +92,15 @@ public struct Dockerfile: Sendable {
       for var document in words.announcedDocuments {
         var isOpen = true
         while isOpen, let line = next() { isOpen = document.appendLine(line) }
-        if isOpen { throw DockerfileFault("unterminated heredoc") }
+        if isOpen { throw DockerfileError("unterminated heredoc") }
         words.documents.append(document)
       }
       lines.append(Line(number: number, lastNumber: count - rest.count, text: whole))
       found.append(words)
     }
-    if lines.isEmpty { throw DockerfileFault("file with no instructions") }
+    if lines.isEmpty { throw DockerfileError("file with no instructions") }
     if isTooLong {
-      throw DockerfileFault("dockerfile line greater than max allowed size of \(Dockerfile.lineLimit - 1)")
+      throw DockerfileError("dockerfile line greater than max allowed size of \(Dockerfile.lineLimit - 1)")
     }
     if !warnings.isEmpty {
       warnings.append("[WARNING]: Empty continuation lines will become errors in a future release.\n")

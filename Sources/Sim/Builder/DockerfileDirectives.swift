@@ -12,19 +12,19 @@ struct DockerfileDirectives {
   private var isOver = false
 
   /// Reads one line, given without leading whitespace. The first line that is not a directive ends the directives.
-  mutating func read(_ line: String) throws(DockerfileFault) {
+  mutating func read(_ line: String) throws(DockerfileError) {
     if isOver { return }
     guard let (name, value) = DockerfileDirectives.parse(line), ["syntax", "check", "escape"].contains(name) else {
       isOver = true
       return
     }
     if !seen.insert(name).inserted {
-      throw DockerfileFault("only one \(name) parser directive can be used")
+      throw DockerfileError("only one \(name) parser directive can be used")
     }
     if name == "syntax" { syntax = value }
     if name != "escape" { return }
     guard value == "`" || value == "\\" else {
-      throw DockerfileFault("invalid escape token '\(value)' does not match ` or \\")
+      throw DockerfileError("invalid escape token '\(value)' does not match ` or \\")
     }
     escape = Character(value)
   }

@@ -69,19 +69,19 @@ public struct FileCopy: Sendable {
   /// Copies one path to an absolute target, with BuildKit's error messages. Returns a digest of the copied content.
   public func copy(
     _ path: String, to target: String, into tree: inout FileTree, at now: Instant
-  ) throws(SolveFault) -> String {
+  ) throws(SolveError) -> String {
     guard source.exists(path) else {
-      throw SolveFault("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
+      throw SolveError("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
     let place = FileTree.normalized(target)
     let archive: TarArchive?
-    do { archive = try self.archive(at: path) } catch { throw SolveFault("cannot unpack \(path): \(error.message)") }
+    do { archive = try self.archive(at: path) } catch { throw SolveError("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
       try copyEntry(
         path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
         now)
     } catch {
-      throw SolveFault("cannot write \(place): \(error.sentence.lowercased())")
+      throw SolveError("cannot write \(place): \(error.sentence.lowercased())")
     }
     return digest(of: path)
   }

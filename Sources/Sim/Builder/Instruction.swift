@@ -84,7 +84,7 @@ public struct Instruction: Sendable, Hashable {
   ]
 
   /// Parses a standalone instruction: a `--change` of a commit, or an `ONBUILD` trigger.
-  public init(_ text: String) throws(DockerfileFault) { try self.init(TokenizedInstruction(text, escape: "\\")) }
+  public init(_ text: String) throws(DockerfileError) { try self.init(TokenizedInstruction(text, escape: "\\")) }
 
   /// Creates the `LABEL` instruction for a label passed with `--label`.
   init(label name: String, _ value: String, _ text: String) {
@@ -93,30 +93,30 @@ public struct Instruction: Sendable, Hashable {
     kind = .label([Pair(name: name, value: value)])
   }
 
-  init(_ words: TokenizedInstruction) throws(DockerfileFault) {
+  init(_ words: TokenizedInstruction) throws(DockerfileError) {
     text = words.text
     escape = words.escape
     guard Instruction.names.contains(words.name) else {
-      let hint = DockerfileFault.suggestion(for: words.writtenName, among: ["FROM"] + Instruction.names)
-      throw DockerfileFault("unknown instruction: \(words.writtenName)\(hint)")
+      let hint = DockerfileError.suggestion(for: words.writtenName, among: ["FROM"] + Instruction.names)
+      throw DockerfileError("unknown instruction: \(words.writtenName)\(hint)")
     }
     let flags = try InstructionFlags(words)
     (buildKitOnlyFlag, self.flags, documents) = (flags.buildKitOnly, flags.all, words.documents)
     kind = try Instruction.kind(words, flags)
   }
 
-  private static func kind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileFault) -> Kind {
+  private static func kind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind {
     let (name, words) = (line.name, line.words)
     switch name {
     case "FROM": return try parseFrom(words, flags.platform)
     case "ADD", "COPY":
-      if words.isEmpty { throw DockerfileFault("\(name) requires at least two arguments, but none were provided") }
+      if words.isEmpty { throw DockerfileError("\(name) requires at least two arguments, but none were provided") }
       guard words.count > 1 else {
-        throw DockerfileFault(
+        throw DockerfileError(
           "\(name) requires at least two arguments, but only one was provided. Destination could not be determined")
       }
       if HereDocument(words[words.count - 1]) != nil {
-        throw DockerfileFault("\(name) cannot accept a heredoc as a destination")
+        throw DockerfileError("\(name) cannot accept a heredoc as a destination")
       }
       // The classic builder does not treat a here-document as a source.
       let sources = words.dropLast().filter { HereDocument($0) == nil }
@@ -141,7 +141,7 @@ public struct Instruction: Sendable, Hashable {
     case "VOLUME":
       try requireArguments(words, name)
       if words.contains(where: { $0.trimmed().isEmpty }) {
-        throw DockerfileFault("VOLUME specified can not be an empty string")
+        throw DockerfileError("VOLUME specified can not be an empty string")
       }
       return .volume(words)
     case "WORKDIR": return .workdir(try singleArgument(words, name))
@@ -149,33 +149,33 @@ public struct Instruction: Sendable, Hashable {
     case "STOPSIGNAL": return .stopSignal(try singleArgument(words, name))
     case "MAINTAINER": return .maintainer(try singleArgument(words, name))
     case "SHELL":
-      if words.isEmpty { throw DockerfileFault("SHELL requires at least one argument") }
-      if !line.isList { throw DockerfileFault("SHELL requires the arguments to be in JSON form") }
+      if words.isEmpty { throw DockerfileError("SHELL requires at least one argument") }
+      if !line.isList { throw DockerfileError("SHELL requires the arguments to be in JSON form") }
       return .shell(words)
     case "ONBUILD": return try parseOnBuild(words, escape: line.escape)
     default: return .healthcheck(try parseHealthcheck(line, flags))
     }
   }
 
-  private static func requireArguments(_ words: [String], _ name: String) throws(DockerfileFault) {
-    if words.isEmpty { throw DockerfileFault("\(name) requires at least one argument") }
+  private static func requireArguments(_ words: [String], _ name: String) throws(DockerfileError) {
+    if words.isEmpty { throw DockerfileError("\(name) requires at least one argument") }
   }
 
-  private static func singleArgument(_ words: [String], _ name: String) throws(DockerfileFault) -> String {
+  private static func singleArgument(_ words: [String], _ name: String) throws(DockerfileError) -> String {
     guard words.count == 1, let word = words.first else {
-      throw DockerfileFault("\(name) requires exactly one argument")
+      throw DockerfileError("\(name) requires exactly one argument")
     }
     return word
   }
 
-  private static func pairs(_ line: TokenizedInstruction) throws(DockerfileFault) -> [Pair] {
+  private static func pairs(_ line: TokenizedInstruction) throws(DockerfileError) -> [Pair] {
     try requireArguments(line.words, line.name)
     let places = stride(from: 0, to: line.words.count, by: 2)
     return try requireNames(places.map { Pair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
   }
 
-  private static func requireNames(_ pairs: [Pair], _ name: String) throws(DockerfileFault) -> [Pair] {
-    if pairs.contains(where: \.name.isEmpty) { throw DockerfileFault("\(name) names can not be blank") }
+  private static func requireNames(_ pairs: [Pair], _ name: String) throws(DockerfileError) -> [Pair] {
+    if pairs.contains(where: \.name.isEmpty) { throw DockerfileError("\(name) names can not be blank") }
     return pairs
   }
 
@@ -183,46 +183,46 @@ public struct Instruction: Sendable, Hashable {
     line.words.isEmpty ? nil : Command(words: line.words, isForShell: !line.isList)
   }
 
-  private static func parseFrom(_ words: [String], _ platform: String?) throws(DockerfileFault) -> Kind {
+  private static func parseFrom(_ words: [String], _ platform: String?) throws(DockerfileError) -> Kind {
     if words.count == 1 { return .from(image: words[0], stage: nil, platform: platform) }
     guard words.count == 3, words[1].lowercased() == "as" else {
-      throw DockerfileFault("FROM requires either one or three arguments")
+      throw DockerfileError("FROM requires either one or three arguments")
     }
     let name = words[2].lowercased()
     let isFine = name.first.map { $0.isASCII && $0.isLetter } ?? false
     guard isFine, name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.".contains($0)) }) else {
-      throw DockerfileFault(
+      throw DockerfileError(
         "invalid name for build stage: \(words[2].goQuoted), name can't start with a number or contain symbols")
     }
     return .from(image: words[0], stage: name, platform: platform)
   }
 
-  private static func parseOnBuild(_ words: [String], escape: Character) throws(DockerfileFault) -> Kind {
+  private static func parseOnBuild(_ words: [String], escape: Character) throws(DockerfileError) -> Kind {
     try requireArguments(words, "ONBUILD")
     let inner = words[0]
     switch inner.prefix(while: { $0 != " " && $0 != "\t" }).uppercased() {
-    case "ONBUILD": throw DockerfileFault("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed")
+    case "ONBUILD": throw DockerfileError("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed")
     case let name where name == "MAINTAINER" || name == "FROM":
-      throw DockerfileFault("\(name) isn't allowed as an ONBUILD trigger")
+      throw DockerfileError("\(name) isn't allowed as an ONBUILD trigger")
     default: return .onBuild(inner)
     }
   }
 
   private static func parseHealthcheck(
     _ line: TokenizedInstruction, _ flags: InstructionFlags
-  ) throws(DockerfileFault) -> HealthCheck {
-    guard let kind = line.words.first else { throw DockerfileFault("HEALTHCHECK requires at least one argument") }
+  ) throws(DockerfileError) -> HealthCheck {
+    guard let kind = line.words.first else { throw DockerfileError("HEALTHCHECK requires at least one argument") }
     let command = Array(line.words.dropFirst())
     switch kind.uppercased() {
     case "NONE":
-      if !command.isEmpty { throw DockerfileFault("HEALTHCHECK NONE takes no arguments") }
+      if !command.isEmpty { throw DockerfileError("HEALTHCHECK NONE takes no arguments") }
       return HealthCheck(test: ["NONE"])
     case "CMD":
-      if command.isEmpty { throw DockerfileFault("Missing command after HEALTHCHECK CMD") }
+      if command.isEmpty { throw DockerfileError("Missing command after HEALTHCHECK CMD") }
       var check = flags.health
       check.test = [line.isList ? "CMD" : "CMD-SHELL"] + command
       return check
-    default: throw DockerfileFault("Unknown type \(kind.uppercased().goQuoted) in HEALTHCHECK (try CMD)")
+    default: throw DockerfileError("Unknown type \(kind.uppercased().goQuoted) in HEALTHCHECK (try CMD)")
     }
   }
 }

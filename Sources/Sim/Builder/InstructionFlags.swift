@@ -20,7 +20,7 @@ struct InstructionFlags {
     case text, list, flag
   }
 
-  init(_ line: TokenizedInstruction) throws(DockerfileFault) {
+  init(_ line: TokenizedInstruction) throws(DockerfileError) {
     // These instructions ignore their flags.
     if ["ARG", "STOPSIGNAL"].contains(line.name) { return }
     if line.name == "HEALTHCHECK", line.words.first?.uppercased() == "NONE" { return }
@@ -31,24 +31,24 @@ struct InstructionFlags {
       let name = String(written.dropFirst(2))
       let value = written.count == flag.count ? nil : String(flag.dropFirst(written.count + 1))
       guard let form = known[name] else {
-        let hint = DockerfileFault.suggestion(for: name, among: known.keys)
-        throw DockerfileFault("unknown flag: \(written)\(hint)")
+        let hint = DockerfileError.suggestion(for: name, among: known.keys)
+        throw DockerfileError("unknown flag: \(written)\(hint)")
       }
       if !used.insert(name).inserted, form != .list {
-        throw DockerfileFault("duplicate flag specified: \(written)")
+        throw DockerfileError("duplicate flag specified: \(written)")
       }
       if value == nil && form != .flag || value == "" && form == .flag {
-        throw DockerfileFault("missing a value on flag: \(written)")
+        throw DockerfileError("missing a value on flag: \(written)")
       }
       if form == .flag, let value, !["true", "false"].contains(value.lowercased()) {
-        throw DockerfileFault("expecting boolean value for flag \(written), not: \(value)")
+        throw DockerfileError("expecting boolean value for flag \(written), not: \(value)")
       }
       all.append(Instruction.Pair(name: name, value: value ?? "true"))
       try applyFlag(name, value ?? "true", of: line)
     }
   }
 
-  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction) throws(DockerfileFault) {
+  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction) throws(DockerfileError) {
     switch name {
     case "from": from = value
     case "chown": owner = value
@@ -60,22 +60,22 @@ struct InstructionFlags {
     case "retries":
       if value.isEmpty { return }
       guard let count = Int(value) else {
-        throw DockerfileFault("strconv.ParseInt: parsing \(value.goQuoted): invalid syntax")
+        throw DockerfileError("strconv.ParseInt: parsing \(value.goQuoted): invalid syntax")
       }
       if Int32(exactly: count) == nil {
-        throw DockerfileFault("strconv.ParseInt: parsing \(value.goQuoted): value out of range")
+        throw DockerfileError("strconv.ParseInt: parsing \(value.goQuoted): value out of range")
       }
-      if count < 0 { throw DockerfileFault("--retries cannot be negative (\(count))") }
+      if count < 0 { throw DockerfileError("--retries cannot be negative (\(count))") }
       health.retries = count
     default: if line.name == "RUN" || name == "chmod" && !value.isEmpty { buildKitOnly = buildKitOnly ?? name }
     }
   }
 
-  private func parseDuration(_ text: String, _ name: String) throws(DockerfileFault) -> Duration {
+  private func parseDuration(_ text: String, _ name: String) throws(DockerfileError) -> Duration {
     if text.isEmpty { return .zero }
-    guard let span = Duration(go: text) else { throw DockerfileFault(Duration.goParseErrorMessage(of: text)) }
+    guard let span = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(of: text)) }
     if span != .zero, span < .milliseconds(1) {
-      throw DockerfileFault("Interval \(name.goQuoted) cannot be less than 1ms")
+      throw DockerfileError("Interval \(name.goQuoted) cannot be less than 1ms")
     }
     return span
   }

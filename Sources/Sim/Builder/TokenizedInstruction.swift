@@ -24,7 +24,7 @@ struct TokenizedInstruction: Hashable {
   /// The Dockerfile's escape character.
   let escape: Character
 
-  init(_ text: String, escape: Character) throws(DockerfileFault) {
+  init(_ text: String, escape: Character) throws(DockerfileError) {
     self.text = text
     self.escape = escape
     writtenName = String(text.prefix { !$0.isDockerfileBlank })
@@ -47,7 +47,7 @@ struct TokenizedInstruction: Hashable {
       words = rest.isEmpty ? [] : [rest]
       // The trigger is tokenised now to report syntax errors; the build that runs it validates the rest.
       if plainWords.prefix(while: { $0.uppercased() == "ONBUILD" || $0.hasPrefix("--") }).count > InputLimits.nesting {
-        throw DockerfileFault("ONBUILD is \(InputLimits.tooDeep)")
+        throw DockerfileError("ONBUILD is \(InputLimits.tooDeep)")
       }
       if !rest.isEmpty { _ = try TokenizedInstruction(rest, escape: escape) }
     default: words = plainWords
@@ -84,11 +84,11 @@ struct TokenizedInstruction: Hashable {
   }
 
   /// Parses the arguments as a JSON array. Returns false if they are not valid JSON, so that they are read as text.
-  private mutating func parseJSONArray() throws(DockerfileFault) -> Bool {
+  private mutating func parseJSONArray() throws(DockerfileError) -> Bool {
     guard rest.hasPrefix("["), let list = try? JSON.parse(rest), let elements = list.array else { return false }
     let texts = elements.compactMap(\.string)
     if texts.count != elements.count {
-      throw DockerfileFault("when using JSON array syntax, arrays must be comprised of strings only")
+      throw DockerfileError("when using JSON array syntax, arrays must be comprised of strings only")
     }
     words = texts
     isList = true
@@ -96,20 +96,20 @@ struct TokenizedInstruction: Hashable {
   }
 
   /// Parses `a=b c="d e"` or the legacy form `a b c`. Returns alternating names and values.
-  private func pairs() throws(DockerfileFault) -> [String] {
+  private func pairs() throws(DockerfileError) -> [String] {
     let written = split(rest)
     guard let first = written.first else { return [] }
     if !first.contains("=") {
       let name = rest.prefix { !$0.isDockerfileBlank }
       let value = rest.dropFirst(name.count).drop(while: \.isDockerfileBlank)
-      if value.isEmpty { throw DockerfileFault("\(self.name) must have two arguments") }
+      if value.isEmpty { throw DockerfileError("\(self.name) must have two arguments") }
       return [String(name), String(value)]
     }
     var pairs: [String] = []
     for word in written {
       let key = word.prefix { $0 != "=" }
       if key.count == word.count {
-        throw DockerfileFault("Syntax error - can't find = in \(word.goQuoted). Must be of the form: name=value")
+        throw DockerfileError("Syntax error - can't find = in \(word.goQuoted). Must be of the form: name=value")
       }
       pairs += [String(key), String(word.dropFirst(key.count + 1))]
     }

@@ -1,7 +1,7 @@
 import EngineTypes
 
 /// The failure of a BuildKit build.
-public struct SolveFault: Error, Hashable, Sendable {
+public struct SolveError: Error, Hashable, Sendable {
   /// The error message.
   public var sentence: String
   /// The numbers of the Dockerfile lines that caused the error.
@@ -24,7 +24,7 @@ public enum BuildNews: Hashable, Sendable {
   /// The build has succeeded, with this image ID.
   case built(String)
   /// The build has failed, which also ends the current step.
-  case failed(SolveFault)
+  case failed(SolveError)
   /// The build has stopped because a base image has `ONBUILD` triggers; the request must be resent with the full
   /// context.
   case needsWholeContext
@@ -53,7 +53,7 @@ public enum BuildNews: Hashable, Sendable {
     case "progress": self = .progress(text, current: number(json[2]), total: number(json[3]), isDone: json[4] == true)
     case "done": self = .done(isCached: json[1] == true)
     case "built": self = .built(text)
-    case "failed": self = .failed(SolveFault(text, lines: (json[2].array ?? []).map(number)))
+    case "failed": self = .failed(SolveError(text, lines: (json[2].array ?? []).map(number)))
     case "needsWholeContext": self = .needsWholeContext
     default: return nil
     }

@@ -6,17 +6,17 @@ import SimBase
 
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
-  public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveFault) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveFault(error.sentence) }
+  public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveError) -> String {
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveError(error.sentence) }
   }
 
   /// Returns the file content that a `COPY` here-document produces.
-  public func content(of document: HereDocument) throws(SolveFault) -> String {
+  public func content(of document: HereDocument) throws(SolveError) -> String {
     if document.isLiteral { return document.content }
     do throws(WordExpansion.ExpansionError) {
       return try WordExpansion.text(document.content, variables, escape: "\\", manner: .init(ignoresQuotes: true))
     } catch {
-      throw SolveFault(error.sentence)
+      throw SolveError(error.sentence)
     }
   }
 

@@ -57,7 +57,7 @@ public struct StageGraph: Sendable {
   public static let platform = "linux/amd64"
 
   /// Parses a request's Dockerfile and finds what its target needs.
-  public init(_ order: BuildKitRequest) throws(SolveFault) {
+  public init(_ order: BuildKitRequest) throws(SolveError) {
     arguments = BuildArguments(order.options("build-arg"))
     contexts = order.options("context")
     let target = order.options["target"] ?? ""
@@ -65,12 +65,12 @@ public struct StageGraph: Sendable {
     declarePlatformArguments("TARGET", order.options["platform"] ?? StageGraph.platform)
     arguments.declare("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
     for step in try StageGraph.steps(of: order.dockerfile) {
-      do throws(SolveFault) { try add(step) } catch { throw SolveFault(error.sentence, lines: step.lines) }
+      do throws(SolveError) { try add(step) } catch { throw SolveError(error.sentence, lines: step.lines) }
     }
-    if stages.isEmpty { throw SolveFault("dockerfile contains no stages to build") }
+    if stages.isEmpty { throw SolveError("dockerfile contains no stages to build") }
     guard let last = stages.lastIndex(where: { target.isEmpty || $0.name == target.lowercased() }) else {
-      let hint = DockerfileFault.suggestion(for: target, among: stages.map(\.name))
-      throw SolveFault("target stage \(target.goQuoted) could not be found\(hint)")
+      let hint = DockerfileError.suggestion(for: target, among: stages.map(\.name))
+      throw SolveError("target stage \(target.goQuoted) could not be found\(hint)")
     }
     showsNames = stages.count > 1
     needed = [last]
@@ -78,23 +78,23 @@ public struct StageGraph: Sendable {
     for number in (0...last).reversed() where needed.contains(number) {
       addDependency(stages[number].base, ["."], stages[number].lines)
       for step in stages[number].steps {
-        do throws(SolveFault) { try addDependencies(step, of: number) } catch {
-          throw SolveFault(error.sentence, lines: step.lines)
+        do throws(SolveError) { try addDependencies(step, of: number) } catch {
+          throw SolveError(error.sentence, lines: step.lines)
         }
       }
     }
     needed.sort()
   }
 
-  private static func steps(of text: String) throws(SolveFault) -> [Step] {
-    if text.isEmpty { throw SolveFault("the Dockerfile cannot be empty") }
+  private static func steps(of text: String) throws(SolveError) -> [Step] {
+    if text.isEmpty { throw SolveError("the Dockerfile cannot be empty") }
     let file: Dockerfile
-    do throws(DockerfileFault) { file = try Dockerfile(text) } catch {
-      guard let line = error.line else { throw SolveFault(error.reason) }
-      throw SolveFault(error.sentence(of: "Dockerfile"), lines: [line])
+    do throws(DockerfileError) { file = try Dockerfile(text) } catch {
+      guard let line = error.line else { throw SolveError(error.reason) }
+      throw SolveError(error.sentence(of: "Dockerfile"), lines: [line])
     }
     if let syntax = file.syntax, !syntax.includes("docker/dockerfile") {
-      throw SolveFault(
+      throw SolveError(
         "a lab cannot run the frontend \(syntax): it reads Docker's own language, `# syntax=docker/dockerfile:1`",
         lines: [1])
     }
@@ -108,13 +108,13 @@ public struct StageGraph: Sendable {
     }
   }
 
-  private mutating func add(_ step: Step) throws(SolveFault) {
+  private mutating func add(_ step: Step) throws(SolveError) {
     var scope = ImageConfigEditor(ImageConfig())
     scope.arguments = arguments.globals
     switch step.instruction.kind {
     case .from(let written, let name, let platform):
       let image = try scope.expandForBuildKit(of: written, step.instruction)
-      if image.isEmpty { throw SolveFault("base name (\(written)) should not be blank") }
+      if image.isEmpty { throw SolveError("base name (\(written)) should not be blank") }
       let platform = try scope.expandForBuildKit(of: platform ?? "", step.instruction)
       stages.append(
         Stage(name: name ?? "stage-\(stages.count)", base: try source(image), platform: platform, lines: step.lines))
@@ -127,7 +127,7 @@ public struct StageGraph: Sendable {
         scope.arguments = arguments.globals
       }
     default:
-      if stages.isEmpty { throw SolveFault("no build stage in current context") }
+      if stages.isEmpty { throw SolveError("no build stage in current context") }
       stages[stages.count - 1].steps.append(step)
     }
   }
@@ -135,7 +135,7 @@ public struct StageGraph: Sendable {
   // MARK: Names
 
   /// Returns the sources that an instruction copies from or mounts.
-  public func sources(of instruction: Instruction, in stage: Int) throws(SolveFault) -> [Source] {
+  public func sources(of instruction: Instruction, in stage: Int) throws(SolveError) -> [Source] {
     var sources: [Source] = []
     for name in instruction.values(of: "from") + instruction.values(of: "mount").compactMap({ try? RunMount($0).from })
     {
@@ -145,23 +145,23 @@ public struct StageGraph: Sendable {
   }
 
   /// Resolves a `--from` value in a stage. Without one, the source is the build context.
-  public func source(from name: String?, in stage: Int) throws(SolveFault) -> Source {
+  public func source(from name: String?, in stage: Int) throws(SolveError) -> Source {
     guard let name, !name.isEmpty else { return .folder(BuildKitRequest.context) }
     if name.contains("$") {
-      throw SolveFault(
+      throw SolveError(
         "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a "
           + "workaround")
     }
     let found = if let number = Int(name) { Source.stage(number) } else { try source(name) }
     guard case .stage(let number) = found, !(0..<stage).contains(number) else { return found }
-    if number == stage { throw SolveFault("circular dependency detected on stage: \(stages[stage].name)") }
-    if !stages.indices.contains(number) { throw SolveFault("invalid stage index \(number)") }
-    throw SolveFault(
+    if number == stage { throw SolveError("circular dependency detected on stage: \(stages[stage].name)") }
+    if !stages.indices.contains(number) { throw SolveError("invalid stage index \(number)") }
+    throw SolveError(
       "cannot copy from stage \(name.goQuoted), it needs to be defined before current stage \(stages[stage].name.goQuoted)"
     )
   }
 
-  private func source(_ name: String) throws(SolveFault) -> Source {
+  private func source(_ name: String) throws(SolveError) -> Source {
     let short = (try? ImageReference(name)).map { $0.tag == "latest" ? $0.familiarName : $0.familiar }
     guard let given = contexts[short ?? name] else {
       if let number = stages.lastIndex(where: { $0.name == name.lowercased() }) { return .stage(number) }
@@ -174,20 +174,20 @@ public struct StageGraph: Sendable {
     case "docker-image": return try image(String(rest.dropFirst(2)))
     case "sha256": return .result(given)
     default:
-      throw SolveFault("a lab cannot fetch the context \(name) from \(given): give a folder or a docker-image://")
+      throw SolveError("a lab cannot fetch the context \(name) from \(given): give a folder or a docker-image://")
     }
   }
 
-  private func image(_ name: String) throws(SolveFault) -> Source {
+  private func image(_ name: String) throws(SolveError) -> Source {
     if name == "scratch" { return .scratch }
     do throws(ImageReference.ParseError) { return .image(try ImageReference(name).withDefaultTag) } catch {
-      throw SolveFault("failed to parse stage name \(name.goQuoted): \(error.sentence)")
+      throw SolveError("failed to parse stage name \(name.goQuoted): \(error.sentence)")
     }
   }
 
   // MARK: Dependencies
 
-  private mutating func addDependencies(_ step: Step, of stage: Int) throws(SolveFault) {
+  private mutating func addDependencies(_ step: Step, of stage: Int) throws(SolveError) {
     if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
       addDependency(try source(from: from, in: stage), sources, step.lines)
       if from != nil { showsNames = true }

@@ -7,10 +7,10 @@ extension ClusterVolumeSpec {
   /// enum values fall back to their defaults.
   ///
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`volumeSpecToGRPC`).
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     group = try fields.text("Group")
-    accessMode = try fields.object("AccessMode", "AccessMode").map { fields throws(DecodingFault) in
+    accessMode = try fields.object("AccessMode", "AccessMode").map { fields throws(JSONDecodingError) in
       try AccessMode(fields)
     }
     for fields in try fields.objects("Secrets", "Secret") {
@@ -36,7 +36,7 @@ extension ClusterVolumeSpec {
 }
 
 extension ClusterVolumeSpec.AccessMode {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     isMultiNode = try fields.text("Scope") == "multi"
     let word = try fields.text("Sharing")
@@ -51,7 +51,7 @@ extension ClusterVolumeSpec.AccessMode {
 }
 
 extension ClusterVolumeSpec.TopologySegments {
-  fileprivate static func list(_ fields: JSONFields, _ key: String) throws(DecodingFault) -> [Self] {
+  fileprivate static func list(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [Self] {
     var places: [Self] = []
     for fields in try fields.objects(key, "Topology") {
       var place = Self()

@@ -11,7 +11,7 @@ import Workloads
 extension ContainerCreation {
   /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
   /// 1.48).
-  mutating func applyLegacyNetworkRules(_ version: APIVersion) throws(DecodingFault) {
+  mutating func applyLegacyNetworkRules(_ version: APIVersion) throws(JSONDecodingError) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
         "Container cannot be created with multiple network endpoints: "
@@ -24,7 +24,7 @@ extension ContainerCreation {
 
   /// Moves a container-wide MAC address to the container's main network. Older clients send the address this way; for
   /// newer clients, returns a deprecation warning.
-  mutating func migrateMACAddress(_ address: String, for version: APIVersion) throws(DecodingFault) -> String? {
+  mutating func migrateMACAddress(_ address: String, for version: APIVersion) throws(JSONDecodingError) -> String? {
     let isOld = version < APIVersion("1.44")
     if address.isEmpty {
       // Older engines ignored per-network MAC addresses.
@@ -54,7 +54,7 @@ extension ContainerCreation {
 
   /// Moves `eth0` sysctls to the main network's driver options, because the interface does not exist yet when container
   /// sysctls are applied. Returns a warning if any were moved.
-  mutating func migrateInterfaceSysctls(for version: APIVersion) throws(DecodingFault) -> String? {
+  mutating func migrateInterfaceSysctls(for version: APIVersion) throws(JSONDecodingError) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
     if mode == "host" || mode.hasPrefix("container:") { return nil }

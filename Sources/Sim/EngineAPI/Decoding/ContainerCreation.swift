@@ -18,7 +18,7 @@ struct ContainerCreation {
   let storage: SortedMap<String, String>
 
   /// Decodes a create request according to the client's API version.
-  init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(DecodingFault) {
+  init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "container.CreateRequest")
     var config = try ContainerConfig(fields.embedded)
     let hostFields = try fields.object("HostConfig") ?? .none("HostConfig")
@@ -56,7 +56,7 @@ extension JSONFields {
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O
   /// weights.
-  func blockIOWeightWarnings() throws(DecodingFault) -> [String] {
+  func blockIOWeightWarnings() throws(JSONDecodingError) -> [String] {
     let remedy = "or the cgroup is not mounted."
     var warnings: [String] = []
     if try uint("BlkioWeight", as: "uint16") > 0 {
@@ -78,7 +78,7 @@ extension ContainerCreation {
   ]
 
   /// Rejects a request body that contains no `container.Config` field.
-  static func check(_ json: JSON) throws(DecodingFault) {
+  static func check(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "container.CreateRequest")
     if !configNames.contains(where: { fields.isPresent($0) }) {
       throw .malformed("config cannot be empty in order to create a container")
@@ -88,7 +88,7 @@ extension ContainerCreation {
 
 extension ContainerConfig {
   /// The `Config` part of a create request.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     hostname = try fields.text("Hostname")
     domainname = try fields.text("Domainname")
@@ -104,7 +104,7 @@ extension ContainerConfig {
     stdinOnce = try fields.flag("StdinOnce")
     env = try fields.texts("Env")
     command = try fields.commandLine("Cmd")
-    healthCheck = try fields.object("Healthcheck").map { fields throws(DecodingFault) in try HealthCheck(fields) }
+    healthCheck = try fields.object("Healthcheck").map { fields throws(JSONDecodingError) in try HealthCheck(fields) }
     image = try fields.text("Image")
     volumes = fields.entries("Volumes").map(\.key)
     workingDirectory = try fields.text("WorkingDir")
@@ -118,7 +118,7 @@ extension ContainerConfig {
 
 extension HealthCheck {
   /// Decodes a `Healthcheck` object.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init(
       test: try fields.texts("Test"), interval: try fields.duration("Interval"),
       timeout: try fields.duration("Timeout"), startPeriod: try fields.duration("StartPeriod"),
@@ -132,7 +132,7 @@ extension EndpointSettings {
   /// - Parameters:
   ///   - network: the network's name when a container is being created; error messages then include it.
   ///   - isDefaultBridge: whether the network is the default bridge, where static addresses are not allowed.
-  init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(DecodingFault) {
+  init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(JSONDecodingError) {
     if json.isNull { return nil }
     let fields = try JSONFields(json, "network.EndpointSettings")
     self.init()
@@ -172,7 +172,7 @@ extension EndpointSettings {
 
 extension ContainerPort {
   /// Parses a port map key such as `80/tcp`.
-  init(checking text: String) throws(DecodingFault) {
+  init(checking text: String) throws(JSONDecodingError) {
     guard let port = ContainerPort(text) else { throw .malformed("invalid port specification: \(text.goQuoted)") }
     self = port
   }
@@ -180,7 +180,7 @@ extension ContainerPort {
 
 extension JSONFields {
   /// Decodes a command line: an array of strings, or a single string that is one argument.
-  func commandLine(_ key: String) throws(DecodingFault) -> [String]? {
+  func commandLine(_ key: String) throws(JSONDecodingError) -> [String]? {
     if !has(key) { return nil }
     if let text = any(key).string { return [text] }
     return try texts(key)
@@ -192,12 +192,12 @@ extension JSONFields {
   }
 
   /// Decodes an array of strings; nil if absent.
-  func optionalTexts(_ key: String) throws(DecodingFault) -> [String]? { has(key) ? try texts(key) : nil }
+  func optionalTexts(_ key: String) throws(JSONDecodingError) -> [String]? { has(key) ? try texts(key) : nil }
 
   /// Decodes an array of objects with `read`; nil if absent or null.
   func optionalList<T>(
-    _ key: String, _ type: String, _ read: (JSONFields) throws(DecodingFault) -> T
-  ) throws(DecodingFault) -> [T]? {
+    _ key: String, _ type: String, _ read: (JSONFields) throws(JSONDecodingError) -> T
+  ) throws(JSONDecodingError) -> [T]? {
     if !has(key) { return nil }
     var values: [T] = []
     for element in try objects(key, type) { values.append(try read(element)) }

@@ -185,7 +185,7 @@ public struct ExecConfig: Sendable, Equatable {
   /// Program and arguments.
   public var command: [String]
 
-  init(_ json: JSON) throws(DecodingFault) {
+  init(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "container.ExecOptions")
     user = try fields.text("User")
     isPrivileged = try fields.flag("Privileged")

@@ -6,7 +6,7 @@ extension ContainerSpec {
   /// Decodes the container spec of a task.
   ///
   /// Source: moby/moby `daemon/cluster/convert/container.go`.
-  init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
     image = try fields.text("Image")
     labels = try fields.map("Labels")
@@ -28,22 +28,22 @@ extension ContainerSpec {
     let wanted = try fields.text("Isolation").lowercased()
     isolation = ["hyperv", "process"].contains(wanted) ? wanted : "default"
     try decodeLimits(fields, version: version)
-    dns = try fields.object("DNSConfig", "DNSConfig").map { fields throws(DecodingFault) in try DNSConfig(fields) }
+    dns = try fields.object("DNSConfig", "DNSConfig").map { fields throws(JSONDecodingError) in try DNSConfig(fields) }
     privileges =
-      try fields.object("Privileges", "Privileges").map { fields throws(DecodingFault) in
+      try fields.object("Privileges", "Privileges").map { fields throws(JSONDecodingError) in
         try Privileges.text(fields, version: version)
       } ?? ""
     for config in try fields.objects("Configs", "*ConfigReference") {
       configs.append(try ConfigReference(config, version: version))
     }
     for mount in try fields.objects("Mounts", "mount.Mount") { mounts.append(try Mount(mount)) }
-    healthcheck = try fields.object("Healthcheck", "v1.HealthcheckConfig").map { fields throws(DecodingFault) in
+    healthcheck = try fields.object("Healthcheck", "v1.HealthcheckConfig").map { fields throws(JSONDecodingError) in
       try HealthConfig(fields, version: version)
     }
   }
 
   /// Decodes sysctls, capabilities, ulimits and the OOM score, ignoring fields newer than the client's API version.
-  private mutating func decodeLimits(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  private mutating func decodeLimits(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     if version >= APIVersion("1.40") { sysctls = try fields.map("Sysctls") }
     if version >= APIVersion("1.41") {
       capabilityAdd = try fields.texts("CapabilityAdd")
@@ -55,7 +55,7 @@ extension ContainerSpec {
 }
 
 extension DNSConfig {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     nameservers = try fields.texts("Nameservers")
     search = try fields.texts("Search")
@@ -64,7 +64,7 @@ extension DNSConfig {
 }
 
 extension HealthConfig {
-  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
     test = try fields.texts("Test")
     interval = try fields.duration("Interval")
@@ -76,7 +76,7 @@ extension HealthConfig {
 }
 
 extension FileTarget {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     name = try fields.text("Name")
     uid = try fields.text("UID")
@@ -86,22 +86,22 @@ extension FileTarget {
 }
 
 extension SecretReference {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     secretID = try fields.text("SecretID")
     secretName = try fields.text("SecretName")
-    file = try fields.object("File", "SecretReferenceFileTarget").map { fields throws(DecodingFault) in
+    file = try fields.object("File", "SecretReferenceFileTarget").map { fields throws(JSONDecodingError) in
       try FileTarget(fields)
     }
   }
 }
 
 extension ConfigReference {
-  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
     configID = try fields.text("ConfigID")
     configName = try fields.text("ConfigName")
-    file = try fields.object("File", "ConfigReferenceFileTarget").map { fields throws(DecodingFault) in
+    file = try fields.object("File", "ConfigReferenceFileTarget").map { fields throws(JSONDecodingError) in
       try FileTarget(fields)
     }
     isRuntime = version >= APIVersion("1.40") && fields.has("Runtime")
@@ -111,7 +111,7 @@ extension ConfigReference {
 }
 
 extension Ulimit {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     name = try fields.text("Name")
     soft = try fields.int("Soft")
@@ -127,7 +127,7 @@ extension Mount {
   private static let propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"]
 
   /// Decodes a mount. As in Docker, a service does not create a missing bind source, and `Consistency` is dropped.
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     let word = try fields.text("Type")
     guard let kind = Mount.kinds[word.lowercased()] else { throw .conversion("invalid MountType: \(word.goQuoted)") }
@@ -136,7 +136,7 @@ extension Mount {
     target = try fields.text("Target")
     readOnly = try fields.flag("ReadOnly")
     if let options = try fields.object("BindOptions", "BindOptions") { try decodeBind(options) }
-    volumeOptions = try fields.object("VolumeOptions", "VolumeOptions").map { fields throws(DecodingFault) in
+    volumeOptions = try fields.object("VolumeOptions", "VolumeOptions").map { fields throws(JSONDecodingError) in
       try VolumeOptions(fields)
     }
     if let options = try fields.object("TmpfsOptions", "TmpfsOptions") {
@@ -146,7 +146,7 @@ extension Mount {
     }
   }
 
-  private mutating func decodeBind(_ fields: JSONFields) throws(DecodingFault) {
+  private mutating func decodeBind(_ fields: JSONFields) throws(JSONDecodingError) {
     let word = try fields.text("Propagation")
     if Mount.propagations.contains(word.lowercased()) {
       bindPropagation = word.lowercased()
@@ -159,19 +159,19 @@ extension Mount {
 }
 
 extension Mount.VolumeOptions {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     noCopy = try fields.flag("NoCopy")
     labels = try fields.map("Labels")
     subpath = try fields.text("Subpath")
-    driver = try fields.object("DriverConfig", "Driver").map { fields throws(DecodingFault) in try Driver(fields) }
+    driver = try fields.object("DriverConfig", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
   }
 }
 
 /// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
 private enum Privileges {
-  static func text(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) -> String {
-    let credential = try fields.object("CredentialSpec", "CredentialSpec").map { fields throws(DecodingFault) in
+  static func text(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) -> String {
+    let credential = try fields.object("CredentialSpec", "CredentialSpec").map { fields throws(JSONDecodingError) in
       try credentialSpec(fields, version: version)
     }
     let knowsNewFields = version >= APIVersion("1.44")
@@ -193,7 +193,7 @@ private enum Privileges {
     return JSON.object(entries).text
   }
 
-  private static func selinux(_ fields: JSONFields) throws(DecodingFault) -> JSON {
+  private static func selinux(_ fields: JSONFields) throws(JSONDecodingError) -> JSON {
     guard let context = try fields.object("SELinuxContext", "SELinuxContext") else { return .null }
     return [
       "Disable": .bool(try context.flag("Disable")), "User": .string(try context.text("User")),
@@ -202,7 +202,7 @@ private enum Privileges {
     ]
   }
 
-  private static func credentialSpec(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) -> JSON {
+  private static func credentialSpec(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) -> JSON {
     let config = version < APIVersion("1.40") ? "" : try fields.text("Config")
     let (file, registry) = (try fields.text("File"), try fields.text("Registry"))
     let given = [("\"config\"", config), ("\"file\"", file), ("\"registry\"", registry)]

@@ -5,7 +5,7 @@ import SimBase
 
 extension EngineMount {
   /// A mount as `--mount` sends it.
-  init(_ fields: JSONFields, for version: APIVersion) throws(DecodingFault) {
+  init(_ fields: JSONFields, for version: APIVersion) throws(JSONDecodingError) {
     let word = try fields.text("Type")
     try EngineMount.checkFields(fields, of: word, for: version)
     guard let kind = EngineMount.kinds.first(where: { $0.text == word }) else {
@@ -55,7 +55,7 @@ extension EngineMount {
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).
   private static func checkFields(
     _ fields: JSONFields, of kind: String, for version: APIVersion
-  ) throws(DecodingFault) {
+  ) throws(JSONDecodingError) {
     let isOld = version < APIVersion("1.42")
     let others = [("VolumeOptions", "volume"), ("BindOptions", "bind"), ("TmpfsOptions", "tmpfs")]
     for (options, own) in others where own != kind && fields.has(options) {

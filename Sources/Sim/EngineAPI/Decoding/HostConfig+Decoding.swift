@@ -7,7 +7,7 @@ extension HostConfig {
   /// The `HostConfig` part of a create request, with what the daemon fills in.
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`; `daemon/daemon_unix.go` (`adaptContainerSettings`).
-  init(_ fields: JSONFields, for version: APIVersion = .newest) throws(DecodingFault) {
+  init(_ fields: JSONFields, for version: APIVersion = .newest) throws(JSONDecodingError) {
     self.init()
     binds = try fields.optionalTexts("Binds")
     if let log = try fields.object("LogConfig") {
@@ -35,7 +35,7 @@ extension HostConfig {
     try readNamespaces(fields)
     try readLimits(fields)
     try readDevices(fields)
-    mounts = try fields.optionalList("Mounts", "Mount") { mount throws(DecodingFault) in
+    mounts = try fields.optionalList("Mounts", "Mount") { mount throws(JSONDecodingError) in
       try EngineMount(mount, for: version)
     }
     tmpfs = try fields.map("Tmpfs")
@@ -48,7 +48,7 @@ extension HostConfig {
     notes.readonlyPaths = try fields.optionalTexts("ReadonlyPaths")
   }
 
-  private mutating func readPorts(_ fields: JSONFields) throws(DecodingFault) {
+  private mutating func readPorts(_ fields: JSONFields) throws(JSONDecodingError) {
     publishesAllPorts = try fields.flag("PublishAllPorts")
     if !fields.has("PortBindings") { return }
     var asked: [PortBinding] = []
@@ -63,7 +63,7 @@ extension HostConfig {
     portBindings = asked
   }
 
-  private mutating func readNamespaces(_ fields: JSONFields) throws(DecodingFault) {
+  private mutating func readNamespaces(_ fields: JSONFields) throws(JSONDecodingError) {
     capAdd = try fields.optionalTexts("CapAdd")
     capDrop = try fields.optionalTexts("CapDrop")
     dns = try fields.optionalTexts("Dns")
@@ -84,7 +84,7 @@ extension HostConfig {
     isolation = try fields.text("Isolation")
   }
 
-  private mutating func readLimits(_ fields: JSONFields) throws(DecodingFault) {
+  private mutating func readLimits(_ fields: JSONFields) throws(JSONDecodingError) {
     shmSize = try fields.int("ShmSize")
     cpuShares = try fields.int("CpuShares")
     memory = try fields.int("Memory")
@@ -102,18 +102,18 @@ extension HostConfig {
     if let limit = pidsLimit, limit <= 0 { pidsLimit = nil }
     oomScoreAdjustment = Int(try fields.int("OomScoreAdj", as: "int"))
     isOOMKillDisabled = try fields.flag("OomKillDisable")
-    limits = try fields.optionalList("Ulimits", "Ulimit") { limit throws(DecodingFault) in
+    limits = try fields.optionalList("Ulimits", "Ulimit") { limit throws(JSONDecodingError) in
       ResourceLimit(try limit.text("Name"), soft: try limit.int("Soft"), hard: try limit.int("Hard"))
     }
   }
 
-  private mutating func readDevices(_ fields: JSONFields) throws(DecodingFault) {
-    devices = try fields.optionalList("Devices", "DeviceMapping") { device throws(DecodingFault) in
+  private mutating func readDevices(_ fields: JSONFields) throws(JSONDecodingError) {
+    devices = try fields.optionalList("Devices", "DeviceMapping") { device throws(JSONDecodingError) in
       DeviceMapping(
         hostPath: try device.text("PathOnHost"), containerPath: try device.text("PathInContainer"),
         permissions: try device.text("CgroupPermissions"))
     }
-    deviceRequests = try fields.optionalList("DeviceRequests", "DeviceRequest") { asked throws(DecodingFault) in
+    deviceRequests = try fields.optionalList("DeviceRequests", "DeviceRequest") { asked throws(JSONDecodingError) in
       var request = DeviceRequest()
       request.driver = try asked.text("Driver")
       request.count = try asked.int("Count", as: "int")
@@ -129,8 +129,8 @@ extension HostConfig {
     blockIO.writes = try rates(fields, "BlkioDeviceWriteIOps")
   }
 
-  private func rates(_ fields: JSONFields, _ key: String) throws(DecodingFault) -> [DeviceRate]? {
-    try fields.optionalList(key, "ThrottleDevice") { device throws(DecodingFault) in
+  private func rates(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [DeviceRate]? {
+    try fields.optionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
       DeviceRate(path: try device.text("Path"), rate: try device.uint("Rate"))
     }
   }

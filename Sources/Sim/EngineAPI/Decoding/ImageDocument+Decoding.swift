@@ -48,7 +48,7 @@ extension ImageDocument {
 
 extension ImageConfig {
   /// Decodes the settings in an image config or a commit request.
-  init(_ json: JSON) throws(DecodingFault) {
+  init(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "container.Config")
     let config = try ContainerConfig(fields)
     self.init(config)

@@ -119,7 +119,7 @@ public struct VolumeCreation: Sendable, Equatable {
   /// The first API version that supports cluster volumes.
   static let clusterVersion = APIVersion("1.42")
 
-  init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
+  init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "volume.CreateOptions")
     name = try fields.text("Name")
     driver = try fields.text("Driver")

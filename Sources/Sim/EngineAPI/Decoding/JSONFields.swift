@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 /// An invalid request body. The case decides at which stage the request is rejected.
-enum DecodingFault: Error, Equatable {
+enum JSONDecodingError: Error, Equatable {
   /// The JSON type does not match the field. Rejected before any other check.
   case malformed(String)
   /// The value is invalid. Rejected only by a manager, after its own checks.
@@ -21,7 +21,7 @@ struct JSONFields {
   private let package: String
 
   /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
-  init(_ json: JSON, _ type: String) throws(DecodingFault) {
+  init(_ json: JSON, _ type: String) throws(JSONDecodingError) {
     guard json.isNull || json.fields != nil else {
       throw .malformed(
         "invalid JSON: json: cannot unmarshal \(JSONFields.kind(of: json)) into Go value of type \(type)")
@@ -52,7 +52,7 @@ struct JSONFields {
   func has(_ key: String) -> Bool { !json.field(key).isNull }
 
   /// Decodes a string; empty if absent. `type` is the field's Go type, for error messages.
-  func text(_ key: String, as type: String = "string") throws(DecodingFault) -> String {
+  func text(_ key: String, as type: String = "string") throws(JSONDecodingError) -> String {
     let value = json.field(key)
     if value.isNull { return "" }
     guard let text = value.string else { throw mismatch(key, value, type) }
@@ -60,10 +60,10 @@ struct JSONFields {
   }
 
   /// Decodes a Boolean; false if absent.
-  func flag(_ key: String) throws(DecodingFault) -> Bool { try optionalFlag(key) ?? false }
+  func flag(_ key: String) throws(JSONDecodingError) -> Bool { try optionalFlag(key) ?? false }
 
   /// Decodes a Boolean; nil if absent.
-  func optionalFlag(_ key: String) throws(DecodingFault) -> Bool? {
+  func optionalFlag(_ key: String) throws(JSONDecodingError) -> Bool? {
     let value = json.field(key)
     if value.isNull { return nil }
     guard let flag = value.bool else { throw mismatch(key, value, "bool") }
@@ -71,12 +71,12 @@ struct JSONFields {
   }
 
   /// Decodes an integer; 0 if absent.
-  func int(_ key: String, as type: String = "int64") throws(DecodingFault) -> Int64 {
+  func int(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64 {
     try optionalInt(key, as: type) ?? 0
   }
 
   /// Decodes an integer; nil if absent.
-  func optionalInt(_ key: String, as type: String = "int64") throws(DecodingFault) -> Int64? {
+  func optionalInt(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64? {
     let value = json.field(key)
     if value.isNull { return nil }
     guard case .int(let number) = value else { throw mismatch(key, value, type) }
@@ -84,7 +84,7 @@ struct JSONFields {
   }
 
   /// Decodes an unsigned integer; nil if absent.
-  func optionalUInt(_ key: String, as type: String = "uint64") throws(DecodingFault) -> UInt64? {
+  func optionalUInt(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64? {
     let value = json.field(key)
     if value.isNull { return nil }
     if case .double(let number) = value, let whole = UInt64(exactly: number) { return whole }
@@ -93,12 +93,12 @@ struct JSONFields {
   }
 
   /// Decodes an unsigned integer; 0 if absent.
-  func uint(_ key: String, as type: String = "uint64") throws(DecodingFault) -> UInt64 {
+  func uint(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64 {
     try optionalUInt(key, as: type) ?? 0
   }
 
   /// Decodes a 32-bit unsigned integer; 0 if absent.
-  func uint32(_ key: String) throws(DecodingFault) -> UInt32 {
+  func uint32(_ key: String) throws(JSONDecodingError) -> UInt32 {
     guard let number = UInt32(exactly: try uint(key, as: "uint32")) else {
       throw mismatch(key, json.field(key), "uint32")
     }
@@ -106,7 +106,7 @@ struct JSONFields {
   }
 
   /// Decodes a floating-point number; 0 if absent.
-  func fraction(_ key: String) throws(DecodingFault) -> Float {
+  func fraction(_ key: String) throws(JSONDecodingError) -> Float {
     let value = json.field(key)
     if value.isNull { return 0 }
     guard let number = value.double else { throw mismatch(key, value, "float32") }
@@ -114,15 +114,15 @@ struct JSONFields {
   }
 
   /// Decodes a duration in nanoseconds; zero if absent.
-  func duration(_ key: String) throws(DecodingFault) -> Duration { try optionalDuration(key) ?? .zero }
+  func duration(_ key: String) throws(JSONDecodingError) -> Duration { try optionalDuration(key) ?? .zero }
 
   /// Decodes a duration in nanoseconds; nil if absent.
-  func optionalDuration(_ key: String) throws(DecodingFault) -> Duration? {
+  func optionalDuration(_ key: String) throws(JSONDecodingError) -> Duration? {
     try optionalInt(key, as: "time.Duration").map(Duration.nanoseconds)
   }
 
   /// Decodes an array of strings; empty if absent.
-  func texts(_ key: String) throws(DecodingFault) -> [String] {
+  func texts(_ key: String) throws(JSONDecodingError) -> [String] {
     let value = json.field(key)
     if value.isNull { return [] }
     guard let elements = value.array else { throw mismatch(key, value, "[]string") }
@@ -138,7 +138,7 @@ struct JSONFields {
   }
 
   /// Decodes a map from strings to strings; empty if absent.
-  func map(_ key: String) throws(DecodingFault) -> Labels {
+  func map(_ key: String) throws(JSONDecodingError) -> Labels {
     let value = json.field(key)
     if value.isNull { return Labels() }
     guard let fields = value.fields else { throw mismatch(key, value, "map[string]string") }
@@ -153,7 +153,7 @@ struct JSONFields {
   }
 
   /// Decodes Base64 data; nil if absent.
-  func bytes(_ key: String) throws(DecodingFault) -> [UInt8]? {
+  func bytes(_ key: String) throws(JSONDecodingError) -> [UInt8]? {
     let value = json.field(key)
     if value.isNull { return nil }
     guard let text = value.string else { throw mismatch(key, value, "[]uint8") }
@@ -167,7 +167,7 @@ struct JSONFields {
   }
 
   /// Returns a nested object; nil if absent.
-  func object(_ key: String, _ type: String = "struct") throws(DecodingFault) -> JSONFields? {
+  func object(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> JSONFields? {
     let value = json.field(key)
     if value.isNull { return nil }
     guard value.fields != nil else { throw mismatch(key, value, qualified(type)) }
@@ -176,7 +176,7 @@ struct JSONFields {
 
   /// Returns an array of objects; empty if absent. A `null` element is read as an empty object. `type` starts with `*`
   /// if the Go slice holds pointers.
-  func objects(_ key: String, _ type: String = "struct") throws(DecodingFault) -> [JSONFields] {
+  func objects(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> [JSONFields] {
     let value = json.field(key)
     if value.isNull { return [] }
     let isPointer = type.hasPrefix("*")
@@ -201,7 +201,7 @@ struct JSONFields {
   /// Builds Go's type mismatch error. An array element is identified by its index and is not called a struct field.
   private func mismatch(
     _ key: String, at index: Int? = nil, _ value: JSON, _ type: String
-  ) -> DecodingFault {
+  ) -> JSONDecodingError {
     let place = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
     return .malformed(
       "invalid JSON: json: cannot unmarshal \(JSONFields.kind(of: value, for: type)) into \(place) of type \(type)")

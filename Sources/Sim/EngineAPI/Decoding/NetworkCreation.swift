@@ -56,7 +56,7 @@ public struct NetworkCreation: Sendable, Equatable {
   /// Creates a request with default values.
   public init() {}
 
-  init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
+  init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "network.CreateRequest")
     self.init()
     name = try fields.text("Name")
@@ -75,7 +75,7 @@ public struct NetworkCreation: Sendable, Equatable {
     isIngress = try fields.flag("Ingress")
     isConfigOnly = try fields.flag("ConfigOnly")
     configFrom =
-      try fields.object("ConfigFrom", "ConfigReference").map { fields throws(DecodingFault) in
+      try fields.object("ConfigFrom", "ConfigReference").map { fields throws(JSONDecodingError) in
         try fields.text("Network")
       } ?? ""
     options = try fields.map("Options")
@@ -112,7 +112,7 @@ public struct NetworkCreation: Sendable, Equatable {
 }
 
 extension NetworkCreation.Subnet {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     subnet = try fields.text("Subnet")
     range = try fields.text("IPRange")

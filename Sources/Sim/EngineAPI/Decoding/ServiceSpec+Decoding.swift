@@ -9,7 +9,7 @@ extension ServiceSpec {
   /// **Differs from Docker:** plugin services do not exist.
   ///
   /// Source: moby/moby `daemon/cluster/convert/service.go`, `daemon/server/router/swarm/helpers.go`.
-  init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
+  init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.ServiceSpec")
     self.init()
     annotations = try Annotations(fields)
@@ -18,13 +18,13 @@ extension ServiceSpec {
     for network in try fields.objects("Networks", "NetworkAttachmentConfig") {
       networks.append(try NetworkAttachmentConfig(network))
     }
-    update = try fields.object("UpdateConfig", "UpdateConfig").map { fields throws(DecodingFault) in
+    update = try fields.object("UpdateConfig", "UpdateConfig").map { fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
-    rollback = try fields.object("RollbackConfig", "UpdateConfig").map { fields throws(DecodingFault) in
+    rollback = try fields.object("RollbackConfig", "UpdateConfig").map { fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
-    endpoint = try fields.object("EndpointSpec", "EndpointSpec").map { fields throws(DecodingFault) in
+    endpoint = try fields.object("EndpointSpec", "EndpointSpec").map { fields throws(JSONDecodingError) in
       try EndpointSpec(fields)
     }
     mode = try ServiceMode(fields.object("Mode", "ServiceMode"), version: version)
@@ -33,14 +33,14 @@ extension ServiceSpec {
 
 extension Annotations {
   /// Decodes the `Name` and `Labels` fields of the enclosing object.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init(name: try fields.text("Name"), labels: try fields.map("Labels"))
   }
 }
 
 extension ServiceMode {
   /// Decodes a service mode; the default is one replica.
-  fileprivate init(_ fields: JSONFields?, version: APIVersion) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields?, version: APIVersion) throws(JSONDecodingError) {
     self = .replicated(replicas: 1)
     guard let fields else { return }
     let allowsJobs = version >= APIVersion("1.41")
@@ -62,7 +62,7 @@ extension ServiceMode {
 
 extension UpdateConfig {
   /// Decodes the settings of an update or a rollback.
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     parallelism = try fields.uint("Parallelism")
     delay = try fields.duration("Delay")
@@ -85,7 +85,7 @@ extension UpdateConfig {
 
 extension EndpointSpec {
   /// Decodes a service's resolution mode and published ports.
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     switch try fields.text("Mode", as: "swarm.ResolutionMode") {
     case "", "vip": mode = .vip
@@ -98,7 +98,7 @@ extension EndpointSpec {
 
 extension PortConfig {
   /// Decodes a published port. An unknown protocol or publish mode falls back to the default.
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     name = try fields.text("Name")
     switch try fields.text("Protocol").lowercased() {
@@ -114,7 +114,7 @@ extension PortConfig {
 
 extension NetworkAttachmentConfig {
   /// Decodes a network attachment.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     target = try fields.text("Target")
     aliases = try fields.texts("Aliases")

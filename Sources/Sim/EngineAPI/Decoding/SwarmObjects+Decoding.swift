@@ -7,7 +7,7 @@ extension NodeSpec {
   /// Decodes a node spec. The API has no membership field, so every update resets the membership to pending.
   ///
   /// Source: moby/moby `daemon/cluster/convert/node.go`.
-  init(_ json: JSON) throws(DecodingFault) {
+  init(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.NodeSpec")
     self.init()
     annotations = try Annotations(fields)
@@ -39,14 +39,14 @@ extension Availability {
 
 extension SecretOrConfigSpec {
   /// Decodes a secret or config spec. `type` is the Go type name; configs have the same fields except `Driver`.
-  init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(DecodingFault) {
+  init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(JSONDecodingError) {
     let fields = try JSONFields(json, type)
     self.init()
     annotations = try Annotations(fields)
     data = try fields.bytes("Data")
-    templating = try fields.object("Templating", "Driver").map { fields throws(DecodingFault) in try Driver(fields) }
+    templating = try fields.object("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
     if type == "swarm.SecretSpec" {
-      driver = try fields.object("Driver", "Driver").map { fields throws(DecodingFault) in try Driver(fields) }
+      driver = try fields.object("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
     }
   }
 }
@@ -55,10 +55,10 @@ extension ClusterSettings {
   /// Decodes a cluster spec. The default task log driver is dropped, because the control API has no field for it.
   ///
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
-  init(_ json: JSON) throws(DecodingFault) { try self.init(JSONFields(json, "swarm.Spec")) }
+  init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONFields(json, "swarm.Spec")) }
 
   /// Decodes a cluster spec nested in a larger request. The name is checked first: it must be `default` or empty.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     let annotations = try Annotations(fields)
     if !["", "default"].contains(annotations.name) { throw .conversion("swarm spec must be named \"default\"") }
@@ -91,7 +91,7 @@ extension ClusterSettings {
     }
   }
 
-  private static func externalAuthorities(of fields: JSONFields) throws(DecodingFault) -> String {
+  private static func externalAuthorities(of fields: JSONFields) throws(JSONDecodingError) -> String {
     var authorities: [JSON] = []
     for authority in try fields.objects("ExternalCAs", "ExternalCA") {
       let word = try authority.text("Protocol")

@@ -49,7 +49,7 @@ public struct SwarmJoin: Sendable, Equatable {
 
 extension SwarmInit {
   /// Decodes an init request. Conversion errors apply only outside a swarm: a member first reports that it is one.
-  init(_ json: JSON, version: APIVersion) throws(DecodingFault) {
+  init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.InitRequest")
     let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
     advertiseAddress = try fields.text("AdvertiseAddr")
@@ -88,7 +88,7 @@ extension SwarmInit {
 
 extension SwarmJoin {
   /// Decodes a join request.
-  init(_ json: JSON) throws(DecodingFault) {
+  init(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.JoinRequest")
     let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
     advertiseAddress = try fields.text("AdvertiseAddr")
@@ -111,7 +111,7 @@ enum NodeAddress {
   /// The default port on which managers listen.
   static let defaultPort = "2377"
 
-  static func listen(_ text: String) throws(DecodingFault) -> String {
+  static func listen(_ text: String) throws(JSONDecodingError) -> String {
     if text.isEmpty { throw .conversion("invalid ListenAddr \"\": invalid empty address") }
     return withPort(text)
   }
@@ -132,7 +132,7 @@ enum NodeAddress {
   }
 
   /// Parses a node availability; the default is `active`.
-  static func availability(_ word: String) throws(DecodingFault) -> Availability {
+  static func availability(_ word: String) throws(JSONDecodingError) -> Availability {
     if word.isEmpty { return .active }
     guard let availability = Availability(word: word) else {
       throw .conversion("invalid Availability: \(word.goQuoted)")

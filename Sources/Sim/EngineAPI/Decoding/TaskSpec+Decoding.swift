@@ -4,12 +4,12 @@ import SwarmModel
 
 extension TaskSpec {
   /// Decodes a task template. Source: moby/moby `daemon/cluster/convert/service.go`.
-  init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    resources = try fields.object("Resources", "ResourceRequirements").map { fields throws(DecodingFault) in
+    resources = try fields.object("Resources", "ResourceRequirements").map { fields throws(JSONDecodingError) in
       try ResourceRequirements(fields, version: version)
     }
-    logDriver = try fields.object("LogDriver", "Driver").map { fields throws(DecodingFault) in try Driver(fields) }
+    logDriver = try fields.object("LogDriver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
     for network in try fields.objects("Networks", "NetworkAttachmentConfig") {
       networks.append(try NetworkAttachmentConfig(network))
     }
@@ -23,21 +23,21 @@ extension TaskSpec {
     case "plugin": throw .unspecific("runtime type \"plugin\" only supported in experimental")
     default: throw .conversion("unsupported runtime")
     }
-    restart = try fields.object("RestartPolicy", "RestartPolicy").map { fields throws(DecodingFault) in
+    restart = try fields.object("RestartPolicy", "RestartPolicy").map { fields throws(JSONDecodingError) in
       try RestartPolicy(fields)
     }
-    placement = try fields.object("Placement", "Placement").map { fields throws(DecodingFault) in
+    placement = try fields.object("Placement", "Placement").map { fields throws(JSONDecodingError) in
       try Placement(fields, version: version)
     }
   }
 }
 
 extension ResourceRequirements {
-  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    limits = try fields.object("Limits", "Limit").map { fields throws(DecodingFault) in try Resources(fields) }
+    limits = try fields.object("Limits", "Limit").map { fields throws(JSONDecodingError) in try Resources(fields) }
     if version < APIVersion("1.41") { limits?.pids = 0 }
-    reservations = try fields.object("Reservations", "Resources").map { fields throws(DecodingFault) in
+    reservations = try fields.object("Reservations", "Resources").map { fields throws(JSONDecodingError) in
       try Resources(fields)
     }
     reservations?.pids = 0
@@ -45,7 +45,7 @@ extension ResourceRequirements {
 }
 
 extension Resources {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     nanoCPUs = try fields.int("NanoCPUs")
     memoryBytes = try fields.int("MemoryBytes")
@@ -62,13 +62,13 @@ extension Resources {
 
 extension Driver {
   /// A driver by name, with options.
-  init(_ fields: JSONFields) throws(DecodingFault) {
+  init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init(name: try fields.text("Name"), options: try fields.map("Options").orNil)
   }
 }
 
 extension RestartPolicy {
-  fileprivate init(_ fields: JSONFields) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     switch try fields.text("Condition") {
     case "", "any": condition = .any
@@ -84,7 +84,7 @@ extension RestartPolicy {
 }
 
 extension Placement {
-  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(DecodingFault) {
+  fileprivate init(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) {
     self.init()
     constraints = try fields.texts("Constraints")
     for preference in try fields.objects("Preferences", "PlacementPreference") {

@@ -46,7 +46,7 @@ public enum EngineRouter {
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
       guard let names = route.match(Array(segments)) else { continue }
       do throws(APIError) { try version.check() } catch { return .answered(.badVersion(version, error)) }
-      do throws(RouteFault) {
+      do throws(RouteError) {
         return try route.makeCall(
           RouteInput(names: names, query: target.query, request: request, version: version))
       } catch {

@@ -14,11 +14,11 @@ struct Route: Sendable {
   let method: String
   let pattern: String
   private let pieces: [PatternPart]
-  let makeCall: @Sendable (RouteInput) throws(RouteFault) -> EngineCall
+  let makeCall: @Sendable (RouteInput) throws(RouteError) -> EngineCall
 
   init(
     _ method: String, _ pattern: String,
-    _ makeCall: @escaping @Sendable (RouteInput) throws(RouteFault) -> EngineCall
+    _ makeCall: @escaping @Sendable (RouteInput) throws(RouteError) -> EngineCall
   ) {
     self.method = method
     self.pattern = pattern
@@ -65,7 +65,7 @@ struct Route: Sendable {
 }
 
 /// A route's rejection of a request.
-enum RouteFault: Error {
+enum RouteError: Error {
   /// Every node returns this error.
   case refused(APIError)
   /// A manager returns this error; other nodes respond that they are not managers.
@@ -84,12 +84,12 @@ struct RouteInput {
   var name: String { names[0] }
 
   /// Parses the body as JSON.
-  func json(isNeeded: Bool = false) throws(RouteFault) -> JSON {
+  func json(isNeeded: Bool = false) throws(RouteError) -> JSON {
     do { return try RequestBody.json(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
   }
 
   /// Decodes the body. Only managers report a conversion error.
-  func body<Value>(_ decode: (JSON) throws(DecodingFault) -> Value) throws(RouteFault) -> Value {
+  func body<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
     let json = try json()
     do { return try decode(json) } catch {
       switch error {
@@ -102,8 +102,8 @@ struct RouteInput {
 
   /// Decodes the body, returning a conversion error as a result so that other errors can be reported first.
   func bodyDeferringErrors<Value>(
-    _ decode: (JSON) throws(DecodingFault) -> Value
-  ) throws(RouteFault) -> Result<Value, APIError> {
+    _ decode: (JSON) throws(JSONDecodingError) -> Value
+  ) throws(RouteError) -> Result<Value, APIError> {
     do { return .success(try body(decode)) } catch {
       if case .refusedByManager(let error) = error { return .failure(error) }
       throw error
@@ -111,27 +111,27 @@ struct RouteInput {
   }
 
   /// Runs `body` and rethrows its error as one that every node returns.
-  func checked<Value>(_ body: () throws(APIError) -> Value) throws(RouteFault) -> Value {
+  func checked<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refused(error) }
   }
 
   /// Runs `body` and rethrows its error as one that only managers return.
-  func checkedByManager<Value>(_ body: () throws(APIError) -> Value) throws(RouteFault) -> Value {
+  func checkedByManager<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refusedByManager(error) }
   }
 
   /// Parses the `filters` parameter.
-  func filters() throws(RouteFault) -> FilterArguments {
+  func filters() throws(RouteError) -> FilterArguments {
     try checked { () throws(APIError) in try FilterArguments(query["filters"]) }
   }
 
   /// The version of the object that an update is based on.
-  func version(of kind: String) throws(RouteFault) -> UInt64 {
+  func version(of kind: String) throws(RouteError) -> UInt64 {
     try checked { () throws(APIError) in try query.version(of: kind) }
   }
 
   /// Parses a required terminal height or width parameter.
-  func terminalDimension(_ name: String) throws(RouteFault) -> UInt32 {
+  func terminalDimension(_ name: String) throws(RouteError) -> UInt32 {
     let text = query[name]
     switch GoNumber.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)

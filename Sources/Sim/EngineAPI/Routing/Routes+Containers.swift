@@ -8,77 +8,77 @@ extension EngineRouter {
   static let containerRoutes: [Route] = containerReads + containerLifecycle + containerFiles + execRoutes
 
   private static let containerReads = [
-    Route("GET", "/containers/json") { input throws(RouteFault) in
+    Route("GET", "/containers/json") { input throws(RouteError) in
       .container(.list(try input.checked { () throws(APIError) in try ContainerListOptions(input.query) }))
     },
-    Route("GET", "/containers/{*}/json") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/json") { input throws(RouteError) in
       .container(.inspect(input.name, withSize: input.query.flag("size")))
     },
-    Route("GET", "/containers/{*}/logs") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/logs") { input throws(RouteError) in
       let options = try input.checked { () throws(APIError) in try LogOptions(input.query) }
       if !options.stdout && !options.stderr {
         throw .refused(APIError(.invalidParameter, "Bad parameters: you must choose at least one stream"))
       }
       return .container(.logs(input.name, options))
     },
-    Route("GET", "/containers/{*}/top") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/top") { input throws(RouteError) in
       .container(.top(input.name, arguments: input.query["ps_args"]))
     },
-    Route("GET", "/containers/{*}/changes") { input throws(RouteFault) in .container(.changes(input.name)) },
-    Route("GET", "/containers/{*}/stats") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/changes") { input throws(RouteError) in .container(.changes(input.name)) },
+    Route("GET", "/containers/{*}/stats") { input throws(RouteError) in
       .container(
         .stats(
           input.name, isStream: input.query.flag("stream", absent: true), isOneShot: input.query.flag("one-shot")))
     },
-    Route("GET", "/containers/{*}/export") { input throws(RouteFault) in .container(.export(input.name)) },
-    Route("GET", "/containers/{*}/attach/ws") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
+    Route("GET", "/containers/{*}/attach/ws") { input throws(RouteError) in
       let options = AttachOptions(input.query, input.request)
       return .container(.attachWebSocket(input.name, options, handshake: WebSocket.headers(for: input.request)))
     },
-    Route("GET", "/containers/{*}/checkpoints") { input throws(RouteFault) in throw .refused(.onlyExperimental) },
-    Route("POST", "/containers/{*}/checkpoints") { input throws(RouteFault) in throw .refused(.onlyExperimental) },
-    Route("DELETE", "/containers/{*}/checkpoints/{}") { input throws(RouteFault) in throw .refused(.onlyExperimental) },
+    Route("GET", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
+    Route("POST", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
+    Route("DELETE", "/containers/{*}/checkpoints/{}") { input throws(RouteError) in throw .refused(.onlyExperimental) },
   ]
 
   private static let containerLifecycle = [
-    Route("POST", "/containers/create") { input throws(RouteFault) in
+    Route("POST", "/containers/create") { input throws(RouteError) in
       let config = try input.json(isNeeded: true)
       try input.checked { () throws(APIError) in
-        do throws(DecodingFault) { try ContainerCreation.check(config) } catch { throw APIError(error) }
+        do throws(JSONDecodingError) { try ContainerCreation.check(config) } catch { throw APIError(error) }
       }
       return .container(
         .create(name: input.query["name"], platform: input.query["platform"], config: config))
     },
-    Route("POST", "/containers/prune") { input throws(RouteFault) in .container(.prune(try input.filters())) },
-    Route("POST", "/containers/{*}/start") { input throws(RouteFault) in .container(.start(input.name)) },
-    Route("POST", "/containers/{*}/stop") { input throws(RouteFault) in
+    Route("POST", "/containers/prune") { input throws(RouteError) in .container(.prune(try input.filters())) },
+    Route("POST", "/containers/{*}/start") { input throws(RouteError) in .container(.start(input.name)) },
+    Route("POST", "/containers/{*}/stop") { input throws(RouteError) in
       .container(.stop(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
     },
-    Route("POST", "/containers/{*}/restart") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/restart") { input throws(RouteError) in
       .container(.restart(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
     },
-    Route("POST", "/containers/{*}/kill") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/kill") { input throws(RouteError) in
       .container(.kill(input.name, signal: input.query["signal"]))
     },
-    Route("POST", "/containers/{*}/pause") { input throws(RouteFault) in .container(.pause(input.name)) },
-    Route("POST", "/containers/{*}/unpause") { input throws(RouteFault) in .container(.unpause(input.name)) },
-    Route("POST", "/containers/{*}/rename") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/pause") { input throws(RouteError) in .container(.pause(input.name)) },
+    Route("POST", "/containers/{*}/unpause") { input throws(RouteError) in .container(.unpause(input.name)) },
+    Route("POST", "/containers/{*}/rename") { input throws(RouteError) in
       .container(.rename(input.name, to: input.query["name"]))
     },
-    Route("POST", "/containers/{*}/wait") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/wait") { input throws(RouteError) in
       .container(
         .wait(input.name, try input.checked { () throws(APIError) in try WaitCondition(input.query) }))
     },
-    Route("POST", "/containers/{*}/attach") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/attach") { input throws(RouteError) in
       .container(.attach(input.name, AttachOptions(input.query, input.request)))
     },
-    Route("POST", "/containers/{*}/resize") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/resize") { input throws(RouteError) in
       .container(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
     },
-    Route("POST", "/containers/{*}/update") { input throws(RouteFault) in
+    Route("POST", "/containers/{*}/update") { input throws(RouteError) in
       .container(.update(input.name, config: try input.json()))
     },
-    Route("DELETE", "/containers/{*}") { input throws(RouteFault) in
+    Route("DELETE", "/containers/{*}") { input throws(RouteError) in
       let query = input.query
       return .container(
         .remove(input.name, force: query.flag("force"), volumes: query.flag("v"), link: query.flag("link")))
@@ -86,33 +86,33 @@ extension EngineRouter {
   ]
 
   private static let containerFiles = [
-    Route("HEAD", "/containers/{*}/archive") { input throws(RouteFault) in
+    Route("HEAD", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.statPath(input.name, path: try input.path()))
     },
-    Route("GET", "/containers/{*}/archive") { input throws(RouteFault) in
+    Route("GET", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.getArchive(input.name, path: try input.path()))
     },
-    Route("PUT", "/containers/{*}/archive") { input throws(RouteFault) in
+    Route("PUT", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.putArchive(input.name, path: try input.path(), archive: input.request.body))
     },
   ]
 
   private static let execRoutes = [
-    Route("POST", "/containers/{*}/exec") { input throws(RouteFault) in
-      .container(.exec(input.name, try input.body { json throws(DecodingFault) in try ExecConfig(json) }))
+    Route("POST", "/containers/{*}/exec") { input throws(RouteError) in
+      .container(.exec(input.name, try input.body { json throws(JSONDecodingError) in try ExecConfig(json) }))
     },
-    Route("POST", "/exec/{*}/start") { input throws(RouteFault) in
-      let (detach, tty) = try input.body { json throws(DecodingFault) in
+    Route("POST", "/exec/{*}/start") { input throws(RouteError) in
+      let (detach, tty) = try input.body { json throws(JSONDecodingError) in
         let fields = try JSONFields(json, "container.ExecStartOptions")
         return (try fields.flag("Detach"), try fields.flag("Tty"))
       }
       let upgrades = input.request.header("Upgrade") != nil
       return .exec(.start(input.name, detach: detach, tty: tty, upgrades: upgrades))
     },
-    Route("POST", "/exec/{*}/resize") { input throws(RouteFault) in
+    Route("POST", "/exec/{*}/resize") { input throws(RouteError) in
       .exec(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
     },
-    Route("GET", "/exec/{*}/json") { input throws(RouteFault) in .exec(.inspect(input.name)) },
+    Route("GET", "/exec/{*}/json") { input throws(RouteError) in .exec(.inspect(input.name)) },
   ]
 }
 
@@ -121,7 +121,7 @@ extension RouteInput {
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 
   /// Parses the stop timeout in seconds; nil for the container's own timeout.
-  fileprivate func stopTimeoutSeconds() throws(RouteFault) -> Int? {
+  fileprivate func stopTimeoutSeconds() throws(RouteError) -> Int? {
     let text = query["t"]
     if text.isEmpty { return nil }
     switch GoNumber.parseInt(text) {
@@ -131,7 +131,7 @@ extension RouteInput {
   }
 
   /// Returns the required `path` parameter.
-  fileprivate func path() throws(RouteFault) -> String {
+  fileprivate func path() throws(RouteError) -> String {
     let path = query["path"]
     // Docker's own message lacks the space.
     if path.isEmpty { throw .refused(APIError(.invalidParameter, "bad parameter: pathcannot be empty")) }

@@ -7,7 +7,7 @@ import Workloads
 extension EngineRouter {
   /// Routes of managed plugins. Simulated engines and registries have no plugins.
   static let pluginRoutes: [Route] = [
-    Route("GET", "/plugins") { input throws(RouteFault) in
+    Route("GET", "/plugins") { input throws(RouteError) in
       let filters = try input.filters()
       try input.checked { () throws(APIError) in
         try filters.validate("capability", "enabled")
@@ -15,40 +15,40 @@ extension EngineRouter {
       }
       return .answered(.json { $0.array { _ in } })
     },
-    Route("GET", "/plugins/privileges") { input throws(RouteFault) in
+    Route("GET", "/plugins/privileges") { input throws(RouteError) in
       try input.checkRemote()
       return .answered(.json { $0.array { _ in } })
     },
-    Route("GET", "/plugins/{*}/json") { input throws(RouteFault) in throw .refused(input.noSuchPlugin) },
-    Route("POST", "/plugins/pull") { input throws(RouteFault) in
+    Route("GET", "/plugins/{*}/json") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
+    Route("POST", "/plugins/pull") { input throws(RouteError) in
       try input.checkRemote()
       throw .refused(APIError(.notImplemented, "installing a plugin is not supported by this engine"))
     },
-    Route("POST", "/plugins/create") { input throws(RouteFault) in
+    Route("POST", "/plugins/create") { input throws(RouteError) in
       let name = input.query["name"]
       do throws(ImageReference.ParseError) { _ = try ImageReference(name) } catch {
         throw .refused(APIError(.system, "failed to parse reference \(name): \(error.sentence)"))
       }
       throw .refused(APIError(.system, "config not found"))
     },
-    Route("POST", "/plugins/{*}/enable") { input throws(RouteFault) in
+    Route("POST", "/plugins/{*}/enable") { input throws(RouteError) in
       let timeout = input.query["timeout"]
       if case .failure(let failure) = GoNumber.parseInt(timeout) {
         throw .refused(APIError(.system, failure.message(of: "Atoi", timeout)))
       }
       throw .refused(input.noSuchPlugin)
     },
-    Route("POST", "/plugins/{*}/upgrade") { input throws(RouteFault) in
+    Route("POST", "/plugins/{*}/upgrade") { input throws(RouteError) in
       try input.checkRemote()
       throw .refused(input.noSuchPlugin)
     },
-    Route("POST", "/plugins/{*}/disable") { input throws(RouteFault) in throw .refused(input.noSuchPlugin) },
-    Route("POST", "/plugins/{*}/push") { input throws(RouteFault) in throw .refused(input.noSuchPlugin) },
-    Route("POST", "/plugins/{*}/set") { input throws(RouteFault) in
+    Route("POST", "/plugins/{*}/disable") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
+    Route("POST", "/plugins/{*}/push") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
+    Route("POST", "/plugins/{*}/set") { input throws(RouteError) in
       _ = try input.json()
       throw .refused(input.noSuchPlugin)
     },
-    Route("DELETE", "/plugins/{*}") { input throws(RouteFault) in throw .refused(input.noSuchPlugin) },
+    Route("DELETE", "/plugins/{*}") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
   ]
 }
 
@@ -56,7 +56,7 @@ extension RouteInput {
   fileprivate var noSuchPlugin: APIError { APIError(.notFound, "plugin \(name.goQuoted) not found") }
 
   /// Throws if the `remote` parameter is not a valid image reference.
-  fileprivate func checkRemote() throws(RouteFault) {
+  fileprivate func checkRemote() throws(RouteError) {
     do throws(ImageReference.ParseError) { _ = try ImageReference(query["remote"]) } catch {
       throw .refused(APIError(.system, error.sentence))
     }

@@ -11,25 +11,25 @@ extension EngineRouter {
     membershipRoutes + nodeRoutes + serviceRoutes + taskRoutes + secretRoutes + configRoutes
 
   private static let membershipRoutes = [
-    Route("POST", "/swarm/init") { input throws(RouteFault) in
+    Route("POST", "/swarm/init") { input throws(RouteError) in
       let version = input.version
       return .swarm(
-        .initialize(try input.bodyDeferringErrors { json throws(DecodingFault) in try SwarmInit(json, version: version) }))
+        .initialize(try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInit(json, version: version) }))
     },
-    Route("POST", "/swarm/join") { input throws(RouteFault) in
-      .swarm(.join(try input.bodyDeferringErrors { json throws(DecodingFault) in try SwarmJoin(json) }))
+    Route("POST", "/swarm/join") { input throws(RouteError) in
+      .swarm(.join(try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoin(json) }))
     },
-    Route("POST", "/swarm/leave") { input throws(RouteFault) in .swarm(.leave(force: input.query.flag("force"))) },
-    Route("POST", "/swarm/unlock") { input throws(RouteFault) in
-      let key = try input.body { json throws(DecodingFault) in
+    Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.flag("force"))) },
+    Route("POST", "/swarm/unlock") { input throws(RouteError) in
+      let key = try input.body { json throws(JSONDecodingError) in
         try JSONFields(json, "swarm.UnlockRequest").text("UnlockKey")
       }
       return .swarm(.unlock(key: key))
     },
-    Route("GET", "/swarm") { input throws(RouteFault) in .control(.getCluster, .object) },
-    Route("GET", "/swarm/unlockkey") { input throws(RouteFault) in .control(.getUnlockKey, .object) },
-    Route("POST", "/swarm/update") { input throws(RouteFault) in
-      let later = try input.bodyDeferringErrors { json throws(DecodingFault) in try ClusterSettings(json) }
+    Route("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
+    Route("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
+    Route("POST", "/swarm/update") { input throws(RouteError) in
+      let later = try input.bodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
       let version = try input.version(of: "swarm")
       var rotation = KeyRotation()
       rotation.workerToken = try input.rotationFlag("rotateWorkerToken")
@@ -43,27 +43,27 @@ extension EngineRouter {
   ]
 
   private static let nodeRoutes = [
-    Route("GET", "/nodes") { input throws(RouteFault) in
+    Route("GET", "/nodes") { input throws(RouteError) in
       let filters = try input.filters()
       return .control(
         .listNodes(try input.checkedByManager { () throws(APIError) in try NodeFilter(filters) }), .object)
     },
-    Route("GET", "/nodes/{}") { input throws(RouteFault) in .control(.getNode(input.name), .object) },
-    Route("POST", "/nodes/{}/update") { input throws(RouteFault) in
-      let later = try input.bodyDeferringErrors { json throws(DecodingFault) in try NodeSpec(json) }
+    Route("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
+    Route("POST", "/nodes/{}/update") { input throws(RouteError) in
+      let later = try input.bodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
       let version = try input.version(of: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("DELETE", "/nodes/{}") { input throws(RouteFault) in
+    Route("DELETE", "/nodes/{}") { input throws(RouteError) in
       .control(.removeNode(input.name, force: input.query.flag("force")), .empty)
     },
   ]
 
   private static let serviceRoutes = [
-    Route("GET", "/services") { input throws(RouteFault) in
+    Route("GET", "/services") { input throws(RouteError) in
       let filters = try input.filters()
       let withStatus =
         input.version >= APIVersion("1.41")
@@ -71,17 +71,17 @@ extension EngineRouter {
       let filter = try input.checkedByManager { () throws(APIError) in try ServiceFilter(filters) }
       return .control(.listServices(filter, withStatus: withStatus), .object)
     },
-    Route("POST", "/services/create") { input throws(RouteFault) in
+    Route("POST", "/services/create") { input throws(RouteError) in
       switch try input.serviceSubmission() {
       case .success(let submission): return .control(.createService(submission), .serviceCreated)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("GET", "/services/{}") { input throws(RouteFault) in
+    Route("GET", "/services/{}") { input throws(RouteError) in
       let insertDefaults = try input.checked { () throws(APIError) in try input.query.parsedFlag("insertDefaults") }
       return .control(.getService(input.name, insertDefaults: insertDefaults), .object)
     },
-    Route("POST", "/services/{}/update") { input throws(RouteFault) in
+    Route("POST", "/services/{}/update") { input throws(RouteError) in
       let later = try input.serviceSubmission()
       let version = try input.version(of: "service")
       switch later {
@@ -93,22 +93,22 @@ extension EngineRouter {
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("DELETE", "/services/{}") { input throws(RouteFault) in .control(.removeService(input.name), .empty) },
-    Route("GET", "/services/{}/logs") { input throws(RouteFault) in try input.swarmLogs(.service(input.name)) },
+    Route("DELETE", "/services/{}") { input throws(RouteError) in .control(.removeService(input.name), .empty) },
+    Route("GET", "/services/{}/logs") { input throws(RouteError) in try input.swarmLogs(.service(input.name)) },
   ]
 
   private static let taskRoutes = [
-    Route("GET", "/tasks") { input throws(RouteFault) in
+    Route("GET", "/tasks") { input throws(RouteError) in
       let filters = try input.filters()
       return .control(
         .listTasks(try input.checkedByManager { () throws(APIError) in try TaskFilter(filters) }), .object)
     },
-    Route("GET", "/tasks/{}") { input throws(RouteFault) in .control(.getTask(input.name), .object) },
-    Route("GET", "/tasks/{}/logs") { input throws(RouteFault) in try input.swarmLogs(.task(input.name)) },
+    Route("GET", "/tasks/{}") { input throws(RouteError) in .control(.getTask(input.name), .object) },
+    Route("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.swarmLogs(.task(input.name)) },
   ]
 
   private static let secretRoutes = [
-    Route("GET", "/secrets") { input throws(RouteFault) in
+    Route("GET", "/secrets") { input throws(RouteError) in
       let filters = try input.filters()
       let filter = try input.checkedByManager { () throws(APIError) in
         try filters.validate("names", "name", "id", "label")
@@ -116,22 +116,22 @@ extension EngineRouter {
       }
       return .control(.listSecrets(filter), .object)
     },
-    Route("POST", "/secrets/create") { input throws(RouteFault) in
-      .control(.createSecret(try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json) }), .created)
+    Route("POST", "/secrets/create") { input throws(RouteError) in
+      .control(.createSecret(try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
     },
-    Route("GET", "/secrets/{}") { input throws(RouteFault) in .control(.getSecret(input.name), .object) },
-    Route("POST", "/secrets/{}/update") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json) }
+    Route("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
+    Route("POST", "/secrets/{}/update") { input throws(RouteError) in
+      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
       let version = try input.checked { () throws(APIError) in
         try input.query.plainVersion(of: "secret")
       }
       return .control(.updateSecret(input.name, version: version, draft), .empty)
     },
-    Route("DELETE", "/secrets/{}") { input throws(RouteFault) in .control(.removeSecret(input.name), .noContent) },
+    Route("DELETE", "/secrets/{}") { input throws(RouteError) in .control(.removeSecret(input.name), .noContent) },
   ]
 
   private static let configRoutes = [
-    Route("GET", "/configs") { input throws(RouteFault) in
+    Route("GET", "/configs") { input throws(RouteError) in
       let filters = try input.filters()
       let filter = try input.checkedByManager { () throws(APIError) in
         try filters.validate("name", "id", "label")
@@ -139,26 +139,26 @@ extension EngineRouter {
       }
       return .control(.listConfigs(filter), .object)
     },
-    Route("POST", "/configs/create") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+    Route("POST", "/configs/create") { input throws(RouteError) in
+      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
       return .control(.createConfig(draft), .created)
     },
-    Route("GET", "/configs/{}") { input throws(RouteFault) in .control(.getConfig(input.name), .object) },
-    Route("POST", "/configs/{}/update") { input throws(RouteFault) in
-      let draft = try input.body { json throws(DecodingFault) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+    Route("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
+    Route("POST", "/configs/{}/update") { input throws(RouteError) in
+      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
       let version = try input.checked { () throws(APIError) in
         try input.query.plainVersion(of: "config")
       }
       return .control(.updateConfig(input.name, version: version, draft), .empty)
     },
-    Route("DELETE", "/configs/{}") { input throws(RouteFault) in .control(.removeConfig(input.name), .noContent) },
+    Route("DELETE", "/configs/{}") { input throws(RouteError) in .control(.removeConfig(input.name), .noContent) },
   ]
 }
 
 extension RouteInput {
   /// Decodes a service spec and adds the client's registry credentials to it.
-  fileprivate func serviceSubmission() throws(RouteFault) -> Result<ServiceSubmission, APIError> {
-    try bodyDeferringErrors { json throws(DecodingFault) in
+  fileprivate func serviceSubmission() throws(RouteError) -> Result<ServiceSubmission, APIError> {
+    try bodyDeferringErrors { json throws(JSONDecodingError) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
@@ -168,7 +168,7 @@ extension RouteInput {
     }
   }
 
-  fileprivate func swarmLogs(_ subject: SwarmLogsCall.Subject) throws(RouteFault) -> EngineCall {
+  fileprivate func swarmLogs(_ subject: SwarmLogsCall.Subject) throws(RouteError) -> EngineCall {
     let options = LogOptions(streamsOf: query)
     if !options.stdout && !options.stderr {
       throw .refused(APIError(.system, "Bad parameters: you must choose at least one stream"))
@@ -183,7 +183,7 @@ extension RouteInput {
     }
   }
 
-  fileprivate func rotationFlag(_ name: String) throws(RouteFault) -> Bool {
+  fileprivate func rotationFlag(_ name: String) throws(RouteError) -> Bool {
     if let flag = query.strictFlag(name) { return flag }
     throw .refused(APIError(.invalidParameter, "invalid value for \(name): \(query[name])"))
   }

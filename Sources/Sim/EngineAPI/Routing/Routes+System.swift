@@ -6,20 +6,20 @@ import SimBase
 extension EngineRouter {
   /// Routes of the engine as a whole.
   static let systemRoutes = [
-    Route("GET", "/_ping") { input throws(RouteFault) in .ping },
-    Route("HEAD", "/_ping") { input throws(RouteFault) in .ping },
-    Route("GET", "/version") { input throws(RouteFault) in .version },
-    Route("GET", "/info") { input throws(RouteFault) in .info },
-    Route("GET", "/events") { input throws(RouteFault) in
+    Route("GET", "/_ping") { input throws(RouteError) in .ping },
+    Route("HEAD", "/_ping") { input throws(RouteError) in .ping },
+    Route("GET", "/version") { input throws(RouteError) in .version },
+    Route("GET", "/info") { input throws(RouteError) in .info },
+    Route("GET", "/events") { input throws(RouteError) in
       .system(.events(try input.checked { () throws(APIError) in try EventsQuery(input.query) }))
     },
-    Route("GET", "/system/df") { input throws(RouteFault) in
+    Route("GET", "/system/df") { input throws(RouteError) in
       .system(.diskUsage(try input.checked { () throws(APIError) in try DiskUsageKind.kinds(input.query) }))
     },
-    Route("POST", "/auth") { input throws(RouteFault) in
+    Route("POST", "/auth") { input throws(RouteError) in
       try input.checked { () throws(APIError) in
         let json = try RequestBody.anyJSON(of: input.request)
-        do throws(DecodingFault) {
+        do throws(JSONDecodingError) {
           let fields = try JSONFields(json, "registry.AuthConfig")
           return .system(
             .login(
@@ -33,10 +33,10 @@ extension EngineRouter {
       }
     },
     // Not a Docker route: the lab server uploads the laptop's files here, for containers on the laptop's engine.
-    Route("PUT", "/lab/files") { input throws(RouteFault) in
+    Route("PUT", "/lab/files") { input throws(RouteError) in
       .system(.showFiles(input.query["path"], archive: input.request.body))
     },
-    Route("POST", "/build/prune") { input throws(RouteFault) in
+    Route("POST", "/build/prune") { input throws(RouteError) in
       let filters = try input.filters()
       try input.checked { () throws(APIError) in
         do throws(APIError) {

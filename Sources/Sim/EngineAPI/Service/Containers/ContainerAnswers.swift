@@ -92,7 +92,7 @@ extension EngineAnswer {
     _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let (wanted, warnings): (HostConfig, [String])
-    do throws(DecodingFault) {
+    do throws(JSONDecodingError) {
       let fields = try JSONFields(json, "container.UpdateConfig")
       try fields.checkMachineLimits()
       (wanted, warnings) = (try HostConfig(fields), try fields.blockIOWeightWarnings())
@@ -147,7 +147,7 @@ extension EngineAnswer {
 
 extension APIError {
   /// Converts a body decoding error to an API error.
-  init(_ failure: DecodingFault) {
+  init(_ failure: JSONDecodingError) {
     switch failure {
     case .malformed(let text), .conversion(let text): self.init(.invalidParameter, text)
     case .unspecific(let text): self.init(.system, text)

@@ -11,7 +11,7 @@ extension JSONFields {
   ///
   /// Source: moby/moby `runconfig/hostconfig_unix.go`, `daemon/daemon_unix.go` (`verifyPlatformContainerResources`),
   /// `pkg/sysinfo/sysinfo_linux.go` (`parseUintList`).
-  func checkMachineLimits() throws(DecodingFault) {
+  func checkMachineLimits() throws(JSONDecodingError) {
     for (key, name) in [("IOMaximumBandwidth", "bandwidth"), ("IOMaximumIOps", "IOPs")] where try uint(key) != 0 {
       throw .malformed("invalid option: QoS maximum \(name) configuration is not supported on linux")
     }

@@ -64,7 +64,7 @@ struct ImageArchiveReader {
     }
     let layers = try self.layers(entry, document, mark)
     var config: ImageConfig
-    do throws(DecodingFault) { config = try ImageConfig(document["config"]) } catch {
+    do throws(JSONDecodingError) { config = try ImageConfig(document["config"]) } catch {
       throw LoadError(sentence: "invalid config")
     }
     if config.labels.isEmpty { config.labels = [] }

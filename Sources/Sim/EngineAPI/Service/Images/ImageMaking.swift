@@ -44,7 +44,7 @@ public struct ImageCommit: Sendable {
     let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
     let own = ImageConfig(known.config.value)
     let settled: ImageConfig
-    do throws(DecodingFault) { settled = config.isNull ? own : try ImageConfig(config) } catch {
+    do throws(JSONDecodingError) { settled = config.isNull ? own : try ImageConfig(config) } catch {
       switch error {
       case .malformed(let text), .conversion(let text), .unspecific(let text):
         throw APIError(.invalidParameter, text)
@@ -155,7 +155,7 @@ extension ImageConfigEditor {
     var instructions: [Instruction] = []
     for change in changes where !change.trimmed().isEmpty {
       let instruction: Instruction
-      do throws(DockerfileFault) { instruction = try Instruction(change.trimmed()) } catch {
+      do throws(DockerfileError) { instruction = try Instruction(change.trimmed()) } catch {
         let word = change.trimmed().prefix { $0 != " " }.uppercased()
         throw APIError(
           .invalidParameter,

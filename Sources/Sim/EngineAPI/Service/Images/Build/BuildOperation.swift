@@ -65,7 +65,7 @@ struct BuildOperation: EngineOperation {
         sendText(stream == .error ? BuildOperation.red(text) : text, &context)
       case .died(container, let code):
         self.wait = nil
-        do throws(BuildFault) {
+        do throws(BuildError) {
           try finishRun(container, command, words, code: code, &context, on: &node)
           goOn(&context, on: &node)
         } catch {
@@ -88,7 +88,7 @@ struct BuildOperation: EngineOperation {
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
-      if let error { return fail(BuildFault(pulling: step, APIError(error).message), &context, on: &node) }
+      if let error { return fail(BuildError(pulling: step, APIError(error).message), &context, on: &node) }
       if let image = try? node.engine.image(story.reference.familiar) {
         for line in story.successLines(image) { send(line, &context) }
       }
@@ -115,7 +115,7 @@ struct BuildOperation: EngineOperation {
   private mutating func goOn(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    do throws(BuildFault) {
+    do throws(BuildError) {
       while wait == nil {
         if let next = work.first {
           work.removeFirst()
@@ -124,7 +124,7 @@ struct BuildOperation: EngineOperation {
         } else if startedStepCount < plan.steps.count {
           let step = plan.steps[startedStepCount]
           if let name = step.stage, stages.contains(where: { $0.name == name }) {
-            throw BuildFault("\(name) stage name already used")
+            throw BuildError("\(name) stage name already used")
           }
           startedStepCount += 1
           sendText("Step \(startedStepCount)/\(plan.steps.count) : \(step.text)", &context)
@@ -157,9 +157,9 @@ struct BuildOperation: EngineOperation {
 
   private mutating func execute(
     _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     let instruction = step.instruction
-    if let flag = instruction.buildKitOnlyFlag { throw BuildFault(modernFlag: flag) }
+    if let flag = instruction.buildKitOnlyFlag { throw BuildError(modernFlag: flag) }
     switch instruction.kind {
     case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &context, on: &node)
     case .arg(let pairs): try declareArguments(pairs, instruction, &context, on: &node)
@@ -172,7 +172,7 @@ struct BuildOperation: EngineOperation {
       do throws(ImageConfigEditor.InstructionError) {
         said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.apply(instruction)
       } catch {
-        throw BuildFault(error.sentence)
+        throw BuildError(error.sentence)
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
@@ -190,18 +190,18 @@ struct BuildOperation: EngineOperation {
   private mutating func beginStage(
     _ name: String, _ stage: String?, _ platform: String?, _ step: BuildPlan.Step, _ context: inout OperationContext,
     on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     var globals = ImageConfigEditor(ImageConfig())
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
       // The platform is only validated: simulated images always have the engine's platform.
       let wanted = try globals.expanded(platform, step.instruction)
       do throws(APIError) { _ = try ImagePlatform.parse(wanted) } catch {
-        throw BuildFault("failed to parse platform \(wanted): \(error.message)")
+        throw BuildError("failed to parse platform \(wanted): \(error.message)")
       }
     }
     let expanded = try globals.expanded(name, step.instruction)
-    if expanded.isEmpty { throw BuildFault("base name (\(name)) should not be blank") }
+    if expanded.isEmpty { throw BuildError("base name (\(name)) should not be blank") }
     var base: Image?
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
       base = earlier.image
@@ -221,10 +221,10 @@ struct BuildOperation: EngineOperation {
     sendText("# Executing \(triggers.count) build trigger\(triggers.count > 1 ? "s" : "")", &context)
     sendText("\n", &context)
     for text in triggers {
-      do throws(DockerfileFault) {
+      do throws(DockerfileError) {
         work.append(BuildPlan.Step(instruction: try Instruction(text), text: text))
       } catch {
-        throw BuildFault(error.reason)
+        throw BuildError(error.reason)
       }
     }
   }
@@ -232,15 +232,15 @@ struct BuildOperation: EngineOperation {
   /// Returns a local image, or starts pulling it and returns nil.
   private mutating func findOrPullImage(
     _ name: String, for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
-  ) throws(BuildFault) -> Image? {
+  ) throws(BuildError) -> Image? {
     let reference: ImageReference?
     do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
       if let image = try? node.engine.image(name) { return image }
-      throw BuildFault(error.sentence)
+      throw BuildError(error.sentence)
     }
     let wasPulled = pulled.contains(name)
     if !wish.pulls || wasPulled, let image = try? node.engine.image(name) { return image }
-    guard let reference, !wasPulled else { throw BuildFault("No such image: \(name)") }
+    guard let reference, !wasPulled else { throw BuildError("No such image: \(name)") }
     pulled.append(name)
     let known = (try? node.engine.image(name))?.id
     let pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
@@ -253,7 +253,7 @@ struct BuildOperation: EngineOperation {
 
   private mutating func declareArguments(
     _ pairs: [Instruction.Pair], _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     var noted: [String] = []
     for pair in pairs {
       var value: String?
@@ -291,7 +291,7 @@ struct BuildOperation: EngineOperation {
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func commitConfigStep(
     _ words: [String], makes directory: String? = nil, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     if reuseCachedImage(words, &context, node) { return }
     let now = context.now
     var layer: Image.Layer?
@@ -301,7 +301,7 @@ struct BuildOperation: EngineOperation {
       do throws(FileError) {
         if !after.isDirectory(directory) { try after.makeDirectory(directory, parents: true, at: now) }
       } catch {
-        throw BuildFault("Cannot mkdir: \(directory) is not a directory")
+        throw BuildError("Cannot mkdir: \(directory) is not a directory")
       }
       layer = Image.Layer(from: before, to: after)
     }
@@ -327,7 +327,7 @@ struct BuildOperation: EngineOperation {
   /// Creates the container for a step. A stage on `scratch` without an image gets only a fake container ID.
   private mutating func createStepContainer(
     _ words: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) -> ContainerID {
+  ) throws(BuildError) -> ContainerID {
     let now = context.now
     var container = ContainerID(hashOf: "\(startedStepCount) \(words.joined(separator: " "))")
     if let image {
@@ -338,7 +338,7 @@ struct BuildOperation: EngineOperation {
           try engine.createBuildStep(spec, at: now, into: &out)
         }
       } catch {
-        throw BuildFault(error.message)
+        throw BuildError(error.message)
       }
     }
     sendText(" ---> Running in \(container.short)\n", &context)
@@ -359,7 +359,7 @@ struct BuildOperation: EngineOperation {
 
   private mutating func run(
     _ command: Instruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     var words = change.commandArguments(of: command)
     if command.words.isEmpty { words = change.shell }
     change.arguments = arguments.locals
@@ -380,7 +380,7 @@ struct BuildOperation: EngineOperation {
     } catch {
       let isNothing = image == nil
       let reason = isNothing ? EngineError.launch(.noSuchFile(words.first ?? "")).message : error.message
-      throw BuildFault(reason, container: isNothing ? nil : container)
+      throw BuildError(reason, container: isNothing ? nil : container)
     }
     wait = .run(container, command, words: noted)
   }
@@ -388,10 +388,10 @@ struct BuildOperation: EngineOperation {
   private mutating func finishRun(
     _ container: ContainerID, _ command: Instruction.Command, _ words: [String], code: Int32,
     _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     if code != 0 {
       let line = change.commandArguments(of: command).filter { !$0.isEmpty }.joined(separator: " ")
-      throw BuildFault("The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
+      throw BuildError("The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
     }
     let now = context.now
     let layer = node.changeEngine(at: now) { engine, _ in
@@ -406,7 +406,7 @@ struct BuildOperation: EngineOperation {
 
   private mutating func copy(
     _ copy: BuildCopy, _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     var source = contextFiles
     if let from = copy.from {
       guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: context.now, on: &node) else { return }
@@ -423,11 +423,11 @@ struct BuildOperation: EngineOperation {
   /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
   private mutating func sourceFiles(
     of name: String, with sources: [String], for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
-  ) throws(BuildFault) -> FileTree? {
+  ) throws(BuildError) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
     if let number {
       if number == stages.count - 1 {
-        throw BuildFault("invalid from flag value \(name): refers to current build stage")
+        throw BuildError("invalid from flag value \(name): refers to current build stage")
       }
       if stages.indices.contains(number) {
         guard let image = stages[number].image else { return FileTree() }
@@ -435,7 +435,7 @@ struct BuildOperation: EngineOperation {
         BuildProducts(of: image)?.add(sources, to: &files, at: now)
         return files
       }
-      throw BuildFault("invalid from flag value \(name): index out of bounds")
+      throw BuildError("invalid from flag value \(name): index out of bounds")
     }
     guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
     var files = node.engine.freshFiles(of: image)
@@ -447,8 +447,8 @@ struct BuildOperation: EngineOperation {
 
   private mutating func finish(
     _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildFault) {
-    guard let image else { throw BuildFault("No image was generated. Is your Dockerfile empty?") }
+  ) throws(BuildError) {
+    guard let image else { throw BuildError("No image was generated. Is your Dockerfile empty?") }
     let unused = arguments.unused
     if !unused.isEmpty {
       sendText("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &context)
@@ -462,7 +462,7 @@ struct BuildOperation: EngineOperation {
           try engine.tag(image.id.description, as: reference, at: now, into: &out)
         }
       } catch {
-        throw BuildFault(error.message)
+        throw BuildError(error.message)
       }
       sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &context)
     }
@@ -471,7 +471,7 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func fail(
-    _ failure: BuildFault, _ context: inout OperationContext, on node: inout SwarmNode
+    _ failure: BuildError, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
     if wish.isQuiet { context.send(suppressedOutput) }

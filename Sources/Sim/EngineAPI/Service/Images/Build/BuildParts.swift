@@ -7,7 +7,7 @@ import SimBase
 import Workloads
 
 /// The failure of a classic build.
-struct BuildFault: Error {
+struct BuildError: Error {
   /// The error message.
   let sentence: String
   /// The exit code, if a `RUN` command failed.
@@ -100,7 +100,7 @@ struct BuildCopy {
   init(
     _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool, _ change: ImageConfigEditor,
     _ instruction: Instruction
-  ) throws(BuildFault) {
+  ) throws(BuildError) {
     name = isAddition ? "ADD" : "COPY"
     var expanded: [String] = []
     for source in sources { expanded.append(try change.expanded(source, instruction)) }
@@ -112,12 +112,12 @@ struct BuildCopy {
     self.owner = wanted
     if isAddition, let address = expanded.first(where: { $0.hasPrefix("http://") || $0.hasPrefix("https://") }) {
       let host = address.split(separator: "/").dropFirst().first ?? ""
-      throw BuildFault("ADD failed: Get \(address.goQuoted): dial tcp: lookup \(host): no such host")
+      throw BuildError("ADD failed: Get \(address.goQuoted): dial tcp: lookup \(host): no such host")
     }
   }
 
   /// Resolves the user and group that `--chown` names.
-  static func owner(_ owner: String, in tree: FileTree) throws(BuildFault) -> UserIdentity {
+  static func owner(_ owner: String, in tree: FileTree) throws(BuildError) -> UserIdentity {
     do throws(UserIdentity.UnknownAccountError) {
       var identity = try UserIdentity(owner, in: tree)
       // A single number is both the user ID and the group ID.
@@ -129,14 +129,14 @@ struct BuildCopy {
         case .user(let name): "can't find uid for user \(name): no such user: \(name)"
         case .group(let name): "can't find gid for group \(name): no such group: \(name)"
         }
-      throw BuildFault("unable to convert uid/gid chown string to host mapping: \(reason)")
+      throw BuildError("unable to convert uid/gid chown string to host mapping: \(reason)")
     }
   }
 
   /// Copies the files and returns a digest of what was copied.
   func copyFiles(
     from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
-  ) throws(BuildFault) -> String {
+  ) throws(BuildError) -> String {
     var user: UserIdentity?
     if let owner { user = try BuildCopy.owner(owner, in: tree) }
     let copy = FileCopy(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
@@ -144,15 +144,15 @@ struct BuildCopy {
       let directory = directory.isEmpty ? "/" : directory
       return try copy.copy(sources, to: target, in: directory, into: &tree, at: now)
     } catch {
-      throw BuildFault(error.sentence)
+      throw BuildError(error.sentence)
     }
   }
 }
 
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction.
-  func expanded(_ word: String, _ instruction: Instruction) throws(BuildFault) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildFault(error.sentence) }
+  func expanded(_ word: String, _ instruction: Instruction) throws(BuildError) -> String {
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildError(error.sentence) }
   }
 }
 

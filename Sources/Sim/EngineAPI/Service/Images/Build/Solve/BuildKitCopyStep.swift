@@ -24,7 +24,7 @@ struct BuildKitCopyStep {
   init(
     _ instruction: Instruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
     _ change: ImageConfigEditor, _ files: FileTree
-  ) throws(SolveFault) {
+  ) throws(SolveError) {
     self.files = files
     let place = try change.expandForBuildKit(of: place, instruction)
     let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
@@ -41,24 +41,24 @@ struct BuildKitCopyStep {
     copy.excluded = IgnoreFile(instruction.values(of: "exclude").joined(separator: "\n"))
     if let owner {
       let name = try change.expandForBuildKit(of: owner, instruction)
-      do throws(BuildFault) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
-        throw SolveFault(error.sentence)
+      do throws(BuildError) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
+        throw SolveError(error.sentence)
       }
     }
     for written in instruction.values(of: "chmod") where !written.isEmpty {
       let mode = try change.expandForBuildKit(of: written, instruction)
       if FileEntry.mode(mode, from: 0) == nil {
-        throw SolveFault("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
+        throw SolveError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
       copy.mode = mode
     }
   }
 
-  mutating func copyFiles(from source: FileTree, at now: Instant) throws(SolveFault) {
+  mutating func copyFiles(from source: FileTree, at now: Instant) throws(SolveError) {
     copy.source = source
     for pattern in paths {
       if ["http://", "https://", "git@"].contains(where: pattern.hasPrefix) {
-        throw SolveFault("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
+        throw SolveError("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
       }
       // Of `a/./b/c` only the parents after the dot are kept.
       let dropped = pattern.firstRange(of: "/./").map { FileTree.normalized("/" + pattern[..<$0.lowerBound]) } ?? ""

@@ -57,12 +57,12 @@ struct BuildKitRunStep: Sendable {
   var key: String { stage.key(after: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveFault) {
+  mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveError) {
     var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
     var origin = mount.kind == .bind ? FileTree.normalized("/" + mount.source) : "/"
     if mount.kind == .secret {
-      if secret == nil, mount.isRequired { throw SolveFault("secret \(mount.id): not found") }
+      if secret == nil, mount.isRequired { throw SolveError("secret \(mount.id): not found") }
       guard let secret else { return }
       if let name = mount.variable { environment.append(name + "=" + String(decoding: secret, as: UTF8.self)) }
       origin = "/secret"
@@ -70,7 +70,7 @@ struct BuildKitRunStep: Sendable {
     }
     if mount.target.isEmpty { return }
     let target = stage.change.absolutePath(mount.target)
-    if target == "/" { throw SolveFault("invalid mount target \"/\"") }
+    if target == "/" { throw SolveError("invalid mount target \"/\"") }
     try? files.remove(files.realPath(target) ?? target, recursive: true)
     let digest = try copy.copy(origin, to: target, into: &files, at: now)
     mounts.append((files.realPath(target) ?? target, mount))
@@ -79,7 +79,7 @@ struct BuildKitRunStep: Sendable {
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
   }
 
-  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveFault) {
+  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveError) {
     var workplace = stage
     workplace.change.config.volumes = []
     workplace.add(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)
@@ -120,7 +120,7 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Returns the layer of the command's changes; nil while it runs. Cache mounts are saved to the engine's build cache.
-  func result(at now: Instant, on node: inout SwarmNode) throws(SolveFault) -> Image.Layer? {
+  func result(at now: Instant, on node: inout SwarmNode) throws(SolveError) -> Image.Layer? {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw failure("exit code: \(exitCode)") }
     let left = node.changeEngine(at: now) { engine, _ in
@@ -154,8 +154,8 @@ struct BuildKitRunStep: Sendable {
     }
   }
 
-  private func failure(_ reason: String) -> SolveFault {
-    SolveFault("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
+  private func failure(_ reason: String) -> SolveError {
+    SolveError("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
   }
 }
 

@@ -37,9 +37,9 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns whether an image is still being pulled. Throws if the pull has failed.
-  func isPulling(_ reference: ImageReference) throws(SolveFault) -> Bool {
+  func isPulling(_ reference: ImageReference) throws(SolveError) -> Bool {
     guard let reason = pullErrors[reference.familiar] else { return pulls.contains(reference.familiar) }
-    throw SolveFault("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
+    throw SolveError("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
   }
 
   /// Returns the state of an image's pull, if one is in progress.
@@ -50,20 +50,20 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns a new stage based on a source.
-  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveFault) -> BuildKitStage {
+  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveError) -> BuildKitStage {
     switch source {
     case .scratch: return BuildKitStage(on: .scratch(at: .zero))
     case .stage(let number):
       if let stage = stages[number] { return stage }
-      throw SolveFault(
+      throw SolveError(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
       if let image = try? engine.image(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
-      throw SolveFault("No such image: \(reference.familiar)")
+      throw SolveError("No such image: \(reference.familiar)")
     case .result(let id):
       if case .image(let image)? = engine.buildCache.records[id]?.content { return BuildKitStage(on: image) }
       if let image = try? engine.image(id) { return BuildKitStage(on: image) }
-      throw SolveFault("No such image: \(id)")
+      throw SolveError("No such image: \(id)")
     case .folder(let name):
       var stage = BuildKitStage(on: .scratch(at: .zero))
       stage.add(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
@@ -72,7 +72,7 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns the files of a source. `paths` are those that the step will read, which may need placeholders.
-  func files(of source: StageGraph.Source, with paths: [String], _ engine: Engine) throws(SolveFault) -> FileTree {
+  func files(of source: StageGraph.Source, with paths: [String], _ engine: Engine) throws(SolveError) -> FileTree {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
     return try stage(source, engine).files(with: paths)
   }

@@ -10,7 +10,7 @@ extension SolveOperation {
   /// Executes an instruction of the current stage, or starts its command.
   mutating func executeInstruction(
     _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveFault) {
+  ) throws(SolveError) {
     switch instruction.kind {
     case .run(let command): try run(command, of: instruction, &context, on: &node)
     case .copy(let paths, let target, let from, let owner, let isAddition):
@@ -33,7 +33,7 @@ extension SolveOperation {
     default:
       let history: String
       do throws(ImageConfigEditor.InstructionError) { history = try stage.change.apply(instruction) ?? "" } catch {
-        throw SolveFault(error.sentence)
+        throw SolveError(error.sentence)
       }
       if case .expose = instruction.kind {
         let ports = history.split(separator: " ").dropFirst().map { $0.contains("/") ? $0 : $0 + "/tcp" }
@@ -46,7 +46,7 @@ extension SolveOperation {
 
   private mutating func makeWorkingDirectory(
     _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveFault) {
+  ) throws(SolveError) {
     let config = stage.change.config
     let key = stage.key(after: [history, config.user])
     if reuseCachedLayer(key, history, &context, on: &node) { return }
@@ -62,7 +62,7 @@ extension SolveOperation {
 
   private mutating func run(
     _ command: Instruction.Command, of instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveFault) {
+  ) throws(SolveError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
     for text in instruction.values(of: "mount") {
       let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
@@ -83,7 +83,7 @@ extension SolveOperation {
   }
 
   /// Commits the result of the running command, if it has exited.
-  mutating func finishRun(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) {
+  mutating func finishRun(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) {
     guard let run = running, let layer = try run.result(at: context.now, on: &node) else { return }
     run.cleanUp(at: context.now, on: &node)
     running = nil

@@ -57,7 +57,7 @@ struct SolveOperation: EngineOperation {
     guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
-    do throws(SolveFault) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
+    do throws(SolveError) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
     self.order = order
     sources = try BuildKitSources(order.folders)
     arguments = graph.arguments
@@ -88,7 +88,7 @@ struct SolveOperation: EngineOperation {
   }
 
   private mutating func goOn(_ context: inout OperationContext, on node: inout SwarmNode) {
-    do throws(SolveFault) {
+    do throws(SolveError) {
       try finishRun(&context, on: &node)
       while running == nil, !context.isFinished {
         let next = workQueue.removeFirst()
@@ -96,7 +96,7 @@ struct SolveOperation: EngineOperation {
         if let rest = try execute(next.chore, &context, on: &node) { return pushFront(rest) }
       }
     } catch {
-      end(.failed(SolveFault(error.sentence, lines: lines)), &context, on: &node)
+      end(.failed(SolveError(error.sentence, lines: lines)), &context, on: &node)
     }
   }
 
@@ -105,7 +105,7 @@ struct SolveOperation: EngineOperation {
   /// Executes a work item. Returns the item to retry if it has to wait.
   private mutating func execute(
     _ chore: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveFault) -> WorkItem? {
+  ) throws(SolveError) -> WorkItem? {
     switch chore {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
@@ -138,10 +138,10 @@ struct SolveOperation: EngineOperation {
 
   // MARK: Stages
 
-  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine) throws(SolveFault) {
+  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine) throws(SolveError) {
     let plan = graph.stages[number]
     do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
-      throw SolveFault("failed to parse platform \(plan.platform): \(error.message)")
+      throw SolveError("failed to parse platform \(plan.platform): \(error.message)")
     }
     self.number = number
     count = (0, plan.steps.count(where: \.instruction.changesFiles))
@@ -158,7 +158,7 @@ struct SolveOperation: EngineOperation {
     if isUnannounced(plan.base) { announce(plan.base, as: title, &context, engine) }
   }
 
-  private mutating func enterStage(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) {
+  private mutating func enterStage(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) {
     stage = try sources.stage(graph.stages[number].base, node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
@@ -170,7 +170,7 @@ struct SolveOperation: EngineOperation {
     if !triggers.isEmpty, order.isPartial { return end(.needsWholeContext, &context, on: &node) }
     for text in triggers.reversed() {
       let instruction: Instruction
-      do throws(DockerfileFault) { instruction = try Instruction(text) } catch { throw SolveFault(error.reason) }
+      do throws(DockerfileError) { instruction = try Instruction(text) } catch { throw SolveError(error.reason) }
       if instruction.changesFiles { count.total += 1 }
       pushFront(.step(instruction, isTrigger: true))
     }
@@ -203,7 +203,7 @@ struct SolveOperation: EngineOperation {
 
   private func fetch(
     _ reference: ImageReference, told: Int, _ context: inout OperationContext, _ engine: Engine
-  ) throws(SolveFault) -> WorkItem? {
+  ) throws(SolveError) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
       sources.pull(of: reference, engine)?.progress(at: context.now)
@@ -224,7 +224,7 @@ struct SolveOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveFault) -> String {
+  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) -> String {
     for (key, value) in order.options("label") { _ = stage.change.setLabel(key, value) }
     let (image, now) = (stage.image, context.now)
     let id = "sha256:\(image.id)"
@@ -245,7 +245,7 @@ struct SolveOperation: EngineOperation {
         }
         context.sendBuildEvents(.progress("naming to \(reference.canonical)"))
       } catch {
-        throw SolveFault(error.message)
+        throw SolveError(error.message)
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.

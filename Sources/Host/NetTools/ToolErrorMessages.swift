@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// The error messages of busybox and the C library for failed lookups and connections.
-enum ToolFault {
+enum ToolErrorMessages {
   /// Returns the message for an unresolvable host: `bad address 'db'` or `db: Name or service not known`.
   static func badHost(_ host: String, _ answer: NameAnswer, _ flavor: NetTool.Flavor) -> String {
     flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookup(answer))"

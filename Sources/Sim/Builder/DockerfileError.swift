@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// A parse error in a Dockerfile, or in a standalone instruction such as a `--change`.
-public struct DockerfileFault: Error, Hashable, Sendable {
+public struct DockerfileError: Error, Hashable, Sendable {
   /// What is wrong, without the file's name or the line.
   public var reason: String
   /// The line number of the invalid instruction; nil if the file could not even be tokenised.

@@ -3,7 +3,7 @@ import SimBase
 /// An error from a network operation on an engine.
 ///
 /// Source: a real 28.5.2 engine, each text measured through its API.
-public enum NetworkFault: Sendable, Hashable {
+public enum NetworkError: Sendable, Hashable {
   case emptyName
   /// The name is reserved for a predefined network.
   case predefinedName(String)
@@ -104,7 +104,7 @@ public enum NetworkFault: Sendable, Hashable {
     case .emptyName: "invalid name: name is empty"
     case .predefinedName(let name): "operation is not permitted on predefined \(name) network "
     case .nameInUse(let name): "network with name \(name) already exists"
-    case .badConfig(let reasons): "invalid network config:\n" + NetworkFault.list(reasons)
+    case .badConfig(let reasons): "invalid network config:\n" + NetworkError.list(reasons)
     case .severalSubnets: "bridge driver doesn't support multiple subnets"
     case .poolOverlap: "invalid pool request: Pool overlaps with other one on this address space"
     case .poolsUsedUp: "all predefined address pools have been fully subnetted"
@@ -148,7 +148,7 @@ public enum NetworkFault: Sendable, Hashable {
     case .badMACAddress(let text): "invalid MAC address \(text)"
     case .badEndpoint(let reasons, let network):
       (network.map { "invalid config for network \($0): " } ?? "") + "invalid endpoint settings:\n"
-        + NetworkFault.list(reasons)
+        + NetworkError.list(reasons)
     case .portAllocated(let endpoint, let id, let address, let port):
       "driver failed programming external connectivity on endpoint \(endpoint) (\(id)): "
         + "Bind for \(address):\(port) failed: port is already allocated"
