@@ -146,7 +146,7 @@ import Testing
         + "\"net.ipv4.conf.IFNAME.forwarding=1\"}.")
   }
 
-  @Test("filters and signals are validated in Docker's order") func orders() throws {
+  @Test("filters and signals are validated in Docker's order") func actions() throws {
     var bench = EngineAPIFixture.plain()
     #expect(
       try bench.refusal("GET", "/plugins?filters=%7B%22enabled%22:%5B%22a%22%5D%7D")

@@ -42,21 +42,21 @@ import Testing
     rig.commit([.put(Self.node(4, is: .worker, wanted: .manager))])
     rig.run(for: .zero)
     #expect(Self.role(rig, 4) == .manager)
-    #expect(rig.component.drainOrders() == [])
+    #expect(rig.component.drainActions() == [])
     #expect(rig.component.nextDeadline == nil)
   }
 
   @Test("a demotion removes the Raft member first, and the node's role changes five seconds later") func demotion() {
     var rig = Self.swarm()
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
-    #expect(rig.component.drainOrders() == [.removeMember(nodeID(2))])
+    #expect(rig.component.drainActions() == [.removeMember(nodeID(2))])
     rig.component.view = Self.members(1, 3)
     rig.run(for: .milliseconds(4_999))
     #expect(Self.role(rig, 2) == .manager)
     rig.run(for: .milliseconds(1))
     #expect(Self.role(rig, 2) == .worker)
     rig.run(for: .seconds(10))
-    #expect(rig.component.nextDeadline == nil && rig.component.drainOrders() == [])
+    #expect(rig.component.nextDeadline == nil && rig.component.drainActions() == [])
   }
 
   @Test("once its Raft member is removed, a demoted node's next change updates its role without waiting")
@@ -64,7 +64,7 @@ import Testing
     var rig = Self.swarm()
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
-    #expect(rig.component.drainOrders() == [.removeMember(nodeID(2))], "Raft is asked once")
+    #expect(rig.component.drainActions() == [.removeMember(nodeID(2))], "Raft is asked once")
     rig.component.view = Self.members(1, 3)
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
     rig.run(for: .zero)
@@ -77,15 +77,15 @@ import Testing
     rig.component.view = Self.members(1, 2, 3, unreachable: [3])
     rig.commit([.put(Self.node(2, is: .manager, wanted: .worker))])
     rig.run(for: .seconds(5))
-    #expect(rig.component.drainOrders() == [])
+    #expect(rig.component.drainActions() == [])
     rig.component.view = Self.members(1, 2, 3)
     for _ in 1...2 {
       rig.run(for: .seconds(5))
-      #expect(rig.component.drainOrders() == [.removeMember(nodeID(2))])
+      #expect(rig.component.drainActions() == [.removeMember(nodeID(2))])
     }
     rig.commit([.put(Self.node(2, is: .manager))])
     rig.run(for: .seconds(20))
-    #expect(rig.component.drainOrders() == [], "the demotion was taken back")
+    #expect(rig.component.drainActions() == [], "the demotion was taken back")
   }
 
   @Test("a leader being demoted transfers leadership, and its successor completes the demotion") func leader() {
@@ -95,20 +95,20 @@ import Testing
         [.put(Self.node(1, is: .manager, wanted: .worker))] + [2, 3].map { .put(Self.node($0, is: .manager)) })
       rig.component.view = Self.members(1, 2, 3)
       rig.start()
-      #expect(rig.component.drainOrders() == [order])
+      #expect(rig.component.drainActions() == [order])
     }
   }
 
   @Test("a Raft member whose node was deleted is removed, even after a leader change") func deleted() {
     var rig = Self.swarm()
     rig.commit([.removeNode(nodeID(3))])
-    #expect(rig.component.drainOrders() == [.removeMember(nodeID(3))])
+    #expect(rig.component.drainActions() == [.removeMember(nodeID(3))])
     rig.component = RoleManager(leader: nodeID(2))
     rig.component.view = Self.members(1, 2, 3)
     rig.start()
-    #expect(rig.component.drainOrders() == [.removeMember(nodeID(3))])
+    #expect(rig.component.drainActions() == [.removeMember(nodeID(3))])
     rig.component.view = Self.members(1, 2)
     rig.run(for: .seconds(10))
-    #expect(rig.component.drainOrders() == [] && rig.component.nextDeadline == nil)
+    #expect(rig.component.drainActions() == [] && rig.component.nextDeadline == nil)
   }
 }

@@ -65,7 +65,7 @@ struct FakeNetwork {
     var queue = Queue()
     queue.add(.started, after: .zero)
     for (delay, event) in events { queue.add(event, after: delay) }
-    var out = Outbox<NetOrder>()
+    var out = Outbox<NetAction>()
     for _ in 0..<100_000 {
       let next = queue.first
       let moment: Instant
@@ -82,17 +82,17 @@ struct FakeNetwork {
       if moment > .zero + .minutes(10) { return outcome }
       queue.now = moment
       program.step(event, in: place, at: moment, into: &out)
-      for order in out.drain() {
-        obey(order, &queue, &outcome)
+      for action in out.drain() {
+        obey(action, &queue, &outcome)
         if outcome.code != nil { return outcome }
       }
     }
     return outcome
   }
 
-  private func obey(_ order: NetOrder, _ queue: inout Queue, _ outcome: inout Outcome) {
+  private func obey(_ action: NetAction, _ queue: inout Queue, _ outcome: inout Outcome) {
     let hop = Duration.microseconds(250)
-    switch order {
+    switch action {
     case .resolve(let question): queue.add(.resolved(question, answer(question)), after: .zero)
     case .dial(let number, let end, let transport):
       outcome.dials += 1

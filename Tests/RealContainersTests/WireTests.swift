@@ -27,7 +27,7 @@ import Workloads
     #expect(end.segments.map(\.data) == [[1, 2], [1, 2], [3], []])
     #expect(end.segments.map(\.number) == [1, 1, 3, 4])
     end.receive(Segment(flags: [.ack, .fin], number: .max, acknowledged: 5))
-    #expect(end.orders == [.finish(.own(1)), .close(.own(1))])
+    #expect(end.actions == [.finish(.own(1)), .close(.own(1))])
   }
 
   @Test("the simulation receives each byte once and in order, even when sequence numbers wrap")
@@ -35,26 +35,26 @@ import Workloads
     var end = opened(window: 9)
     let pieces: [(UInt32, [UInt8])] = [(1, [3]), (.max, [1, 2]), (.max, [1, 2]), (0, [2, 3])]
     for (number, data) in pieces { end.receive(Segment(flags: .ack, number: number, acknowledged: 1, data: data)) }
-    #expect(end.orders == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
+    #expect(end.actions == [.send(.own(1), [1, 2]), .send(.own(1), [3])])
   }
 
   @Test("a truncated packet or DNS query is ignored")
   func short() {
-    var orders: [NetOrder] = []
-    let board = PacketRouter(toPlug: { _, _ in }, order: { orders.append($0) })
+    var actions: [NetAction] = []
+    let board = PacketRouter(toPlug: { _, _ in }, order: { actions.append($0) })
     let body: [UInt8] = [0, 9, 0, 80] + Segment(flags: .syn, number: 0, acknowledged: 0).bytes
     let packet = Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
     for count in 0...packet.count { board.receive(packet: Array(packet[..<count])) }
     for count in 0...question.count { board.receive(question: Array(question[..<count])) }
-    #expect(orders == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameLookup("db", .a))])
+    #expect(actions == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameLookup("db", .a))])
   }
 
   @Test("every report from the real engine round-trips through the journal")
   func records() {
     let id = RealProcessID(hashOf: "one")
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
-    let orders: [NetOrder] = [
+    let actions: [NetAction] = [
       .resolve(NameLookup("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
       .send(.accepted(0), [1]), .finish(.own(0)), .close(.accepted(7)), .reset(.own(7)), .echo(4, to: .loopback),
     ]
@@ -62,7 +62,7 @@ import Workloads
       .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]
-    for report in reports + orders.map({ .talked(id, $0) }) {
+    for report in reports + actions.map({ .talked(id, $0) }) {
       #expect(ReportRecord(archived: ReportRecord(report).archived())?.report == report)
     }
   }

@@ -216,7 +216,7 @@ import Testing
     var shell = ShellProcess(script: "ping host | cat")
     var files = FileTree()
     var rng = SeededRNG(seed: 1, label: "x")
-    var out = Outbox<ShellOrder>()
+    var out = Outbox<ShellAction>()
     shell.step(.start, at: .zero, files: &files, rng: &rng, into: &out)
     guard case .run(let id, let command)? = out.drain().first else { Issue.record("nothing runs"); return }
     #expect(command.arguments == ["ping", "host"])
@@ -233,7 +233,7 @@ import Testing
     var shell = ShellProcess(script: "docker events | head -1; echo end")
     var files = FileTree()
     var rng = SeededRNG(seed: 1, label: "x")
-    var out = Outbox<ShellOrder>()
+    var out = Outbox<ShellAction>()
     shell.step(.start, at: .zero, files: &files, rng: &rng, into: &out)
     guard case .run(let id, _)? = out.drain().first else { Issue.record("nothing runs"); return }
     shell.step(.wrote(id, .output, Array("one\ntwo\n".utf8)), at: .zero, files: &files, rng: &rng, into: &out)

@@ -23,7 +23,7 @@ final class ShellRunner {
   var both = ""
   var program: Program
   private var rng = SeededRNG(seed: 7, label: "shell")
-  private var queue: [ShellOrder] = []
+  private var queue: [ShellAction] = []
   private var fed: [ExternalID: [UInt8]] = [:]
   private var fullyFed: Set<ExternalID> = []
 
@@ -56,7 +56,7 @@ final class ShellRunner {
   }
 
   func send(_ input: ShellInput) {
-    var out = Outbox<ShellOrder>()
+    var out = Outbox<ShellAction>()
     shell.step(input, at: now, files: &files, rng: &rng, into: &out)
     queue += out.drain()
     while !queue.isEmpty { obey(queue.removeFirst()) }
@@ -81,8 +81,8 @@ final class ShellRunner {
 
   var status: Int? { shell.exitStatus }
 
-  private func obey(_ order: ShellOrder) {
-    switch order {
+  private func obey(_ action: ShellAction) {
+    switch action {
     case .write(let stream, let bytes):
       let text = String(decoding: bytes, as: UTF8.self)
       both += text

@@ -116,13 +116,13 @@ struct ServerNetworkRig {
     let place = NetPlace(
       hostname: house.name, addresses: [house.address], arguments: house.arguments, environment: house.environment,
       read: { house.files[$0] })
-    var out = Outbox<NetOrder>()
+    var out = Outbox<NetAction>()
     houses[index].server.step(event, in: place, at: now, into: &out)
-    for order in out.drain() { obey(order, of: index) }
+    for action in out.drain() { obey(action, of: index) }
   }
 
-  private mutating func obey(_ order: NetOrder, of index: Int) {
-    switch order {
+  private mutating func obey(_ action: NetAction, of index: Int) {
+    switch action {
     case .resolve(let question):
       let found = houses.filter { $0.name == question.name && $0.exit == nil }.map(\.address)
       tell(index, .resolved(question, found.isEmpty ? .unknown : .addresses(found)))

@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test("the timeline distinguishes a drain, an update and a scale")
-  func orders() throws {
+  func actions() throws {
     var lab = try ObservedSwarm()
     try lab.deploy(replicas: 5)
     try lab.update("/nodes/worker1", ["Role": "worker", "Availability": "drain"])

@@ -31,7 +31,7 @@ struct Worker {
   }
 
   private mutating func begin() {
-    var out = Outbox<AgentOrder>()
+    var out = Outbox<AgentAction>()
     agent.start(at: now, engine: &engine, rng: &rng, into: &out)
     obey(&out)
     run(for: .seconds(1))
@@ -45,7 +45,7 @@ struct Worker {
 
   /// The connection to the manager breaks; the agent finds another one by itself.
   mutating func disconnect() {
-    var out = Outbox<AgentOrder>()
+    var out = Outbox<AgentAction>()
     agent.handleDisconnected(at: now, rng: &rng, into: &out)
     obey(&out)
   }
@@ -100,7 +100,7 @@ struct Worker {
       now = max(now, due)
       var notices = Outbox<EngineNotice>()
       engine.advance(to: now, into: &notices)
-      var out = Outbox<AgentOrder>()
+      var out = Outbox<AgentAction>()
       for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out) }
       agent.wakeTasks(at: now, engine: &engine, into: &out)
       agent.wakeSession(at: now, rng: &rng, into: &out)
@@ -109,12 +109,12 @@ struct Worker {
     now = end
   }
 
-  private mutating func obey(_ out: inout Outbox<AgentOrder>) {
-    for order in out.drain() {
-      switch order {
+  private mutating func obey(_ out: inout Outbox<AgentAction>) {
+    for action in out.drain() {
+      switch action {
       case .connect:
         if !isManagerUp { continue }
-        var next = Outbox<AgentOrder>()
+        var next = Outbox<AgentAction>()
         agent.handleConnected(at: now, into: &next)
         obey(&next)
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
@@ -150,10 +150,10 @@ struct Worker {
   }
 
   private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
-    var orders = Outbox<AgentSession.Action>()
-    agent.handleReply(activity, reply, at: now, rng: &rng, into: &orders)
-    var out = Outbox<AgentOrder>()
-    agent.perform(&orders, at: now, engine: &engine, into: &out)
+    var actions = Outbox<AgentSession.Action>()
+    agent.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
+    var out = Outbox<AgentAction>()
+    agent.perform(&actions, at: now, engine: &engine, into: &out)
     obey(&out)
   }
 

@@ -275,8 +275,8 @@ private struct Stepper {
   var files = FileTree()
   var rng = SeededRNG(seed: 1, label: "process")
 
-  mutating func step(_ input: ProcessInput, at time: Duration = .zero) -> [ProcessOrder] {
-    var out = Outbox<ProcessOrder>()
+  mutating func step(_ input: ProcessInput, at time: Duration = .zero) -> [ProcessAction] {
+    var out = Outbox<ProcessAction>()
     process.step(input, at: .zero + time, hostname: "h1", files: &files, rng: &rng, into: &out)
     return out.drain()
   }

@@ -40,32 +40,32 @@ final class FaultInjector {
 
   /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
   func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
-    let (orders, context): ([FaultParser.TimedFault], RealFaultContext)
+    let (actions, context): ([FaultParser.TimedFault], RealFaultContext)
     context = self.context
-    do { orders = try FaultParser.parse(words, in: context) } catch { throw error.labError }
-    let outcome = FaultOutcome(of: orders, in: context)
-    try execute(orders)
+    do { actions = try FaultParser.parse(words, in: context) } catch { throw error.labError }
+    let outcome = FaultOutcome(of: actions, in: context)
+    try execute(actions)
     return outcome
   }
 
-  func execute(_ orders: [FaultParser.TimedFault]) throws(LabError) {
+  func execute(_ actions: [FaultParser.TimedFault]) throws(LabError) {
     // Look up all commands before running any, since a partial partition would be a different fault.
     var plan: [(FaultParser.TimedFault, [BackendFile.FaultCommands])] = []
-    for order in orders where !active.contains(where: { $0.fault == order.fault }) {
-      plan.append((order, try commands(for: order.fault)))
+    for action in actions where !active.contains(where: { $0.fault == action.fault }) {
+      plan.append((action, try commands(for: action.fault)))
     }
-    for (order, commands) in plan where !isClosed {
-      if case .task(.kill, let host, let container, let name) = order.fault {
+    for (action, commands) in plan where !isClosed {
+      if case .task(.kill, let host, let container, let name) = action.fault {
         do { try backend.members[host.index].engine.call("POST", "/containers/\(container)/kill") } catch {
           throw .refused("\(name) could not be killed: \(error.reason)")
         }
-      } else if order.fault.isRemedy {
-        try undo(where: order.fault.ends)
+      } else if action.fault.isRemedy {
+        try undo(where: action.fault.ends)
       } else {
-        try inject(order, commands)
+        try inject(action, commands)
       }
       // There is no command to start an engine that something else has stopped.
-      if case .restart(let host) = order.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
+      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
     }
   }
 

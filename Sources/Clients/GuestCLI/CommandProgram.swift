@@ -38,7 +38,7 @@ struct CommandProgram: NetProgram {
     (self.command, self.hasTerminal, self.body) = (command, hasTerminal, body)
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: return advance(in: place, at: now, into: &out)
     case .due:
@@ -96,13 +96,13 @@ struct CommandProgram: NetProgram {
     return host
   }
 
-  private mutating func advance(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func advance(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     while true {
       nextDeadline = nil
       let host = runUntilBlocked(in: place, at: now)
       (replies, streams) = (host.replies, host.streams)
-      for order in host.orders.dropFirst(postedActionCount) { out.post(order) }
-      postedActionCount = max(postedActionCount, host.orders.count)
+      for order in host.actions.dropFirst(postedActionCount) { out.post(order) }
+      postedActionCount = max(postedActionCount, host.actions.count)
       (wanted, replyCountWhenBlocked) = (host.wanted, replies.count)
       switch host.wanted {
       case nil:

@@ -18,7 +18,7 @@ final class ReplayingCLIHost: CLIHost {
   /// Passes control between the command's thread and the simulation.
   var handoff = ThreadHandoff()
   /// The actions that the command has performed, in order.
-  private(set) var orders: [NetOrder] = []
+  private(set) var actions: [NetAction] = []
 
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: ReceiveBuffer]
@@ -71,7 +71,7 @@ final class ReplayingCLIHost: CLIHost {
     return nil
   }
 
-  fileprivate func recordAction(_ order: NetOrder) { if !isAbandoned { orders.append(order) } }
+  fileprivate func recordAction(_ action: NetAction) { if !isAbandoned { actions.append(action) } }
 
   fileprivate func nextSocket() -> Int {
     lastSocket += 1

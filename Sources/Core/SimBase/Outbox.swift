@@ -3,19 +3,19 @@
 /// A nested state machine writes into its owner's outbox. A drained outbox is reused.
 public struct Outbox<Order: Sendable>: Sendable {
   /// The pending actions, oldest first.
-  public private(set) var orders: [Order] = []
+  public private(set) var actions: [Order] = []
 
   public init() {}
 
-  public var isEmpty: Bool { orders.isEmpty }
+  public var isEmpty: Bool { actions.isEmpty }
 
   /// Appends an action.
-  public mutating func post(_ order: Order) { orders.append(order) }
+  public mutating func post(_ order: Order) { actions.append(order) }
 
   /// Removes and returns all actions, oldest first.
   public mutating func drain() -> [Order] {
-    let drained = orders
-    orders = []
+    let drained = actions
+    actions = []
     return drained
   }
 }

@@ -15,36 +15,36 @@ public struct Uplink<Message: Sendable>: Sendable {
     case powerOn
   }
 
-  fileprivate var orders: [Action] = []
+  fileprivate var actions: [Action] = []
   /// The most recent connection number. Numbers are unique across the simulation.
   fileprivate var lastConnection: UInt64 = 0
 
   public init() {}
 
   /// Opens a port of an address.
-  public mutating func listen(at address: NetAddress) { orders.append(.listen(address)) }
+  public mutating func listen(at address: NetAddress) { actions.append(.listen(address)) }
 
   /// Closes a port; its connections stay.
-  public mutating func unlisten(at address: NetAddress) { orders.append(.unlisten(address)) }
+  public mutating func unlisten(at address: NetAddress) { actions.append(.unlisten(address)) }
 
   /// Dials an address. `connected` or `failed` follows.
   public mutating func dial(to address: NetAddress) -> ConnectionID {
-    orders.append(.dial(address))
+    actions.append(.dial(address))
     lastConnection += 1
     return ConnectionID(number: lastConnection)
   }
 
   /// Sends a message; it is dropped if the connection is gone.
-  public mutating func send(_ message: Message, on id: ConnectionID) { orders.append(.send(message, id)) }
+  public mutating func send(_ message: Message, on id: ConnectionID) { actions.append(.send(message, id)) }
 
   /// Closes a connection: the other side learns of it after what was sent before.
-  public mutating func close(_ id: ConnectionID) { orders.append(.close(id)) }
+  public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
 
   /// Kills all of the host's processes. With `silently` (a power loss), peers get no reset.
-  public mutating func crash(silently: Bool) { orders.append(.crash(silently: silently)) }
+  public mutating func crash(silently: Bool) { actions.append(.crash(silently: silently)) }
 
   /// The machine has power again.
-  public mutating func powerOn() { orders.append(.powerOn) }
+  public mutating func powerOn() { actions.append(.powerOn) }
 }
 
 extension SimNetwork {
@@ -53,8 +53,8 @@ extension SimNetwork {
 
   /// Performs the network actions that a host has queued.
   public mutating func performActions(_ uplink: inout Uplink<Message>, of host: HostID, at now: Instant) {
-    if uplink.orders.isEmpty { return }
-    for order in uplink.orders {
+    if uplink.actions.isEmpty { return }
+    for order in uplink.actions {
       switch order {
       case .listen(let address): listen(host, at: address)
       case .unlisten(let address): unlisten(host, at: address)
@@ -65,6 +65,6 @@ extension SimNetwork {
       case .powerOn: powerOn(host)
       }
     }
-    uplink.orders.removeAll(keepingCapacity: true)
+    uplink.actions.removeAll(keepingCapacity: true)
   }
 }

@@ -20,20 +20,20 @@ extension Engine {
     if forwardToRealProcess(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
-      var orders = Outbox<ProcessOrder>()
-      stepOnce(owner, inputs.removeFirst(), at: now, into: &orders)
-      for order in orders.orders {
-        if case .checkProxy = order, let (number, _) = process(of: owner),
+      var actions = Outbox<ProcessAction>()
+      stepOnce(owner, inputs.removeFirst(), at: now, into: &actions)
+      for action in actions.actions {
+        if case .checkProxy = action, let (number, _) = process(of: owner),
           let error = proxyConfiguration(of: number)?.error
         {
           write(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
-          if case .main = owner, order == .checkProxy(reloads: true) { continue }
+          if case .main = owner, action == .checkProxy(reloads: true) { continue }
           _ = obey(.exit(1), of: owner, at: now, into: &out)
           return
         }
-        inputs += obey(order, of: owner, at: now, into: &out)
+        inputs += obey(action, of: owner, at: now, into: &out)
       }
     }
     enforceMemoryLimit(owner, at: now, into: &out)
@@ -71,7 +71,7 @@ extension Engine {
   }
 
   private mutating func stepOnce(
-    _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into orders: inout Outbox<ProcessOrder>
+    _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
     guard let (number, usesFiles) = process(of: owner), let container = disk.containers[number] else { return }
     var files = usesFiles ? checkOutFiles(number, at: now) : Engine.noFiles
@@ -79,13 +79,13 @@ extension Engine {
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     case .probe:
       memory.running[existing: number].probe?.process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     case .exec(let exec):
       memory.execs[existing: exec].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &orders)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     }
     if usesFiles { checkInFiles(files, number, at: now) }
   }
@@ -113,9 +113,9 @@ extension Engine {
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
   mutating func obey(
-    _ order: ProcessOrder, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ action: ProcessAction, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    switch order {
+    switch action {
     case .write(let stream, let bytes): write(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
       if reloads, let (number, _) = process(of: owner) { reloadProxy(of: number, at: now, into: &out) }

@@ -17,7 +17,7 @@ public struct ProgramID: Hashable, Comparable, Sendable {
 /// A request from a program in a container to the simulated network.
 public enum NetworkCall: Sendable {
   /// The program requests a network action.
-  case order(ProgramID, in: ContainerID, NetOrder)
+  case order(ProgramID, in: ContainerID, NetAction)
   /// The program has exited, so its connections must be closed.
   case ended(ProgramID)
 }
@@ -222,7 +222,7 @@ extension Engine {
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
     if case .real(let process) = program.role {
-      memory.real.orders.append(.carry(process, event))
+      memory.real.actions.append(.carry(process, event))
       return []
     }
     if isStalled(program) {
@@ -232,18 +232,18 @@ extension Engine {
     }
     // Move the program out of the table so that it is mutated in place while it reads the engine's state.
     memory.programs[existing: id].machine = PlaceholderProgram()
-    var orders = Outbox<NetOrder>()
+    var actions = Outbox<NetAction>()
     if case .server = program.role {
-      withProgramContext(of: program.container) { program.machine.step(event, in: $0, at: now, into: &orders) }
+      withProgramContext(of: program.container) { program.machine.step(event, in: $0, at: now, into: &actions) }
     } else {
-      program.machine.step(event, in: programContext(of: program.container), at: now, into: &orders)
+      program.machine.step(event, in: programContext(of: program.container), at: now, into: &actions)
     }
     let due = program.machine.nextDeadline
     memory.programs[id] = program
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
-    for order in orders.drain() {
-      inputs += obey(order, of: id, program.role, in: program.container, at: now, into: &out)
+    for action in actions.drain() {
+      inputs += obey(action, of: id, program.role, in: program.container, at: now, into: &out)
     }
     return inputs
   }
@@ -259,10 +259,10 @@ extension Engine {
   }
 
   private mutating func obey(
-    _ order: NetOrder, of id: ProgramID, _ role: RunningProgram.Role, in number: ContainerNumber, at now: Instant,
+    _ action: NetAction, of id: ProgramID, _ role: RunningProgram.Role, in number: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    switch (order, role) {
+    switch (action, role) {
     case (.write(let way, let bytes), .command(_, let external)):
       return [.wrote(external, way == .output ? .output : .error, bytes)]
     case (.write, .daemon): break
@@ -286,7 +286,7 @@ extension Engine {
         FileTree.absolute(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
       checkInFiles(files, number, at: now)
     default:
-      memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, order))
+      memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, action))
     }
     return []
   }
@@ -328,5 +328,5 @@ extension Engine {
 /// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
 struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {}
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {}
 }

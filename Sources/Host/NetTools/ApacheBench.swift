@@ -37,7 +37,7 @@ struct ApacheBench: NetProgram {
     return earliest(lastActivity + options.patience, options.span.map { start + $0 })
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: open(place, now, &out)
     case .resolved(_, let answer):
@@ -77,7 +77,7 @@ struct ApacheBench: NetProgram {
     }
   }
 
-  private mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var body: [UInt8]?
     if let file = options.postFile {
       body = place.read(file)
@@ -105,13 +105,13 @@ struct ApacheBench: NetProgram {
   /// The number of requests between progress messages; nil if none are printed.
   private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
-  private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
     (start, lastActivity) = (now, now)
     for _ in 0..<options.concurrency { connect(now, &out) }
   }
 
-  private mutating func connect(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func connect(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard started < options.count, let address else { return }
     started += 1
     exchanges[connections] = Exchange(start: now)
@@ -119,7 +119,7 @@ struct ApacheBench: NetProgram {
     connections += 1
   }
 
-  private mutating func sendRequest(_ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func sendRequest(_ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let isHead = options.isHead
     exchanges.update(number) { exchange in
       exchange.sent = now
@@ -128,7 +128,7 @@ struct ApacheBench: NetProgram {
     out.post(.send(.own(number), request))
   }
 
-  private mutating func handleResponseBytes(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleResponseBytes(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let isWhole = exchanges.update(number) { exchange in
       exchange.answered = exchange.answered ?? now
       for part in exchange.reader.parseParts(bytes) {
@@ -147,7 +147,7 @@ struct ApacheBench: NetProgram {
   }
 
   /// Records a response and starts the next request, on the same connection or a new one.
-  private mutating func finishExchange(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishExchange(_ number: Int, isKept: Bool, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
     recordStatistics(exchange, now)
     if isKept { report.keepAliveCount += 1 }
@@ -175,14 +175,14 @@ struct ApacheBench: NetProgram {
     if report.length != exchange.body, !options.isVariable { report.wrongLengths += 1 }
   }
 
-  private mutating func fail(_ reason: String, code: Int32, _ out: inout Outbox<NetOrder>) {
+  private mutating func fail(_ reason: String, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
     out.complain(reason)
     if report.done > 0 { out.print("Total of \(report.done) requests completed") }
     out.post(.exit(code))
   }
 
-  private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetOrder>) {
+  private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
     if progressInterval == nil { out.print("..done") } else { out.complain("Finished \(report.done) requests") }
     out.write(report.text(options, after: now - start))

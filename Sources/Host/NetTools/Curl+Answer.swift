@@ -4,7 +4,7 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
@@ -16,7 +16,7 @@ extension Curl {
     sendRequest(place, now, &out)
   }
 
-  mutating func sendRequest(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func sendRequest(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     stage = .answering
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
@@ -45,7 +45,7 @@ extension Curl {
 }
 
 extension Curl {
-  mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
       switch part {
@@ -63,11 +63,11 @@ extension Curl {
     }
   }
 
-  private mutating func deliver(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetOrder>) {
+  private mutating func deliver(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetAction>) {
     if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.append(bytes) }
   }
 
-  private mutating func handleResponseHead(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleResponseHead(_ head: WebMessage, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let status = head.status ?? 0
     // With -f, curl stops before the empty line that ends the headers.
     let isRefused = status >= 400 && options.failsOnHTTPError
@@ -101,7 +101,7 @@ extension Curl {
 
   /// Handles the server closing the connection, which either ends the body or is premature.
   mutating func connectionEnded(
-    isReset: Bool, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
+    isReset: Bool, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     isKept = false
     if isReused, reader.isUntouched, let remote = facts.remote {
@@ -115,7 +115,7 @@ extension Curl {
   }
 
   /// Handles a complete response: keeps or closes the connection, and follows a redirect if there is one.
-  private mutating func finishResponse(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishResponse(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
       idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))
@@ -140,7 +140,7 @@ extension Curl {
 
   /// Ends a transfer with an error. `isGone` means that the connection is already closed.
   mutating func fail(
-    _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetOrder>
+    _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     if connection >= 0, !isGone { out.post(.close(.own(connection))) }
     if options.isVerbose {
@@ -151,7 +151,7 @@ extension Curl {
     finishTransfer(fault, now, &out)
   }
 
-  private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetAction>) {
     (connectDeadline, deadline) = (nil, nil)
     facts.end = now
     if showsMeter { out.complain(CurlMeter.line(facts, at: now)) }
@@ -178,7 +178,7 @@ extension Curl {
   }
 
   /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
-  private mutating func scheduleRetry(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func scheduleRetry(_ reason: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let asked = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
     let pause = asked.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
     retryPause = min(retryPause * 2, .minutes(10))

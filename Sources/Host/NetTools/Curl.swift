@@ -80,7 +80,7 @@ struct Curl: NetProgram {
 
   var nextDeadline: Instant? { earliest(wake, earliest(connectDeadline, deadline)) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
@@ -109,7 +109,7 @@ struct Curl: NetProgram {
     if stage == .between { wake = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleTimer(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if let wake, wake <= now {
       self.wake = nil
       if stage == .pausing { begin(place, now, &out) }
@@ -126,7 +126,7 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func beginNext(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func beginNext(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
         (options, urlIndex) = (next, 0)
@@ -163,7 +163,7 @@ struct Curl: NetProgram {
   }
 
   /// Starts or retries a transfer.
-  private mutating func begin(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func begin(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
     (fresh.url, fresh.number, fresh.start, fresh.file) = (facts.url, facts.number, now, sink.path ?? "")
     fresh.retries = options.retries - retriesLeft
@@ -183,7 +183,7 @@ struct Curl: NetProgram {
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
     (location, statusError) = (nil, nil)
     if !["", "http"].contains(url.scheme) { return fail(.scheme(url.scheme), now, &out) }
@@ -213,7 +213,7 @@ struct Curl: NetProgram {
     }
   }
 
-  private mutating func handleDNSAnswer(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleDNSAnswer(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard case .addresses(let all) = answer, let first = all.first else {
       return fail(peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), now, &out)
     }
@@ -224,7 +224,7 @@ struct Curl: NetProgram {
     dial(first, now, &out)
   }
 
-  mutating func dial(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  mutating func dial(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let end = SocketAddress(address, peer.port ?? 80)
     facts.named = now
     facts.remote = end

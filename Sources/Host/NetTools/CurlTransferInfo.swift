@@ -40,8 +40,8 @@ struct CurlTransferInfo {
   func speed(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
-  func expandWriteOut(_ format: String, code: Int32, message: String) -> [(output: NetOrder.Output, text: String)] {
-    var parts: [(output: NetOrder.Output, text: String)] = [(.output, "")]
+  func expandWriteOut(_ format: String, code: Int32, message: String) -> [(output: NetAction.Output, text: String)] {
+    var parts: [(output: NetAction.Output, text: String)] = [(.output, "")]
     func add(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]
     while let character = rest.popFirst() {

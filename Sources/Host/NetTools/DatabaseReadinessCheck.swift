@@ -34,7 +34,7 @@ struct DatabaseReadinessCheck: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       deadline = now + .seconds(3)
@@ -48,11 +48,11 @@ struct DatabaseReadinessCheck: NetProgram {
     }
   }
 
-  private func dial(_ address: IPv4Address, _ out: inout Outbox<NetOrder>) {
+  private func dial(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 
-  private func reportAndExit(isUp: Bool, _ out: inout Outbox<NetOrder>) {
+  private func reportAndExit(isUp: Bool, _ out: inout Outbox<NetAction>) {
     if isPostgres {
       if !isQuiet { out.print("\(host):\(port) - \(isUp ? "accepting connections" : "no response")") }
     } else if isUp {

@@ -70,7 +70,7 @@ struct Dig: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       start = now
@@ -82,7 +82,7 @@ struct Dig: NetProgram {
     }
   }
 
-  private func printResponse(_ answer: NameAnswer, _ server: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private func printResponse(_ answer: NameAnswer, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let isShort = shown["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"

@@ -38,7 +38,7 @@ struct GetEnt: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: if isWhole { list(place, &out) } else { lookUpNextKey(place, &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
@@ -48,7 +48,7 @@ struct GetEnt: NetProgram {
     }
   }
 
-  private mutating func lookUpNextKey(_ place: NetPlace, _ out: inout Outbox<NetOrder>) {
+  private mutating func lookUpNextKey(_ place: NetPlace, _ out: inout Outbox<NetAction>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
@@ -62,7 +62,7 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ question: NameLookup, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetOrder>
+    _ question: NameLookup, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if question.kind == .pointer {
@@ -81,12 +81,12 @@ struct GetEnt: NetProgram {
     lookUpNextKey(place, &out)
   }
 
-  private func printHost(_ address: String, _ name: String, _ out: inout Outbox<NetOrder>) {
+  private func printHost(_ address: String, _ name: String, _ out: inout Outbox<NetAction>) {
     // musl counts a host's name among its aliases.
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func list(_ place: NetPlace, _ out: inout Outbox<NetOrder>) {
+  private func list(_ place: NetPlace, _ out: inout Outbox<NetAction>) {
     for line in lines(place) {
       let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {

@@ -44,7 +44,7 @@ struct NSLookup: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: for question in questions { out.post(.resolve(question)) }
     case .resolved(let question, let answer):
@@ -58,7 +58,7 @@ struct NSLookup: NetProgram {
     }
   }
 
-  private func printAnswers(_ answers: [NameAnswer], _ place: NetPlace, _ out: inout Outbox<NetOrder>) {
+  private func printAnswers(_ answers: [NameAnswer], _ place: NetPlace, _ out: inout Outbox<NetAction>) {
     let server = self.server ?? "\(place.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
     if answers.allSatisfy({ $0 == .silence }) {
@@ -76,7 +76,7 @@ struct NSLookup: NetProgram {
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))
   }
 
-  private func printAnswersLikeBind(_ answers: [NameAnswer], _ server: String, _ out: inout Outbox<NetOrder>) {
+  private func printAnswersLikeBind(_ answers: [NameAnswer], _ server: String, _ out: inout Outbox<NetAction>) {
     let first = answers[0]
     if first == .silence {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }

@@ -81,7 +81,7 @@ struct Netcat: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -119,13 +119,13 @@ struct Netcat: NetProgram {
     }
   }
 
-  private mutating func dial(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func dial(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     deadline = patience.map { now + $0 }
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
@@ -135,7 +135,7 @@ struct Netcat: NetProgram {
     succeed(place, now, &out)
   }
 
-  private mutating func succeed(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func succeed(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
@@ -156,7 +156,7 @@ struct Netcat: NetProgram {
     if isInputOver { endInput(&out) }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let isRefusal = reason == ToolErrorMessages.connect(.refused, flavor)
     switch flavor {
     case .busybox:
@@ -172,13 +172,13 @@ struct Netcat: NetProgram {
   }
 
   /// Tries the next port of the range, or exits if none is left.
-  private mutating func tryNextPort(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func tryNextPort(_ now: Instant, _ out: inout Outbox<NetAction>) {
     index += 1
     if index < ports.count { return dial(now, &out) }
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func handleTimeout(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleTimeout(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     deadline = nil
     if isUp {
       idleTimeouts += 1
@@ -199,7 +199,7 @@ struct Netcat: NetProgram {
 
   private mutating func resetIdleTimer(from now: Instant) { deadline = patience.map { now + $0 } }
 
-  private mutating func handleInput(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleInput(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
     if isScan || isPeerOver { return }
     if isUp {
       out.post(.send(.own(index), bytes))
@@ -209,12 +209,12 @@ struct Netcat: NetProgram {
     }
   }
 
-  private mutating func endInput(_ out: inout Outbox<NetOrder>) {
+  private mutating func endInput(_ out: inout Outbox<NetAction>) {
     if halfClosesAtEOF, !isPeerOver { out.post(.finish(.own(index))) }
     endIfOver(&out)
   }
 
-  private func endIfOver(_ out: inout Outbox<NetOrder>) {
+  private func endIfOver(_ out: inout Outbox<NetAction>) {
     if isPeerOver, isInputOver || flavor == .debian { out.post(.exit(0)) }
   }
 

@@ -46,7 +46,7 @@ struct NetcatListener: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if isVerbose, let port = openPort?.number {
@@ -76,7 +76,7 @@ struct NetcatListener: NetProgram {
   }
 
   /// Starts serving the first waiting client.
-  private mutating func serve(_ out: inout Outbox<NetOrder>) {
+  private mutating func serve(_ out: inout Outbox<NetAction>) {
     guard let peer = peers.first else { return }
     if isVerbose {
       let ip = peer.address.ip
@@ -92,7 +92,7 @@ struct NetcatListener: NetProgram {
     endIfOver(&out)
   }
 
-  private mutating func endIfOver(_ out: inout Outbox<NetOrder>) {
+  private mutating func endIfOver(_ out: inout Outbox<NetAction>) {
     guard let peer = peers.first, peer.isOver, isInputOver || flavor == .debian else { return }
     out.post(.close(peer.socket))
     if !isLasting { return out.post(.exit(0)) }

@@ -61,7 +61,7 @@ struct Ping: NetProgram {
 
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -86,7 +86,7 @@ struct Ping: NetProgram {
   }
 
   private mutating func begin(
-    _ address: IPv4Address, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
+    _ address: IPv4Address, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     self.address = address
     switch flavor {
@@ -103,7 +103,7 @@ struct Ping: NetProgram {
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
-  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     if let deadline, deadline <= now { return printStatisticsAndExit(&out) }
     if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(&out) }
@@ -123,7 +123,7 @@ struct Ping: NetProgram {
 
   private mutating func handleReply(
     _ number: Int, _ from: IPv4Address, _ trip: Duration, _ isExpired: Bool, _ now: Instant,
-    _ out: inout Outbox<NetOrder>
+    _ out: inout Outbox<NetAction>
   ) {
     if isExpired {
       // busybox ignores ICMP time-exceeded messages.
@@ -137,7 +137,7 @@ struct Ping: NetProgram {
     if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(&out) }
   }
 
-  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetOrder>) {
+  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetAction>) {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
       let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
@@ -154,13 +154,13 @@ struct Ping: NetProgram {
   }
 
   /// Handles the reverse lookup of the responder and prints the buffered reply lines.
-  private mutating func handleReverseLookup(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleReverseLookup(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     printHeldLines(&out)
     if let count, account.received + account.errors >= count { printStatisticsAndExit(&out) }
   }
 
-  private mutating func printHeldLines(_ out: inout Outbox<NetOrder>) {
+  private mutating func printHeldLines(_ out: inout Outbox<NetAction>) {
     guard let address else { return }
     let peer = self.peer ?? "\(address)"
     for line in heldLines { out.print("\(size + 8) bytes from \(peer) (\(address)): \(line)") }
@@ -168,7 +168,7 @@ struct Ping: NetProgram {
     heldLines = []
   }
 
-  private mutating func printStatisticsAndExit(_ out: inout Outbox<NetOrder>) {
+  private mutating func printStatisticsAndExit(_ out: inout Outbox<NetAction>) {
     if !heldLines.isEmpty { printHeldLines(&out) }
     out.write(account.text(of: host, flavor: flavor, isTimed: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0

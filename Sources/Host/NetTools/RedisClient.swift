@@ -67,7 +67,7 @@ struct RedisClient: NetProgram {
 
   var nextDeadline: Instant? { wake }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if options.has("a"), !options.has("no-auth-warning") {
@@ -115,7 +115,7 @@ struct RedisClient: NetProgram {
     queue = first.map { $0.map { Array($0.utf8) } } + queue
   }
 
-  private mutating func connect(_ out: inout Outbox<NetOrder>) {
+  private mutating func connect(_ out: inout Outbox<NetAction>) {
     isGone = false
     if let address = address ?? IPv4Address(typed: host) {
       out.post(.dial(.own(connection), to: SocketAddress(address, port)))
@@ -124,7 +124,7 @@ struct RedisClient: NetProgram {
     }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleConnectFailure(_ reason: String, _ out: inout Outbox<NetAction>) {
     out.complain("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
     // In interactive mode, the next line triggers a new connection attempt.
@@ -134,7 +134,7 @@ struct RedisClient: NetProgram {
     if isInputOver { out.post(.exit(0)) } else { prompt(&out) }
   }
 
-  private mutating func handleDisconnect(_ out: inout Outbox<NetOrder>) {
+  private mutating func handleDisconnect(_ out: inout Outbox<NetAction>) {
     isUp = false
     isGone = true
     connection += 1
@@ -150,7 +150,7 @@ struct RedisClient: NetProgram {
 
   // MARK: Commands and replies
 
-  private mutating func sendNextCommand(_ out: inout Outbox<NetOrder>) {
+  private mutating func sendNextCommand(_ out: inout Outbox<NetAction>) {
     guard isUp, !isWaiting, !isListening else { return }
     guard let words = queue.first else {
       if !isInteractive || isInputOver { out.post(.exit(0)) }
@@ -165,7 +165,7 @@ struct RedisClient: NetProgram {
     out.post(.send(.own(connection), RedisReply.list(words).bytes))
   }
 
-  private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
     do throws(RedisProtocolError) {
       for reply in try reader.parse(bytes) {
         isWaiting = false
@@ -193,12 +193,12 @@ struct RedisClient: NetProgram {
 
   // MARK: Standard input
 
-  private func prompt(_ out: inout Outbox<NetOrder>) {
+  private func prompt(_ out: inout Outbox<NetAction>) {
     guard isInteractive, isTerminal, !isInputOver else { return }
     out.write(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
   }
 
-  private mutating func handleInput(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
+  private mutating func handleInput(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
       let words = RedisArgumentSplitter.split(line[..<end])
@@ -208,7 +208,7 @@ struct RedisClient: NetProgram {
   }
 
   /// Handles the arguments of one input line; nil means that the line has an unclosed quote.
-  private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetOrder>) {
+  private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetAction>) {
     guard let words else {
       out.print("Invalid argument(s)")
       return prompt(&out)
@@ -224,7 +224,7 @@ struct RedisClient: NetProgram {
     if isGone { connect(&out) } else { sendNextCommand(&out) }
   }
 
-  private mutating func endInput(_ out: inout Outbox<NetOrder>) {
+  private mutating func endInput(_ out: inout Outbox<NetAction>) {
     if isInputOver { return }
     if !isInteractive {
       // With -x, the last argument is read from standard input.

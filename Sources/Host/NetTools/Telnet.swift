@@ -41,7 +41,7 @@ struct Telnet: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
@@ -80,19 +80,19 @@ struct Telnet: NetProgram {
     }
   }
 
-  private mutating func dial(_ address: IPv4Address, _ out: inout Outbox<NetOrder>) {
+  private mutating func dial(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     self.address = address
     if flavor == .debian { out.print("Trying \(address)...") }
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 
   /// Sends input, with each line ending as CR LF. Source: RFC 1123, 3.3.1.
-  private func send(_ bytes: [UInt8], _ out: inout Outbox<NetOrder>) {
+  private func send(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
     if bytes.isEmpty { return }
     out.post(.send(.own(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
   }
 
-  private func end(_ code: Int32, _ out: inout Outbox<NetOrder>) {
+  private func end(_ code: Int32, _ out: inout Outbox<NetAction>) {
     // Without a terminal, busybox's first line stays buffered until exit.
     if flavor == .busybox, !isTerminal { out.print("Connected to \(host)") }
     out.post(.exit(code))

@@ -3,7 +3,7 @@ import SimSockets
 
 // Argument parsing and output helpers that all network tools share.
 
-extension Outbox<NetOrder> {
+extension Outbox<NetAction> {
   /// Writes text to standard output, without adding a newline.
   mutating func write(_ text: String) { if !text.isEmpty { post(.write(.output, Array(text.utf8))) } }
   /// Writes a line on standard output.

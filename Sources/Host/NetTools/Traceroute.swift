@@ -62,7 +62,7 @@ struct Traceroute: NetProgram {
 
   var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + patience } }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) { begin(address, &out) } else { out.post(.resolve(NameLookup(host))) }
@@ -90,13 +90,13 @@ struct Traceroute: NetProgram {
     goOn(now, &out)
   }
 
-  private mutating func begin(_ address: IPv4Address, _ out: inout Outbox<NetOrder>) {
+  private mutating func begin(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     self.address = address
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
   /// Prints the completed hops and sends as many probes as the window allows.
-  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     while probes.count >= (written + 1) * probesPerHop {
       let hop = probes[(written * probesPerHop)..<((written + 1) * probesPerHop)]

@@ -28,7 +28,7 @@ struct Wget: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: startNextURL(place, now, &out)
     case .due: if let deadline, deadline <= now { fail("download timed out", &out) }
@@ -59,13 +59,13 @@ struct Wget: NetProgram {
   private mutating func resetTimeout(from now: Instant) { deadline = now + options.patience }
 
   /// Exits with an error, saving any partial download.
-  private func fail(_ reason: String, _ out: inout Outbox<NetOrder>) {
+  private func fail(_ reason: String, _ out: inout Outbox<NetAction>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
     out.complain("wget: \(reason)")
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func startNextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     open(WebURL(text), now, &out)
@@ -75,7 +75,7 @@ struct Wget: NetProgram {
   }
 
   /// Starts fetching a URL, resolving its host first if that is a name.
-  private mutating func open(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func open(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.url = url
     deadline = nil
     if !["", "http", "https"].contains(url.scheme) { return fail("not an http or ftp url: \(url.text)", &out) }
@@ -89,7 +89,7 @@ struct Wget: NetProgram {
     }
   }
 
-  private mutating func connect(to address: IPv4Address, isNew: Bool, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func connect(to address: IPv4Address, isNew: Bool, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
     if isNew && !options.isQuiet { out.complain("Connecting to \(url.authority) (\(end))") }
@@ -103,7 +103,7 @@ struct Wget: NetProgram {
 
   /// Handles the next part of a response. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
-    _ part: WebMessageReader.Part, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
+    _ part: WebMessageReader.Part, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     switch part {
     case .head(let head): return handleResponseHead(head, place, now, &out)
@@ -121,7 +121,7 @@ struct Wget: NetProgram {
   }
 
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>
+    _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     if options.showsAnswer {
       for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.complain("  \(line)") }
@@ -165,7 +165,7 @@ struct Wget: NetProgram {
     return true
   }
 
-  private mutating func connectionEnded(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func connectionEnded(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if reader.mayEnd {
       finishDownload(place, now, &out)
     } else {
@@ -173,7 +173,7 @@ struct Wget: NetProgram {
     }
   }
 
-  private mutating func finishDownload(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishDownload(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
     out.post(.close(.own(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {

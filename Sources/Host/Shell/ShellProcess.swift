@@ -183,7 +183,7 @@ public struct ShellProcess: Sendable {
   ///
   /// The random number generator is used only for `$RANDOM` and `/dev/urandom`.
   public mutating func step(
-    _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG, into out: inout Outbox<ShellOrder>
+    _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG, into out: inout Outbox<ShellAction>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
     var context = ShellContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
@@ -206,7 +206,7 @@ struct ShellContext {
   var work = 0
   var files: FileTree
   var rng: SeededRNG
-  var out: Outbox<ShellOrder>
+  var out: Outbox<ShellAction>
 
   /// Parses a script, charges the cost, and returns the frame that runs it.
   mutating func parse(_ script: String) -> ExecutionFrame {

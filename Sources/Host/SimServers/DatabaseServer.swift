@@ -21,7 +21,7 @@ struct DatabaseServer: Sendable {
 
   init(file: String) { self.file = file }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if !hasLoaded {
       hasLoaded = true
       for line in (place.read(file) ?? []).split(separator: 10) { _ = execute(line) }
@@ -80,7 +80,7 @@ struct DatabaseServer: Sendable {
   }
 
   /// Saves the rows as the `PUT` lines that recreate them.
-  private mutating func save(into out: inout Outbox<NetOrder>) {
+  private mutating func save(into out: inout Outbox<NetAction>) {
     nextDeadline = nil
     var bytes: [UInt8] = []
     for (table, rows) in tables {

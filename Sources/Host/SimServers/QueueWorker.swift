@@ -63,7 +63,7 @@ struct WorkerProgram: Sendable {
 
   var nextDeadline: Instant? { earliest(pausesUntil, caller.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if event == .started { startNextCall(in: place, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil
@@ -81,7 +81,7 @@ struct WorkerProgram: Sendable {
   }
 
   /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
-  private mutating func startNextCall(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func startNextCall(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if call != nil || pausesUntil != nil { return }
     if case .check(let index) = stage, index == worker.checks.count { stage = .job }
     let next: ServiceCall
@@ -96,7 +96,7 @@ struct WorkerProgram: Sendable {
   }
 
   private mutating func handleResult(
-    _ result: [UInt8]?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ result: [UInt8]?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if result == nil { pausesUntil = now + worker.pause }
     switch stage {

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceived(
-    _ bytes: [UInt8], _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ bytes: [UInt8], _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket) else { return }
     var piece = bytes
@@ -25,7 +25,7 @@ extension RedisServer {
   }
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
-  mutating func runQueuedCommands(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func runQueuedCommands(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
     clients[existing: socket].queuedCommands = []
@@ -53,7 +53,7 @@ extension RedisServer {
 
   private mutating func execute(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
       if place.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
@@ -120,7 +120,7 @@ extension RedisServer {
   }
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
-  private mutating func serveBlockedClients(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func serveBlockedClients(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     var index = 0
     while index < waiters.count {
       let waiter = waiters[index]

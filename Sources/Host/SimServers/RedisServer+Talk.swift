@@ -5,7 +5,7 @@ extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
   mutating func runServerCommand(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
     if !client.channels.isEmpty || !client.patterns.isEmpty {
@@ -82,7 +82,7 @@ extension RedisServer {
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) throws(RedisError) -> RedisReply {
     guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
     clients[existing: socket].transaction = nil
@@ -140,7 +140,7 @@ extension RedisServer {
     return .array([.bulk(Array(name.utf8)), .bulk(channel), .integer(client.channels.count + client.patterns.count)])
   }
 
-  private func publish(_ channel: [UInt8], _ message: [UInt8], into out: inout Outbox<NetOrder>) -> Int {
+  private func publish(_ channel: [UInt8], _ message: [UInt8], into out: inout Outbox<NetAction>) -> Int {
     var receivers = 0
     for (socket, client) in clients {
       if client.channels.contains(RedisKey(channel)) {

@@ -57,7 +57,7 @@ struct RedisServer: Sendable {
   private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     load(from: place, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
@@ -105,7 +105,7 @@ struct RedisServer: Sendable {
     store.changes = 0
   }
 
-  mutating func save(at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func save(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let persistence else { return }
     out.post(.save(path: persistence.dumpPath, store.dump(at: now)))
     loggedChanges -= store.changes
@@ -113,7 +113,7 @@ struct RedisServer: Sendable {
     lastSave = now
   }
 
-  private mutating func writeLog(at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func writeLog(at now: Instant, into out: inout Outbox<NetAction>) {
     guard isLogBehind, let persistence else { return }
     let bytes = store.dump(at: now)
     out.post(.save(path: persistence.logPath, bytes))
@@ -121,7 +121,7 @@ struct RedisServer: Sendable {
   }
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
-  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>) {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]

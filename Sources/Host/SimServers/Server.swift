@@ -48,7 +48,7 @@ public struct Server: NetProgram {
   }
 
   /// Handles an event and posts the resulting actions.
-  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if web != nil {
       web?.step(event, in: place, at: now, into: &out)
     } else if redis != nil {

@@ -36,7 +36,7 @@ struct ServiceCaller: Sendable {
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func begin(_ call: ServiceCall, _ filling: Filling, into out: inout Outbox<NetOrder>) -> Int? {
+  mutating func begin(_ call: ServiceCall, _ filling: Filling, into out: inout Outbox<NetAction>) -> Int? {
     let host: String
     let question: [UInt8]
     let reader: Reader
@@ -81,12 +81,12 @@ struct ServiceCaller: Sendable {
   }
 
   /// Cancels a call and closes its connection.
-  mutating func cancel(_ call: Int, into out: inout Outbox<NetOrder>) {
+  mutating func cancel(_ call: Int, into out: inout Outbox<NetAction>) {
     if let left = calls.removeValue(call), left.host == nil { out.post(.close(.own(call))) }
   }
 
   /// Handles an event and returns the calls that it finished, in order.
-  mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetOrder>) -> [Outcome] {
+  mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetAction>) -> [Outcome] {
     switch event {
     case .resolved(let question, let answer):
       var failed: [Outcome] = []
@@ -130,7 +130,7 @@ struct ServiceCaller: Sendable {
   }
 
   /// Connects to the call's next address. Returns false if none is left.
-  private mutating func dial(_ number: Int, into out: inout Outbox<NetOrder>) -> Bool {
+  private mutating func dial(_ number: Int, into out: inout Outbox<NetAction>) -> Bool {
     guard let address = calls[existing: number].addresses.popFirst() else { return false }
     out.post(.dial(.own(number), to: SocketAddress(address, calls[existing: number].port)))
     return true

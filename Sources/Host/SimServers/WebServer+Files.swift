@@ -14,7 +14,7 @@ struct WebFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+    _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     let method = filling.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {
@@ -52,7 +52,7 @@ extension WebServer {
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func send(
-    _ file: WebFile, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>
+    _ file: WebFile, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = file.head
     if let known = filling.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {

@@ -3,7 +3,7 @@ import SimSockets
 
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
-  mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
+  mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
     guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else { return false }
     let accept = WebSocketReader.acceptValue(key)
     let answer = WebMessage(
@@ -18,7 +18,7 @@ extension WebServer {
   }
 
   /// Echoes a WebSocket client's frames back to it.
-  mutating func echo(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
+  mutating func echo(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.
       out.post(.send(socket, WebSocketReader.encodeFrame(0x88, [3, 234])))

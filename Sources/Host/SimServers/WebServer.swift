@@ -42,7 +42,7 @@ struct WebServer: Sendable {
 
   var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if proxy != nil, stepProxy(event, in: place, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
@@ -73,7 +73,7 @@ struct WebServer: Sendable {
   }
 
   /// Removes all state of a connection. Returns false if the connection is unknown.
-  mutating func removeConnection(_ socket: SocketNumber, into out: inout Outbox<NetOrder>) -> Bool {
+  mutating func removeConnection(_ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancel(call, into: &out)
       callers[call] = nil
@@ -89,7 +89,7 @@ struct WebServer: Sendable {
     deadlines.set(socket, to: instant)
   }
 
-  private mutating func handleTimers(in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func handleTimers(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
       if let wake = exchanges[socket]?.wake {
@@ -112,7 +112,7 @@ struct WebServer: Sendable {
   // MARK: Requests
 
   /// Handles a connection's pending requests until one has to wait.
-  mutating func serve(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func serve(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
       switch next {
       case .request(let request):
@@ -135,7 +135,7 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ request: WebMessage, _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     var filling = Filling(
       place: place, now: now, request: request, remote: connections[existing: socket].remote, number: served)
@@ -190,7 +190,7 @@ struct WebServer: Sendable {
 
   /// Starts the next service call of an exchange, or sends its response if none is left.
   private mutating func advanceExchange(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
@@ -213,7 +213,7 @@ struct WebServer: Sendable {
 
   /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
   private mutating func resume(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     advanceExchange(socket, in: place, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
@@ -222,7 +222,7 @@ struct WebServer: Sendable {
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
   private mutating func recordCallResult(
-    _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetOrder>
+    _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]
@@ -245,7 +245,7 @@ struct WebServer: Sendable {
     }
   }
 
-  private mutating func handleServiceCallEvent(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func handleServiceCallEvent(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]

@@ -158,9 +158,9 @@ public struct WebLog: Hashable, Sendable {
   /// The template for each log line, without the newline.
   public var line: Template
   /// The stream that the log is written to.
-  public var output: NetOrder.Output
+  public var output: NetAction.Output
 
-  public init(_ line: Template, to output: NetOrder.Output = .output) {
+  public init(_ line: Template, to output: NetAction.Output = .output) {
     self.line = line
     self.output = output
   }

@@ -11,7 +11,7 @@ public protocol NetProgram: Sendable {
   /// The port that the program listens on; nil for most commands, and for servers whose ports the engine tracks.
   var openPort: ListeningPort? { get }
   /// Handles an event and posts the resulting actions to `out`.
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>)
 }
 
 extension NetProgram {
@@ -76,7 +76,7 @@ public enum SocketNumber: Hashable, Comparable, Sendable {
 }
 
 /// An action that a network program asks its driver to perform.
-public enum NetOrder: Sendable, Equatable {
+public enum NetAction: Sendable, Equatable {
   /// Resolves a DNS name. The reply is `.resolved`.
   case resolve(NameLookup)
   /// Opens a connection. The reply is `.connected` or `.failed`.

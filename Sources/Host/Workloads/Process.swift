@@ -31,7 +31,7 @@ public enum ProcessInput: Sendable {
 }
 
 /// An action that a simulated process asks the engine to perform.
-public enum ProcessOrder: Sendable, Equatable {
+public enum ProcessAction: Sendable, Equatable {
   /// Writes bytes to stdout or stderr.
   case write(OutputStream, [UInt8])
   /// Reports that the process or one of its subprocesses was OOM-killed.
@@ -197,7 +197,7 @@ public struct Process: Sendable {
   /// Handles an input and posts the resulting actions to `out`.
   public mutating func step(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
-    into out: inout Outbox<ProcessOrder>
+    into out: inout Outbox<ProcessAction>
   ) {
     let now = now - frozenFor
     if program != nil {
@@ -219,7 +219,7 @@ public struct Process: Sendable {
 
   private mutating func stepShell(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
-    into out: inout Outbox<ProcessOrder>
+    into out: inout Outbox<ProcessAction>
   ) {
     if case .signal(.kill) = input {
       commands = []
@@ -234,15 +234,15 @@ public struct Process: Sendable {
     }
     if startAt != nil { inputs.insert(.start, at: 0) }
     startAt = nil
-    var orders = Outbox<ShellOrder>()
+    var actions = Outbox<ShellAction>()
     while !commands.isEmpty {
       // Programs advance only when the shell has no input left, lowest ID first.
       if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
-      commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &orders)
+      commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &actions)
       if commands[0].shell.takeOutOfMemory() { out.post(.ranOutOfMemory) }
-      for order in orders.drain() {
-        switch order {
+      for action in actions.drain() {
+        switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
         case .run(let id, let command):
           if !startProgram(id, command, in: files, at: now) { out.post(.run(id, command)) }
@@ -280,28 +280,28 @@ public struct Process: Sendable {
 
   private mutating func signal(_ signal: Signal, to id: ExternalID, isInit: Bool, at now: Instant) -> [ShellInput]? {
     if commands[0].programs[id] == nil { return nil }
-    var out = Outbox<ProcessOrder>()
+    var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
       signal, isInit: isInit, asksToStop: isStopSignal(signal), at: now, into: &out)
     return inputs(from: out, of: id)
   }
 
-  private mutating func advancePrograms(at now: Instant, hostname: String, into outer: inout Outbox<ProcessOrder>)
+  private mutating func advancePrograms(at now: Instant, hostname: String, into outer: inout Outbox<ProcessAction>)
     -> [ShellInput]
   {
     for id in commands[0].programs.keys {
       guard let due = commands[0].programs[id]?.nextDeadline, due <= now else { continue }
-      var out = Outbox<ProcessOrder>()
+      var out = Outbox<ProcessAction>()
       commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
-      for case .checkProxy(let reloads) in out.orders { outer.post(.checkProxy(reloads: reloads)) }
+      for case .checkProxy(let reloads) in out.actions { outer.post(.checkProxy(reloads: reloads)) }
       let shellInputs = inputs(from: out, of: id)
       if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }
 
-  private mutating func inputs(from out: Outbox<ProcessOrder>, of id: ExternalID) -> [ShellInput] {
-    out.orders.compactMap { order in
+  private mutating func inputs(from out: Outbox<ProcessAction>, of id: ExternalID) -> [ShellInput] {
+    out.actions.compactMap { order in
       switch order {
       case .write(let stream, let bytes): return .wrote(id, stream == .output ? .output : .error, bytes)
       case .exit(let code):

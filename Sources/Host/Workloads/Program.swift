@@ -115,7 +115,7 @@ public struct ProgramRun: Sendable {
   }
 
   /// Runs the due steps, up to the next pause or the exit.
-  mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessOrder>) {
+  mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     guard let due = nextDeadline, due <= now else { return }
     if isStopping {
       end(stopCode, into: &out)
@@ -149,7 +149,7 @@ public struct ProgramRun: Sendable {
 
   /// Handles a signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
   mutating func handleSignal(
-    _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessOrder>
+    _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
   ) {
     if hasExited { return }
     if signal == .kill {
@@ -164,7 +164,7 @@ public struct ProgramRun: Sendable {
     }
   }
 
-  private mutating func performStep(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessOrder>) {
+  private mutating func performStep(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
     case .complain(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
@@ -177,7 +177,7 @@ public struct ProgramRun: Sendable {
     text.includes("{") ? text.replacing("{n}", with: String(round)).replacing("{hostname}", with: hostname) : text
   }
 
-  private mutating func end(_ code: Int32, into out: inout Outbox<ProcessOrder>) {
+  private mutating func end(_ code: Int32, into out: inout Outbox<ProcessAction>) {
     hasExited = true
     nextDeadline = nil
     out.post(.exit(code))

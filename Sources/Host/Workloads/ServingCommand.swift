@@ -23,7 +23,7 @@ public struct ServingCommand: NetProgram {
   public var nextDeadline: Instant? { server.nextDeadline }
 
   /// Exits on a signal, and passes every other event to the server.
-  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     if case .signal(let number) = event { return out.post(.exit(Int32(truncatingIfNeeded: 128 + number))) }
     if event == .started, isTerminal, let greeting = command.greeting {
       out.post(.write(.output, Array((greeting + "\n").utf8)))

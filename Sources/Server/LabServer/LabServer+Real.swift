@@ -22,13 +22,13 @@ extension LabServer {
   /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
   func forwardRealActions() {
     guard let real else { return }
-    let orders = world.drainRealOrders()
+    let actions = world.drainRealActions()
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
-    if mark != realMark || orders.contains(where: { if case .start = $0.order { true } else { false } }) {
+    if mark != realMark || actions.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
       real.updateNodes(world.realNodes(isPaused: pace.isPaused))
     }
-    for (node, order) in orders { real.submit(order, of: node) }
+    for (node, order) in actions { real.submit(order, of: node) }
   }
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.

@@ -68,7 +68,7 @@ public struct RealNode: Sendable {
   public nonisolated func updateNodes(_ nodes: [RealNode]) { post { self.reconcile(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ order: RealOrder, of node: Int) { post { self.obey(order, of: node) } }
+  public nonisolated func submit(_ action: RealAction, of node: Int) { post { self.obey(action, of: node) } }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func close() throws(RealEngineError) {
@@ -96,8 +96,8 @@ public struct RealNode: Sendable {
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
-  private func obey(_ order: RealOrder, of node: Int) {
-    switch order {
+  private func obey(_ action: RealAction, of node: Int) {
+    switch action {
     case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
     case .start(let id, let container): begin(id, in: container, nil)
     case .exec(let id, let container, let spec): begin(id, in: container, spec)

@@ -228,9 +228,9 @@ public struct Simulation: Sendable {
   @discardableResult
   public mutating func inject(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
     run(until: now)
-    let orders = try FaultParser.parse(words, in: world)
-    let outcome = FaultOutcome(of: orders, in: world)
-    for order in orders { accept(.fault(order.fault, for: order.span, selectors: order.selectors)) }
+    let actions = try FaultParser.parse(words, in: world)
+    let outcome = FaultOutcome(of: actions, in: world)
+    for action in actions { accept(.fault(action.fault, for: action.span, selectors: action.selectors)) }
     return outcome
   }
 

@@ -43,7 +43,7 @@ extension Manager {
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocal(
     _ call: ManagerCall, from caller: Caller, as local: LocalCall, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     serve(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
   }
@@ -51,7 +51,7 @@ extension Manager {
   /// Handles a message received from another node.
   public mutating func received(
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     if isRemoved { return }
     switch wire {
@@ -69,7 +69,7 @@ extension Manager {
   }
 
   /// Cancels the calls of an inbound connection that has closed.
-  public mutating func callerLost(_ connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
+  public mutating func callerLost(_ connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (member, known) in unknownMemberConnections where known == connection { unknownMemberConnections[member] = nil }
     let first = RemoteCall(connection: connection, number: 0)
     let lost = remoteCalls.from(first).prefix { $0.key.connection == connection }
@@ -77,7 +77,7 @@ extension Manager {
   }
 
   /// Cancels a call from this node.
-  public mutating func cancelLocal(_ local: LocalCall, into out: inout Outbox<ManagerOrder>) {
+  public mutating func cancelLocal(_ local: LocalCall, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls {
       if case .local(let known) = call.origin, known == local { cancel(ref, into: &out) }
     }
@@ -85,7 +85,7 @@ extension Manager {
 
   private mutating func serve(
     _ call: ManagerCall, from caller: Caller, origin: PendingCall.Origin, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     lastNumber += 1
     let ref = CallRef(lastNumber)
@@ -104,7 +104,7 @@ extension Manager {
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatch(
-    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[ref] else { return }
     if components != nil {
@@ -136,7 +136,7 @@ extension Manager {
   }
 
   private mutating func serveHere(
-    _ ref: CallRef, _ pending: PendingCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, _ pending: PendingCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
@@ -165,7 +165,7 @@ extension Manager {
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
   private mutating func serveLogs(
-    _ call: DispatcherCall, from node: NodeID, ref: CallRef, into out: inout Outbox<ManagerOrder>
+    _ call: DispatcherCall, from node: NodeID, ref: CallRef, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
     switch call {
@@ -186,7 +186,7 @@ extension Manager {
   }
 
   /// Retries the calls that wait for a leader, and fails those that have timed out.
-  mutating func retryWaiting(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  mutating func retryWaiting(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     let waiting = waitingForLeader
     waitingForLeader = []
     leaderPoll = nil
@@ -201,7 +201,7 @@ extension Manager {
   }
 
   /// Fails the forwarded control API requests that the leader has not answered in time.
-  mutating func expireForwards(at now: Instant, into out: inout Outbox<ManagerOrder>) {
+  mutating func expireForwards(at now: Instant, into out: inout Outbox<ManagerAction>) {
     forwardDeadline = nil
     for (ref, call) in calls {
       guard case .control = call.call, let (connection, number) = call.forwardedAs else { continue }
@@ -215,7 +215,7 @@ extension Manager {
   }
 
   /// Sends a reply to a call's origin.
-  mutating func sendReply(_ ref: CallRef, _ reply: ManagerReply, into out: inout Outbox<ManagerOrder>) {
+  mutating func sendReply(_ ref: CallRef, _ reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls[ref] else { return }
     switch pending.origin {
     case .remote(let remote):
@@ -229,11 +229,11 @@ extension Manager {
     }
   }
 
-  private mutating func relay(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerOrder>) {
+  private mutating func relay(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>) {
     if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
   }
 
-  private mutating func cancel(_ ref: CallRef, into out: inout Outbox<ManagerOrder>) {
+  private mutating func cancel(_ ref: CallRef, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls.removeValue(ref) else { return }
     waitingForLeader.removeAll { $0 == ref }
     if case .remote(let remote) = pending.origin { remoteCalls[remote] = nil }
@@ -251,7 +251,7 @@ extension Manager {
   }
 
   /// Fails the calls that were forwarded to the leader over a connection that has closed.
-  mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerOrder>) {
+  mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       sendReply(ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
     }

@@ -39,7 +39,7 @@ extension Manager {
   static let longLogBytes: Int = 64 << 10
 
   /// Processes Raft's `Ready` batches, and lets leader components write, until idle or waiting for the disk.
-  mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     flushComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
@@ -63,7 +63,7 @@ extension Manager {
   }
 
   /// Resumes the ready loop once the records of a `persist` action are durable.
-  public mutating func persisted(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  public mutating func persisted(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
     finish(ready, at: now, rng: &rng, into: &out)
@@ -71,7 +71,7 @@ extension Manager {
   }
 
   private mutating func finish(
-    _ ready: RaftReady<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ ready: RaftReady<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     for message in ready.messages { send(message, at: now, rng: &rng, into: &out) }
     if let snapshot = ready.snapshot {
@@ -92,7 +92,7 @@ extension Manager {
   }
 
   private mutating func apply(
-    _ entry: RaftEntry<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ entry: RaftEntry<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if case .change = entry.kind {
       completeJoin(entry, into: &out)
@@ -132,7 +132,7 @@ extension Manager {
   ///
   /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large
   /// entries, so the lab's directory and its load time would otherwise grow for hundreds of restarts.
-  private mutating func compactIfDue(into out: inout Outbox<ManagerOrder>) {
+  private mutating func compactIfDue(into out: inout Outbox<ManagerAction>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
     guard hasReplayedLog || raft.isSnapshotDue(interval: spec.snapshotInterval) else { return }
@@ -144,7 +144,7 @@ extension Manager {
     out.post(.rewrite(RaftWAL.encodeFile(durable.records)))
   }
 
-  mutating func leaveRaft(into out: inout Outbox<ManagerOrder>) {
+  mutating func leaveRaft(into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     isRemoved = true
     for call in calls.keys { sendReply(call, .refused(.plain("raft: member was removed from the cluster")), into: &out) }
@@ -155,7 +155,7 @@ extension Manager {
   // MARK: Transport
 
   private mutating func send(
-    _ message: RaftMessage<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ message: RaftMessage<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let peer = peers[message.to] else {
       if let connection = unknownMemberConnections[message.to] { out.post(.send(connection, .raft(message))) }
@@ -176,7 +176,7 @@ extension Manager {
   }
 
   /// Connects to a peer, at most once a second.
-  mutating func dialIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerOrder>) {
+  mutating func dialIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerAction>) {
     guard let peer = peers[id], peer.connection == nil, !peer.isDialling else { return }
     if let last = peer.lastDial, now - last < .seconds(1) { return }
     peers[existing: id].lastDial = now
@@ -195,7 +195,7 @@ extension Manager {
 
   /// Handles an established peer connection: sends the queued messages and processes the peer's held vote requests.
   public mutating func peerConnected(
-    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let id = peerConnections[connection], let peer = peers[id] else { return }
     peers[existing: id].isConnected = true
@@ -210,7 +210,7 @@ extension Manager {
 
   /// Handles a peer connection that failed or broke.
   public mutating func peerLost(
-    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let id = peerConnections.removeValue(connection) else { return }
     failForwards(over: connection, into: &out)
@@ -229,7 +229,7 @@ extension Manager {
 
   mutating func receive(
     _ message: RaftMessage<ManagerEntry>, on connection: ConnectionID, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     let isKnown: Void? = peers.update(message.from) { peer in
       peer.unansweredSince = nil
@@ -272,7 +272,7 @@ extension Manager {
   }
 
   /// Updates `peers` to match the other Raft members, and closes the connections to those that have left.
-  mutating func syncPeers(at now: Instant, into out: inout Outbox<ManagerOrder>) {
+  mutating func syncPeers(at now: Instant, into out: inout Outbox<ManagerAction>) {
     var present = SortedMap<RaftID, Bool>()
     for member in raft.members.members where member.id != raft.id {
       guard let info = member.payload?.value.member else { continue }
@@ -304,7 +304,7 @@ extension Manager {
   /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func startJoin(
     _ ref: CallRef, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
@@ -326,7 +326,7 @@ extension Manager {
 
   /// Handles the result of probing a joining node. `refusal` is nil if the node was reachable.
   public mutating func handleProbeResult(
-    _ ref: CallRef, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    _ ref: CallRef, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
     if let refusal {
@@ -342,7 +342,7 @@ extension Manager {
 
   private mutating func proposeMember(
     _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<ManagerOrder>
+    into out: inout Outbox<ManagerAction>
   ) {
     let entry = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
     switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, rng: &rng) {
@@ -355,14 +355,14 @@ extension Manager {
     }
   }
 
-  private mutating func completeJoin(_ entry: RaftEntry<ManagerEntry>, into out: inout Outbox<ManagerOrder>) {
+  private mutating func completeJoin(_ entry: RaftEntry<ManagerEntry>, into out: inout Outbox<ManagerAction>) {
     guard case .change(let change) = entry.kind, let ref = joinsInFlight.removeValue(entry.index) else { return }
     var members = raft.members.members.filter { $0.id != change.member }
     members.append(RaftMember(id: change.member, payload: entry.payload))
     sendReply(ref, .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
   }
 
-  mutating func expireProbes(at now: Instant, into out: inout Outbox<ManagerOrder>) {
+  mutating func expireProbes(at now: Instant, into out: inout Outbox<ManagerAction>) {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "

@@ -174,13 +174,13 @@ public struct Manager: Sendable {
   // MARK: Time
 
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
-  public mutating func begin(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  public mutating func begin(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     syncPeers(at: now, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Handles the timers that are due.
-  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
       _ = raft.step(.wake, at: now, rng: &rng)
@@ -204,7 +204,7 @@ public struct Manager: Sendable {
   // MARK: Writing
 
   /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
-  mutating func proposeNextWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  mutating func proposeNextWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard pendingProposal == nil, raft.isReadyForProposals else { return }
     if components == nil {
       if !isBootstrapping { proposeBootstrap(at: now, rng: &rng, into: &out) }
@@ -230,7 +230,7 @@ public struct Manager: Sendable {
   }
 
   private mutating func proposeBootstrap(
-    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     isBootstrapping = true
     var transaction = Transaction(store, version: raft.status.committed, at: now)
@@ -250,7 +250,7 @@ public struct Manager: Sendable {
     pendingProposal = PendingProposal(index: index, term: term, part: part)
   }
 
-  mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     isBootstrapping = false
     var fresh = LeaderComponents(leader: node, updating: updateManner)
     fresh.roles.view = view
@@ -267,7 +267,7 @@ public struct Manager: Sendable {
   }
 
   /// Stops the leader components after leadership is lost, and fails the calls that they were serving.
-  mutating func stopLeaderComponents(at now: Instant, into out: inout Outbox<ManagerOrder>) {
+  mutating func stopLeaderComponents(at now: Instant, into out: inout Outbox<ManagerAction>) {
     let wasLeading = components != nil || isBootstrapping
     components = nil
     pendingProposal = nil
@@ -281,7 +281,7 @@ public struct Manager: Sendable {
   }
 
   /// Sends the leader components' pending replies and performs their membership changes.
-  mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerOrder>) {
+  mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard components != nil else { return }
     for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
     for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(ref, .ca(reply), into: &out) }
@@ -290,11 +290,11 @@ public struct Manager: Sendable {
     for reply in components?.value.control.takeAnswers() ?? [] {
       sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
     }
-    for order in components?.value.roles.drainOrders() ?? [] { obey(order, at: now, rng: &rng) }
+    for order in components?.value.roles.drainActions() ?? [] { obey(order, at: now, rng: &rng) }
   }
 
-  private mutating func obey(_ order: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
-    switch order {
+  private mutating func obey(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
+    switch action {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
       let change = RaftMembershipChange(.remove, member)
@@ -308,7 +308,7 @@ public struct Manager: Sendable {
 }
 
 /// An action that a manager asks its node to perform.
-public enum ManagerOrder: Sendable {
+public enum ManagerAction: Sendable {
   /// Send a message on a connection.
   case send(ConnectionID, NodeMessage)
   /// Connect to another manager for Raft traffic and call forwarding; `peerConnected` or `peerLost` follows.

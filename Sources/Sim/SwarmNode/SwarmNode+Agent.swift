@@ -13,33 +13,33 @@ import SwarmWorker
 extension SwarmNode {
   mutating func startAgent(at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    var orders = Outbox<AgentOrder>()
+    var actions = Outbox<AgentAction>()
     var agent = Agent(
       node: identity.node, description: describe(), records: disk.records(SwarmNode.tasksFile), engine: engine)
-    agent.start(at: now, engine: &docker.value, rng: &rng, into: &orders)
+    agent.start(at: now, engine: &docker.value, rng: &rng, into: &actions)
     swarm?.agent = agent
-    obey(&orders, at: now)
+    obey(&actions, at: now)
   }
 
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
   mutating func updateDescription(at now: Instant) {
     let description = describe()
-    var orders = Outbox<AgentOrder>()
-    swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &orders)
-    obey(&orders, at: now)
+    var actions = Outbox<AgentAction>()
+    swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &actions)
+    obey(&actions, at: now)
   }
 
-  mutating func obey(_ orders: inout Outbox<AgentOrder>, at now: Instant) {
-    while !orders.isEmpty {
-      for order in orders.drain() { obey(order, at: now, into: &orders) }
+  mutating func obey(_ actions: inout Outbox<AgentAction>, at now: Instant) {
+    while !actions.isEmpty {
+      for action in actions.drain() { obey(action, at: now, into: &actions) }
     }
   }
 
   private mutating func obey(
-    _ order: AgentOrder, at now: Instant, into orders: inout Outbox<AgentOrder>
+    _ action: AgentAction, at now: Instant, into actions: inout Outbox<AgentAction>
   ) {
-    switch order {
-    case .connect: connectAgent(at: now, into: &orders)
+    switch action {
+    case .connect: connectAgent(at: now, into: &actions)
     case .call(.status, let call): sendStatusReport(call, at: now)
     case .call(let activity, let call): callDispatcher(activity, call, at: now)
     case .disconnect:
@@ -59,7 +59,7 @@ extension SwarmNode {
   }
 
   private mutating func connectAgent(
-    at now: Instant, into orders: inout Outbox<AgentOrder>
+    at now: Instant, into actions: inout Outbox<AgentAction>
   ) {
     swarm?.agentAttempts += 1
     let asksAround =
@@ -69,13 +69,13 @@ extension SwarmNode {
     let other = asksAround ? swarm?.remotes.select(rng: &rng, excluding: own) : nil
     if swarm?.manager != nil, other == nil {
       swarm?.agentChannel = .local
-      swarm?.agent?.handleConnected(at: now, into: &orders)
+      swarm?.agent?.handleConnected(at: now, into: &actions)
       return
     }
     let chosen =
       other ?? swarm?.remotes.select(rng: &rng) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
       return
     }
     let connection = uplink.dial(to: address)
@@ -106,7 +106,7 @@ extension SwarmNode {
     case .remote(let connection, _):
       uplink.send(.call(number, .dispatcher(call), caller), on: connection)
     case .local:
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       swarm?.manager?.value.serveLocal(
         .dispatcher(call), from: caller, as: .agent(number), at: now, rng: &rng, into: &out)
       obey(&out, at: now)
@@ -126,7 +126,7 @@ extension SwarmNode {
       connectionPurposes[connection] = nil
       uplink.close(connection)
     case .local:
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       for number in swarm?.agentCalls.keys ?? [] { swarm?.manager?.value.cancelLocal(.agent(number), into: &out) }
       obey(&out, at: now)
     case nil: break
@@ -150,9 +150,9 @@ extension SwarmNode {
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }
-    var orders = Outbox<AgentOrder>()
-    swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &orders)
-    obey(&orders, at: now)
+    var actions = Outbox<AgentAction>()
+    swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &actions)
+    obey(&actions, at: now)
   }
 
   /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
@@ -208,23 +208,23 @@ extension SwarmNode {
   mutating func wakeSwarm(at now: Instant) {
     if swarm == nil { return }
     if let due = swarm?.agent?.nextDeadline, due <= now {
-      var orders = Outbox<AgentOrder>()
+      var actions = Outbox<AgentAction>()
       // A heartbeat must not touch the engine, which may be shared copy-on-write with snapshots of the node.
       if swarm?.agent?.hasTasksDue(at: now) == true {
-        swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &orders)
+        swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &actions)
       }
-      swarm?.agent?.wakeSession(at: now, rng: &rng, into: &orders)
-      obey(&orders, at: now)
+      swarm?.agent?.wakeSession(at: now, rng: &rng, into: &actions)
+      obey(&actions, at: now)
     }
     if let due = swarm?.manager?.value.findDeadline(), due <= now {
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       swarm?.manager?.value.wake(at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
-      var orders = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.wake(at: now, rng: &rng, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<CertificateRequest.Action>()
+      swarm?.certificate?.wake(at: now, rng: &rng, into: &actions)
+      obey(&actions, at: now)
     }
     if let due = swarm?.raftJoin?.deadline, due <= now {
       if let connection = swarm?.raftJoin?.connection {

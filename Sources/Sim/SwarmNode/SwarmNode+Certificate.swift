@@ -24,25 +24,25 @@ extension SwarmNode {
     swarm?.renewAt = nil
     guard let node = nodeID, swarm?.certificate == nil else { return }
     swarm?.certificate = CertificateRequest(.renew(node), rng: &rng)
-    var orders = Outbox<CertificateRequest.Action>()
-    swarm?.certificate?.start(at: now, into: &orders)
-    obey(&orders, at: now)
+    var actions = Outbox<CertificateRequest.Action>()
+    swarm?.certificate?.start(at: now, into: &actions)
+    obey(&actions, at: now)
   }
 
   mutating func obey(
-    _ orders: inout Outbox<CertificateRequest.Action>, at now: Instant
+    _ actions: inout Outbox<CertificateRequest.Action>, at now: Instant
   ) {
-    while !orders.isEmpty {
-      for order in orders.drain() { obey(order, at: now, into: &orders) }
+    while !actions.isEmpty {
+      for action in actions.drain() { obey(action, at: now, into: &actions) }
     }
   }
 
   private mutating func obey(
-    _ order: CertificateRequest.Action, at now: Instant,
-    into orders: inout Outbox<CertificateRequest.Action>
+    _ action: CertificateRequest.Action, at now: Instant,
+    into actions: inout Outbox<CertificateRequest.Action>
   ) {
-    switch order {
-    case .connect: connectCertificate(at: now, into: &orders)
+    switch action {
+    case .connect: connectCertificate(at: now, into: &actions)
     case .call(let call):
       let caller = Caller(node: nodeID, ip: advertisedIP)
       swarm?.lastCall += 1
@@ -51,7 +51,7 @@ extension SwarmNode {
       case .remote(let connection):
         uplink.send(.call(number, .ca(call), caller), on: connection)
       case .local:
-        var out = Outbox<ManagerOrder>()
+        var out = Outbox<ManagerAction>()
         swarm?.manager?.value.serveLocal(
           .ca(call), from: caller, as: .certificate(number), at: now, rng: &rng, into: &out)
         obey(&out, at: now)
@@ -65,7 +65,7 @@ extension SwarmNode {
   }
 
   private mutating func connectCertificate(
-    at now: Instant, into orders: inout Outbox<CertificateRequest.Action>
+    at now: Instant, into actions: inout Outbox<CertificateRequest.Action>
   ) {
     disconnectCertificate(at: now)
     // If this manager's agent had to connect to another manager, the certificate request goes there too.
@@ -73,12 +73,12 @@ extension SwarmNode {
       if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.triesOtherManager == true { peer.addr } else { nil }
     if swarm?.manager != nil, other == nil {
       swarm?.certificateChannel = .local
-      swarm?.certificate?.connected(at: now, into: &orders)
+      swarm?.certificate?.connected(at: now, into: &actions)
       return
     }
     let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.certificate?.disconnected(.managerGone, at: now, into: &orders)
+      swarm?.certificate?.disconnected(.managerGone, at: now, into: &actions)
       return
     }
     let connection = uplink.dial(to: address)
@@ -95,18 +95,18 @@ extension SwarmNode {
   }
 
   mutating func deliverCertificateReply(_ reply: ManagerReply, at now: Instant) {
-    var orders = Outbox<CertificateRequest.Action>()
+    var actions = Outbox<CertificateRequest.Action>()
     switch reply {
     case .ca(.root) where isRootInvalid(at: now):
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
       disconnectCertificate(at: now)
       return certificateFailed(APIError(.system, text), at: now)
-    case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, rng: &rng, into: &orders)
+    case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, rng: &rng, into: &actions)
     case .refused(let error):
-      swarm?.certificate?.handleReply(.refused(error), at: now, rng: &rng, into: &orders)
+      swarm?.certificate?.handleReply(.refused(error), at: now, rng: &rng, into: &actions)
     case .dispatcher, .joined, .control, .logs: break
     }
-    obey(&orders, at: now)
+    obey(&actions, at: now)
   }
 
   /// Returns whether the node's clock is outside the root CA's validity period, which is assumed to start at time zero.

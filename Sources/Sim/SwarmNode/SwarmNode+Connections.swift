@@ -37,7 +37,7 @@ extension SwarmNode {
     switch connectionPurposes[connection] {
     case nil, .inbound: break
     case .peer:
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       swarm?.manager?.value.peerConnected(connection, at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     case .probe(let ref, _):
@@ -45,13 +45,13 @@ extension SwarmNode {
       uplink.close(connection)
       reportProbeResult(ref, refusal: nil, at: now)
     case .agent:
-      var orders = Outbox<AgentOrder>()
-      swarm?.agent?.handleConnected(at: now, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<AgentAction>()
+      swarm?.agent?.handleConnected(at: now, into: &actions)
+      obey(&actions, at: now)
     case .certificate:
-      var orders = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.connected(at: now, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<CertificateRequest.Action>()
+      swarm?.certificate?.connected(at: now, into: &actions)
+      obey(&actions, at: now)
     case .raftJoin: askToJoinRaft(on: connection, at: now)
     }
   }
@@ -63,26 +63,26 @@ extension SwarmNode {
     guard let use = connectionPurposes.removeValue(connection) else { return }
     switch use {
     case .inbound:
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       swarm?.manager?.value.callerLost(connection, into: &out)
       obey(&out, at: now)
     case .peer:
-      var out = Outbox<ManagerOrder>()
+      var out = Outbox<ManagerAction>()
       swarm?.manager?.value.peerLost(connection, at: now, rng: &rng, into: &out)
       obey(&out, at: now)
     case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
     case .agent(let peer):
       let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
-      var orders = Outbox<AgentOrder>()
-      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<AgentAction>()
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
+      obey(&actions, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
-      var orders = Outbox<CertificateRequest.Action>()
+      var actions = Outbox<CertificateRequest.Action>()
       let refusal = dialError(addr, failure)
-      swarm?.certificate?.disconnected(refusal, at: now, into: &orders)
-      obey(&orders, at: now)
+      swarm?.certificate?.disconnected(refusal, at: now, into: &actions)
+      obey(&actions, at: now)
     case .raftJoin(let addr): raftJoinFailed(dialError(addr, failure), at: now)
     }
   }
@@ -119,7 +119,7 @@ extension SwarmNode {
   private mutating func deliverToManager(
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }
@@ -127,7 +127,7 @@ extension SwarmNode {
   private mutating func reportProbeResult(
     _ ref: CallRef, refusal: APIError?, at now: Instant
   ) {
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)
     obey(&out, at: now)
   }

@@ -97,9 +97,9 @@ extension SwarmNode {
     member.certificate = CertificateRequest(
       .join(token, text: request.token, availability: request.availability), rng: &rng)
     swarm = member
-    var orders = Outbox<CertificateRequest.Action>()
-    swarm?.certificate?.start(at: now, into: &orders)
-    obey(&orders, at: now)
+    var actions = Outbox<CertificateRequest.Action>()
+    swarm?.certificate?.start(at: now, into: &actions)
+    obey(&actions, at: now)
   }
 
   /// Unlocks a locked manager with the unlock key.

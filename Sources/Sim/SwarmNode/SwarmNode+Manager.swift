@@ -18,7 +18,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     let caller = Caller(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocal(
       .control(request), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
@@ -29,7 +29,7 @@ extension SwarmNode {
   public mutating func subscribeToLogs(
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     let caller = Caller(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocal(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
     obey(&out, at: now)
@@ -40,7 +40,7 @@ extension SwarmNode {
     if swarm?.waiting == id { swarm?.waiting = nil }
     completions.removeAll { $0.request == id }
     for (number, request) in swarm?.requestCalls ?? [:] where request == id { swarm?.requestCalls[number] = nil }
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     swarm?.manager?.value.cancelLocal(.request(id), into: &out)
     obey(&out, at: now)
   }
@@ -57,7 +57,7 @@ extension SwarmNode {
   }
 
   mutating func beginManager(at now: Instant) {
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateManner = .plain }
     let taskLimit = engine.config.taskLimit
     swarm?.manager?.value.taskLimit = taskLimit
@@ -65,16 +65,16 @@ extension SwarmNode {
     obey(&out, at: now)
   }
 
-  mutating func obey(_ out: inout Outbox<ManagerOrder>, at now: Instant) {
+  mutating func obey(_ out: inout Outbox<ManagerAction>, at now: Instant) {
     while !out.isEmpty {
-      for order in out.drain() { obey(order, at: now, into: &out) }
+      for action in out.drain() { obey(action, at: now, into: &out) }
     }
   }
 
   private mutating func obey(
-    _ order: ManagerOrder, at now: Instant, into out: inout Outbox<ManagerOrder>
+    _ action: ManagerAction, at now: Instant, into out: inout Outbox<ManagerAction>
   ) {
-    switch order {
+    switch action {
     case .send(let connection, let wire): uplink.send(wire, on: connection)
     case .dialPeer(let id, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
@@ -156,15 +156,15 @@ extension SwarmNode {
     if !keepingLog { disk.remove(SwarmNode.walFile) }
     if swarm?.agentChannel == .local {
       swarm?.agentChannel = nil
-      var orders = Outbox<AgentOrder>()
-      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<AgentAction>()
+      swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
+      obey(&actions, at: now)
     }
     if swarm?.certificateChannel == .local {
       swarm?.certificateChannel = nil
-      var orders = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.disconnected(.managerGone, at: now, into: &orders)
-      obey(&orders, at: now)
+      var actions = Outbox<CertificateRequest.Action>()
+      swarm?.certificate?.disconnected(.managerGone, at: now, into: &actions)
+      obey(&actions, at: now)
     }
   }
 

@@ -219,7 +219,7 @@ public struct SwarmNode: Sendable {
   public mutating func diskSynced(records: Int, at now: Instant) {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)
-    var out = Outbox<ManagerOrder>()
+    var out = Outbox<ManagerAction>()
     swarm?.manager?.value.persisted(at: now, rng: &rng, into: &out)
     obey(&out, at: now)
     advanceEngine(at: now)
@@ -336,11 +336,11 @@ public struct SwarmNode: Sendable {
     let fresh = out.drain()
     if fresh.isEmpty { return }
     notices += fresh
-    var orders = Outbox<AgentOrder>()
+    var actions = Outbox<AgentAction>()
     for notice in fresh {
-      swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &orders)
+      swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &actions)
     }
-    obey(&orders, at: now)
+    obey(&actions, at: now)
     if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }
     finishLeavingIfDrained()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }

@@ -120,7 +120,7 @@ extension RealReport {
   }
 }
 
-extension NetOrder {
+extension NetAction {
   /// Hashes the network actions that a real container's packets can cause.
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {

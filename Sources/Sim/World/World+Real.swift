@@ -8,16 +8,16 @@ import SwarmNode
 /// (`Input.real`), so a run with real containers can be replayed without them.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
-  public mutating func drainRealOrders() -> [(host: HostID, order: RealOrder)] {
-    defer { realOrders = [] }
-    return realOrders
+  public mutating func drainRealActions() -> [(host: HostID, order: RealAction)] {
+    defer { realActions = [] }
+    return realActions
   }
 
   /// Returns whether a `cut` fault disconnects the node from the network.
   public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
   mutating func collectRealActions(of host: HostID) {
-    realOrders += sites[host].node.drainRealOrders().map { (host, $0) }
+    realActions += sites[host].node.drainRealActions().map { (host, $0) }
   }
 
   mutating func handleRealReport(_ report: RealReport, at host: HostID) {
@@ -33,7 +33,7 @@ extension World {
     guard config.real?.includes(reference) ?? false, call.image == nil,
       reference.tag != nil || reference.digest != nil
     else { return false }
-    realOrders.append((host, .fetch(call: call.id.number, reference, login: call.login)))
+    realActions.append((host, .fetch(call: call.id.number, reference, login: call.login)))
     return true
   }
 }

@@ -9,7 +9,7 @@ extension Agent {
   /// Forwards and handles the notifications that the agent's own engine call produced.
   mutating func dispatchNotices(
     _ notices: inout Outbox<EngineNotice>, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentOrder>
+    into out: inout Outbox<AgentAction>
   ) {
     for notice in notices.drain() {
       out.post(.noticed(notice))
@@ -18,7 +18,7 @@ extension Agent {
   }
 
   mutating func handle(
-    _ notice: EngineNotice, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ notice: EngineNotice, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     switch notice {
     case .pulled(let pull, let error):
@@ -51,7 +51,7 @@ extension Agent {
 
   private mutating func healthChanged(
     _ container: ContainerID, _ health: Health.Status, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentOrder>
+    into out: inout Outbox<AgentAction>
   ) {
     guard let id = byContainer[container], let runner = tasks[id] else { return }
     switch (runner.work, health) {
@@ -65,7 +65,7 @@ extension Agent {
   }
 
   private mutating func handleContainerExit(
-    _ id: TaskID, code: Int32, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, code: Int32, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     switch tasks[id]?.work {
     case .starting: reportExit(id, code: code, cause: "", at: now, engine: engine, into: &out)

@@ -10,7 +10,7 @@ import Workloads
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go` (`Prepare`), `adapter.go`.
 extension Agent {
   mutating func prepare(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
@@ -46,7 +46,7 @@ extension Agent {
 
   /// Polls until the node has an address on each of the task's networks, and fails the task after a timeout.
   private mutating func awaitAddresses(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     let since = networkWaits[id] ?? now
     networkWaits[id] = since
@@ -62,7 +62,7 @@ extension Agent {
 
   /// Creates the task's container after the pull. A failed pull matters only if the image is missing locally.
   mutating func createContainer(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let task = tasks[id]?.task.value else { return }
     tasks.update(id) { $0.work = .idle }
@@ -101,7 +101,7 @@ extension Agent {
   /// Creates the ingress network and the gateway bridge on the engine once the node has an ingress address, before any
   /// task needs them. Removes an unused ingress network if the node has no address on it any more.
   mutating func syncIngressNetwork(
-    _ node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     let meshes = node.attachments.filter { $0.network.value.spec.isIngress }.map(\.network.value.id.description)
     for record in engine.networks where record.isIngress && !meshes.contains(record.id.description) {

@@ -10,7 +10,7 @@ import Workloads
 extension Agent {
   /// Takes the task's next steps until one of them takes time or none is left.
   mutating func advance(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     while let runner = tasks[id], runner.work == .idle {
       let step = runner.nextStep
@@ -34,7 +34,7 @@ extension Agent {
   /// Advances a task's state after a successful step, and clears its error.
   mutating func transition(
     _ id: TaskID, to state: TaskState, _ message: String, at now: Instant, engine: Engine,
-    into out: inout Outbox<AgentOrder>
+    into out: inout Outbox<AgentAction>
   ) {
     setStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = state
@@ -45,7 +45,7 @@ extension Agent {
 
   /// Marks a task as REJECTED (before the start) or FAILED (after it), and keeps its status message.
   mutating func fail(
-    _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     out.post(.log(LoggedError("fatal task error", cause: error, fields: " task.id=\(id)")))
     setStatus(id, at: now, engine: engine, into: &out) { status in
@@ -55,7 +55,7 @@ extension Agent {
   }
 
   mutating func setStatus(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>,
+    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>,
     _ change: (inout TaskStatus) -> Void
   ) {
     guard tasks.contains(id) else { return }
@@ -80,7 +80,7 @@ extension Agent {
   // MARK: Start and wait
 
   private mutating func start(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container, let known = engine.container(container) else {
       if tasks[id]?.task.value.spec.container == nil {
@@ -114,7 +114,7 @@ extension Agent {
 
   /// The container runs; with a health check the task stays STARTING until the first good probe.
   mutating func becameRunning(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container.flatMap({ engine.container($0) }) else { return }
     if let health = container.health, health.status != .healthy {
@@ -128,7 +128,7 @@ extension Agent {
   }
 
   private mutating func wait(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     if runner.task.value.spec.container == nil {
@@ -147,7 +147,7 @@ extension Agent {
   }
 
   mutating func reportExit(
-    _ id: TaskID, code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     tasks.update(id) { $0.work = .idle }
     if code == 0 && cause.isEmpty {
@@ -165,7 +165,7 @@ extension Agent {
   // MARK: Shutdown and removal
 
   private mutating func shutDown(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     if runner.container.flatMap({ engine.container($0) }) == nil {
@@ -178,7 +178,7 @@ extension Agent {
   /// Removes a container from load balancing and service discovery, waits for gossip to spread that, and then stops
   /// the container.
   mutating func drainAndStop(
-    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
     // A container that is still starting must be stopped too.
@@ -194,7 +194,7 @@ extension Agent {
   }
 
   mutating func stop(
-    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id], let container = runner.container else { return }
     tasks.update(id) { $0.work = .stopping(isUnhealthy: isUnhealthy) }
@@ -212,7 +212,7 @@ extension Agent {
 
   mutating func handleContainerStopped(
     _ id: TaskID, code: Int32, isUnhealthy: Bool, at now: Instant, engine: Engine,
-    into out: inout Outbox<AgentOrder>
+    into out: inout Outbox<AgentAction>
   ) {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
@@ -229,7 +229,7 @@ extension Agent {
   }
 
   private mutating func finishShutdown(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     setStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = .shutdown
@@ -240,7 +240,7 @@ extension Agent {
 
   /// Removes the stopped container of an unassigned task, and any networks that are no longer used.
   private mutating func removeContainer(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks.removeValue(id) else { return }
     deadlines.cancel(id)
@@ -257,7 +257,7 @@ extension Agent {
   }
 
   private mutating func releaseNetworks(
-    of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     var notices = Outbox<EngineNotice>()
     for attachment in task.networks {

@@ -84,7 +84,7 @@ public struct Agent: Sendable {
 
   /// Starts the agent: resumes the persisted tasks and connects to a manager.
   public mutating func start(
-    at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>
+    at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
     rewriteRecords(into: &out)
     for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) } }
@@ -94,18 +94,18 @@ public struct Agent: Sendable {
 
   /// Updates the node's description, which restarts the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>
+    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
     withSession(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
   /// Handles an established connection to a manager.
-  public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentOrder>) {
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentAction>) {
     withSession(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
   /// Handles a connection to a manager that failed or broke.
-  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>) {
+  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
     withSession(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
@@ -113,18 +113,18 @@ public struct Agent: Sendable {
   /// caller does not need to borrow the engine.
   public mutating func handleReply(
     _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
-    into orders: inout Outbox<AgentSession.Action>
+    into actions: inout Outbox<AgentSession.Action>
   ) {
-    session.handleReply(activity, reply, at: now, rng: &rng, into: &orders)
+    session.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
   public mutating func perform(
-    _ orders: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentOrder>
+    _ actions: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
+    into out: inout Outbox<AgentAction>
   ) {
-    for order in orders.drain() {
-      switch order {
+    for action in actions.drain() {
+      switch action {
       case .assignments(let assignments): applyAssignments(assignments, at: now, engine: &engine, into: &out)
       case .message(let message):
         nodeObject = message.node
@@ -137,7 +137,7 @@ public struct Agent: Sendable {
       case .registered:
         logs.endAll(engine: &engine)
         out.post(.registered)
-      case .connect, .call, .disconnect: forward(order, into: &out)
+      case .connect, .call, .disconnect: forward(action, into: &out)
       }
     }
   }
@@ -145,26 +145,26 @@ public struct Agent: Sendable {
   /// Handles a notification from the engine.
   public mutating func handleEngineNotice(
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
-    into out: inout Outbox<AgentOrder>
+    into out: inout Outbox<AgentAction>
   ) {
     handle(notice, at: now, engine: &engine, into: &out)
   }
 
   private mutating func publish(
-    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentOrder>
+    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentAction>
   ) {
     withSession(into: &out) { $0.publish(lines, isDone: isDone, for: subscription, into: &$1) }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
-  mutating func publishNewLogLines(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentOrder>) {
+  mutating func publishNewLogLines(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentAction>) {
     for (subscription, lines) in logs.readNewLines(container, tasks, node: node, engine: engine) {
       publish(lines, isDone: false, for: subscription, into: &out)
     }
   }
 
   /// Adds a task's new container to the log subscriptions that match the task.
-  mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentOrder>) {
+  mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
     for (subscription, lines) in logs.attach(runner, node: node, engine: &engine) {
       publish(lines, isDone: false, for: subscription, into: &out)
@@ -175,7 +175,7 @@ public struct Agent: Sendable {
   public func hasTasksDue(at now: Instant) -> Bool { deadlines.first.map { $0.instant <= now } ?? false }
 
   /// Resumes the tasks whose deadlines have passed.
-  public mutating func wakeTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>) {
+  public mutating func wakeTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>) {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       tasks.update(id) { runner in
         switch runner.work {
@@ -191,35 +191,35 @@ public struct Agent: Sendable {
   }
 
   /// Wakes the session if its deadline has passed.
-  public mutating func wakeSession(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentOrder>) {
+  public mutating func wakeSession(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
     if let due = session.nextDeadline, due <= now {
       withSession(into: &out) { $0.wake(at: now, rng: &rng, into: &$1) }
     }
   }
 
   private mutating func withSession(
-    into out: inout Outbox<AgentOrder>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
+    into out: inout Outbox<AgentAction>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
   ) {
-    var orders = Outbox<AgentSession.Action>()
-    body(&session, &orders)
-    for order in orders.drain() { forward(order, into: &out) }
+    var actions = Outbox<AgentSession.Action>()
+    body(&session, &actions)
+    for action in actions.drain() { forward(action, into: &out) }
   }
 
-  private func forward(_ order: AgentSession.Action, into out: inout Outbox<AgentOrder>) {
-    switch order {
+  private func forward(_ action: AgentSession.Action, into out: inout Outbox<AgentAction>) {
+    switch action {
     case .connect: out.post(.connect)
     case .call(let activity, let call): out.post(.call(activity, call))
     case .disconnect: out.post(.disconnect)
     case .registered: out.post(.registered)
     case .message(let message): out.post(.message(message))
-    case .assignments, .subscription, .unsubscription: preconditionFailure("\(order) comes only as an answer")
+    case .assignments, .subscription, .unsubscription: preconditionFailure("\(action) comes only as an answer")
     }
   }
 
   // MARK: Assignments
 
   private mutating func applyAssignments(
-    _ assignments: Assignments, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ assignments: Assignments, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     var listed = SortedMap<TaskID, Bool>()
     if assignments.isComplete {
@@ -243,7 +243,7 @@ public struct Agent: Sendable {
   }
 
   private mutating func assign(
-    _ task: Shared<SwarmTask>, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ task: Shared<SwarmTask>, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     let id = task.value.id
     guard let known = tasks[id] else {
@@ -265,7 +265,7 @@ public struct Agent: Sendable {
   }
 
   private mutating func unassign(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard tasks.contains(id) else { return }
     tasks.update(id) { $0.isRemoved = true }
@@ -280,7 +280,7 @@ public struct Agent: Sendable {
 
   /// Interrupts a task's current step after its desired state changed. A container that is stopping continues to stop.
   private mutating func cancelWork(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentOrder>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     switch runner.work {
@@ -304,7 +304,7 @@ public struct Agent: Sendable {
   /// Reports an interrupted wait as swarmkit does: the task is still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  private mutating func reportInterruptedWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
+  private mutating func reportInterruptedWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     tasks.update(id) { runner in
       runner.status.timestamp = now
       runner.status.container?.exitCode = -1
@@ -315,7 +315,7 @@ public struct Agent: Sendable {
 
   // MARK: Disk
 
-  mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
+  mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
     var record = TaskRecord()
     record.id = id
@@ -324,7 +324,7 @@ public struct Agent: Sendable {
     append(record, into: &out)
   }
 
-  mutating func persistStatus(_ id: TaskID, into out: inout Outbox<AgentOrder>) {
+  mutating func persistStatus(_ id: TaskID, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
     var record = TaskRecord()
     record.id = id
@@ -332,13 +332,13 @@ public struct Agent: Sendable {
     append(record, into: &out)
   }
 
-  private mutating func append(_ record: TaskRecord, into out: inout Outbox<AgentOrder>) {
+  private mutating func append(_ record: TaskRecord, into out: inout Outbox<AgentAction>) {
     recordCount += 1
     out.post(.record(record.archived()))
     if recordCount > 64 + 3 * tasks.count { rewriteRecords(into: &out) }
   }
 
-  private mutating func rewriteRecords(into out: inout Outbox<AgentOrder>) {
+  private mutating func rewriteRecords(into out: inout Outbox<AgentAction>) {
     var records: [[UInt8]] = []
     for (id, runner) in tasks where !runner.isRemoved {
       var record = TaskRecord()
@@ -352,7 +352,7 @@ public struct Agent: Sendable {
   }
 
   /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
-  mutating func report(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentOrder>) {
+  mutating func report(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     persistStatus(id, into: &out)
     withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) }

@@ -6,7 +6,7 @@ import Workloads
 /// An engine's volatile state for the processes that run on the real Docker engine.
 struct RealProcessState: Sendable {
   var owners: SortedMap<RealProcessID, ProcessOwner> = [:]
-  var orders: [RealOrder] = []
+  var actions: [RealAction] = []
 
   func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
@@ -21,12 +21,12 @@ extension Engine {
   static let standIn = ResolvedCommand.program(Shared(Program(onStop: .none)))
 
   /// Whether there are actions for the real engine that have not been drained yet.
-  public var hasRealActions: Bool { !memory.real.orders.isEmpty }
+  public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
   /// Removes and returns the pending actions for the real engine, oldest first.
-  public mutating func drainRealActions() -> [RealOrder] {
-    defer { memory.real.orders = [] }
-    return memory.real.orders
+  public mutating func drainRealActions() -> [RealAction] {
+    defer { memory.real.actions = [] }
+    return memory.real.actions
   }
 
   /// Returns whether a container runs on the real Docker engine.
@@ -71,7 +71,7 @@ extension Engine {
   mutating func requestRealStart(of number: ContainerNumber) {
     let id: RealProcessID = randomID()
     memory.real.owners[id] = .main(number)
-    memory.real.orders.append(.start(id, disk.containers[existing: number].id))
+    memory.real.actions.append(.start(id, disk.containers[existing: number].id))
     memory.running[existing: number].phase = .starting(.distantFuture)
   }
 
@@ -79,7 +79,7 @@ extension Engine {
   mutating func requestRealExec(_ id: ExecID, _ spec: ExecSpec, for owner: ProcessOwner, in number: ContainerNumber) {
     guard isReal(number) else { return }
     memory.real.owners[id] = owner
-    memory.real.orders.append(.exec(id, disk.containers[existing: number].id, spec))
+    memory.real.actions.append(.exec(id, disk.containers[existing: number].id, spec))
   }
 
   /// Forwards an input to a real process. Returns false if the simulated process should handle it instead.
@@ -87,7 +87,7 @@ extension Engine {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
     if case .signal(.kill) = input { return false }
-    memory.real.orders.append(.tell(id, input))
+    memory.real.actions.append(.tell(id, input))
     return true
   }
 
@@ -95,7 +95,7 @@ extension Engine {
   mutating func endRealProcess(of owner: ProcessOwner) {
     guard let id = memory.real.process(of: owner) else { return }
     memory.real.owners[id] = nil
-    memory.real.orders.append(.end(id))
+    memory.real.actions.append(.end(id))
   }
 
   /// Returns the placeholder program that represents all network activity of a real container.
@@ -131,7 +131,7 @@ extension Engine {
   }
 
   private mutating func performActions(
-    as id: RealProcessID, _ deeds: [ProcessOrder], at now: Instant, into out: inout Outbox<EngineNotice>
+    as id: RealProcessID, _ deeds: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
     for deed in deeds { _ = obey(deed, of: owner, at: now, into: &out) }
@@ -141,7 +141,7 @@ extension Engine {
   private mutating func handleRealFailure(
     _ id: RealProcessID, _ why: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
-    let writeMessage = ProcessOrder.write(.error, Array((why + "\n").utf8))
+    let writeMessage = ProcessAction.write(.error, Array((why + "\n").utf8))
     guard case .main(let number)? = memory.real.owners[id] else {
       return performActions(as: id, [writeMessage, .exit(126)], at: now, into: &out)
     }

@@ -182,7 +182,7 @@ struct OpenFileTable: Sendable {
 
   /// Writes all the bytes. A pipe accepts them even beyond its capacity, and the writer blocks afterwards.
   mutating func write(
-    _ bytes: [UInt8], to file: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellOrder>
+    _ bytes: [UInt8], to file: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellAction>
   ) -> WriteResult {
     if bytes.isEmpty { return .done }
     switch open[file]?.kind {

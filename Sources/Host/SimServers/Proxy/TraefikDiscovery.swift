@@ -38,7 +38,7 @@ struct TraefikDiscovery: Hashable, Sendable {
     return config
   }
 
-  mutating func poll(at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func poll(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
     out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
@@ -46,7 +46,7 @@ struct TraefikDiscovery: Hashable, Sendable {
 
   /// Handles a Docker API response. Returns the new configuration once both services and tasks have arrived.
   fileprivate mutating func handleResponse(
-    _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
@@ -76,7 +76,7 @@ struct TraefikDiscovery: Hashable, Sendable {
   private func addRoutes(
     _ service: JSON, _ tasks: [JSON], in place: NetPlace, _ labels: inout TraefikSettings,
     _ upstreams: inout [Upstream],
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) {
     let all = TraefikSettings((service["Spec"]["Labels"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
     let (own, name) = (
@@ -133,7 +133,7 @@ struct TraefikDiscovery: Hashable, Sendable {
 
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
-  func applyingDiscovery(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+  func applyingDiscovery(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>)
     -> ProxyConfig
   {
     var config = self

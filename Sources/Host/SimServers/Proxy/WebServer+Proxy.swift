@@ -33,7 +33,7 @@ struct ProxyState: Sendable {
 
 extension WebServer {
   /// Handles DNS, upstream and timer events. Returns false if the web server must also handle the event.
-  mutating func stepProxy(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>)
+  mutating func stepProxy(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>)
     -> Bool
   {
     switch event {
@@ -70,7 +70,7 @@ extension WebServer {
     return true
   }
 
-  private mutating func startProxy(at now: Instant, into out: inout Outbox<NetOrder>) {
+  private mutating func startProxy(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let config = proxy?.config else { return }
     if let error = config.error { return exit(saying: error, into: &out) }
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
@@ -81,12 +81,12 @@ extension WebServer {
     reportUnmodelledFeatures(into: &out)
   }
 
-  private func exit(saying error: String, into out: inout Outbox<NetOrder>) {
+  private func exit(saying error: String, into out: inout Outbox<NetAction>) {
     out.post(.write(.error, Array((error + "\n").utf8)))
     if !site.isReloaded { out.post(.exit(1)) }
   }
 
-  private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetOrder>) {
+  private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetAction>) {
     for gap in proxy?.config.unmodelledFeatures ?? [] where proxy?.reportedGaps.contains(gap) == false {
       proxy?.reportedGaps.append(gap)
       out.post(.write(.error, Array("swarmlab: not modelled: \(gap). Requests that need it get 501.\n".utf8)))
@@ -94,7 +94,7 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: NameAnswer, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ name: String, _ answer: NameAnswer, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
     proxy?.addresses[name] = found
@@ -111,7 +111,7 @@ extension WebServer {
 
   // MARK: Requests
 
-  mutating func route(_ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetOrder>) {
+  mutating func route(_ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let request = filling.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
@@ -164,7 +164,7 @@ extension WebServer {
 
   private mutating func answerFile(
     _ path: String, _ root: String, index: [String], tries: [String], _ filling: Filling, _ socket: SocketNumber,
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) {
     func exists(_ name: String) -> Bool {
       name.hasSuffix("/") ? filling.place.list(root + name) != nil : filling.place.read(root + name) != nil
@@ -187,7 +187,7 @@ extension WebServer {
 
   private mutating func respond(
     _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: Filling, _ socket: SocketNumber,
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) {
     let reason = WebStyle.reasons[status] ?? ""
     var page = (type: "text/plain; charset=utf-8", body: Array((text ?? "").utf8))
@@ -212,7 +212,7 @@ extension WebServer {
   // MARK: Upstreams
 
   private mutating func chooseServers(
-    for number: Int, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    for number: Int, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
     func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
@@ -230,7 +230,7 @@ extension WebServer {
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func tryNextServer(
-    _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>
+    _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
@@ -260,7 +260,7 @@ extension WebServer {
     if !next.isUnreachable { out.post(.dial(.own(socket), to: next.address)) }
   }
 
-  private mutating func closeUpstream(_ number: Int, into out: inout Outbox<NetOrder>) {
+  private mutating func closeUpstream(_ number: Int, into out: inout Outbox<NetAction>) {
     proxy?.forwards[number] = nil
     proxy?.deadlines.cancel(number)
     out.post(.close(.own(number)))
@@ -269,7 +269,7 @@ extension WebServer {
   /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
   private mutating func relay(
     _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: NetPlace, at now: Instant,
-    into out: inout Outbox<NetOrder>
+    into out: inout Outbox<NetAction>
   ) -> Bool {
     guard let forward = proxy?.forwards[number] else { return true }
     closeUpstream(number, into: &out)

@@ -144,26 +144,26 @@ final class ScenarioRun {
     performedSteps.append(RunResult.PerformedStep(time: observation.elapsed, command: command))
   }
 
-  private func orders(_ words: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
+  private func actions(_ words: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
     do { return try FaultParser.parse(words, in: testbed.faultContext) } catch {
       throw .cannotTell("`\(words.joined(separator: " "))` hits nothing: \(error.reason)")
     }
   }
 
   private func inject(_ words: [String]) throws(ExperimentError) {
-    let orders = try orders(words)
-    if let reason = FaultOutcome(of: orders, in: testbed.faultContext).reason {
+    let actions = try actions(words)
+    if let reason = FaultOutcome(of: actions, in: testbed.faultContext).reason {
       throw .cannotTell("`\(words.joined(separator: " "))` changes nothing: \(reason)")
     }
-    moveProbesAway(from: orders.map(\.fault))
-    for order in orders {
+    moveProbesAway(from: actions.map(\.fault))
+    for action in actions {
       let line =
-        FaultParser.commandText(for: order.fault, in: testbed.faultContext) + (order.span.map { " --for \($0)" } ?? "")
+        FaultParser.commandText(for: action.fault, in: testbed.faultContext) + (action.span.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
-      do { try testbed.inject(order) } catch { throw .cannotTell("\(error)") }
-      busyUntil = max(busyUntil, observation.elapsed + (order.span ?? .zero))
-      causes.record(order.fault, selectors: order.selectors, in: testbed.faultContext)
-      switch order.fault {
+      do { try testbed.inject(action) } catch { throw .cannotTell("\(error)") }
+      busyUntil = max(busyUntil, observation.elapsed + (action.span ?? .zero))
+      causes.record(action.fault, selectors: action.selectors, in: testbed.faultContext)
+      switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
       default: hasOnlyImmediateEffects = false
@@ -207,7 +207,7 @@ final class ScenarioRun {
   private func drain(_ selector: String?) throws(ExperimentError) {
     func load(_ name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
     let busiest = testbed.firstNodeNames.reversed().max { load($0) < load($1) } ?? ""
-    let hosts = try orders(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
+    let hosts = try actions(["cut", selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
     for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {

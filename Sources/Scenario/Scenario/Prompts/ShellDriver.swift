@@ -75,10 +75,10 @@ package final class ShellDriver {
     if !isOutput { files.sync() }
     // The shell limits its work per instant, so each input moves its clock forward.
     lead += .nanoseconds(1)
-    var out = Outbox<ShellOrder>()
+    var out = Outbox<ShellAction>()
     process.step(input, at: now, files: &files.tree, rng: &rng, into: &out)
     if !isOutput { files.push() }
-    for order in out.drain() { obey(order) }
+    for action in out.drain() { obey(action) }
     if process.nextDeadline != nil, !isTicking {
       isTicking = true
       scheduler.start(tick)
@@ -110,8 +110,8 @@ package final class ShellDriver {
     isTicking = false
   }
 
-  private func obey(_ order: ShellOrder) {
-    switch order {
+  private func obey(_ action: ShellAction) {
+    switch action {
     case .write(let stream, let bytes): write(stream, bytes)
     case .run(let id, let command): start(Program(id, command, in: self))
     case .feed(let id, let bytes): programs[id]?.feed(bytes)
@@ -142,7 +142,7 @@ package final class ShellDriver {
   // MARK: Queries that run on a copy of the shell
 
   /// Whether the shell or one of its programs is waiting for keyboard input.
-  package var isReading: Bool { orders(after: .endOfInput) != orders(after: .wake) }
+  package var isReading: Bool { actions(after: .endOfInput) != actions(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
   func goesToTerminal(_ stream: ShellStream, of program: Program) -> Bool {
@@ -150,23 +150,23 @@ package final class ShellDriver {
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
     }
-    if !isStage, case .write(_, [0])? = orders(after: .wrote(program.id, stream, [0])).first { return true }
+    if !isStage, case .write(_, [0])? = actions(after: .wrote(program.id, stream, [0])).first { return true }
     return false
   }
 
   /// Returns whether a program's standard input is the keyboard.
-  func isKeyboard(of id: ExternalID) -> Bool { orders(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
+  func isKeyboard(of id: ExternalID) -> Bool { actions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
 
   /// A script that gives another shell this session's variables.
   var variables: String {
-    var (copy, tree, rng, out) = (process, FileTree(), rng, Outbox<ShellOrder>())
+    var (copy, tree, rng, out) = (process, FileTree(), rng, Outbox<ShellAction>())
     copy.run("{ set; export -p; } >/variables")
     copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
     return tree.text("/variables") ?? ""
   }
 
-  private func orders(after inputs: ShellInput...) -> [ShellOrder] {
-    var (copy, tree, rng, out) = (process, files.tree, rng, Outbox<ShellOrder>())
+  private func actions(after inputs: ShellInput...) -> [ShellAction] {
+    var (copy, tree, rng, out) = (process, files.tree, rng, Outbox<ShellAction>())
     for input in inputs { copy.step(input, at: now, files: &tree, rng: &rng, into: &out) }
     return out.drain()
   }

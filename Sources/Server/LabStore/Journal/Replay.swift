@@ -74,7 +74,7 @@ package struct Replay {
   private func runAll(to instant: Instant, _ open: inout Set<RequestID>) {
     while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
-    _ = world.drainRealOrders()
+    _ = world.drainRealActions()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 

@@ -31,8 +31,8 @@ public struct ReportRecord: Archivable {
     }
   }
 
-  private mutating func encode(_ order: NetOrder) {
-    switch order {
+  private mutating func encode(_ action: NetAction) {
+    switch action {
     case .resolve(let question):
       (kind, text, numbers) = (8, question.name, [ReportRecord.questions.firstIndex(of: question.kind) ?? 0])
     case .dial(let socket, let target, let transport):
@@ -42,7 +42,7 @@ public struct ReportRecord: Archivable {
     case .close(let socket): (kind, numbers) = (12, [socket.signed])
     case .reset(let socket): (kind, numbers) = (13, [socket.signed])
     case .echo(let number, let address, let hops, _): (kind, numbers) = (14, [number, Int(address.raw), hops])
-    case .ask, .readInput, .write, .save, .exit: preconditionFailure("no packet leads to \(order)")
+    case .ask, .readInput, .write, .save, .exit: preconditionFailure("no packet leads to \(action)")
     }
   }
 

@@ -100,8 +100,8 @@ package class ServedWorld {
   }
 
   /// Removes and returns the actions that nodes want the real Docker engine to perform.
-  package func drainRealOrders() -> [(node: Int, order: RealOrder)] {
-    simulation.world.drainRealOrders().map { ($0.host.index, $0.order) }
+  package func drainRealActions() -> [(node: Int, order: RealAction)] {
+    simulation.world.drainRealActions().map { ($0.host.index, $0.order) }
   }
 
   /// Shuts down all machines gracefully.

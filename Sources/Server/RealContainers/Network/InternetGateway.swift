@@ -27,8 +27,8 @@ import World
   }
 
   /// Performs a container's network action if it is external. Returns false if the world should handle it.
-  func intercept(_ order: NetOrder) -> Bool {
-    switch order {
+  func intercept(_ action: NetAction) -> Bool {
+    switch action {
     case .dial(let socket, let target, .tcp) where isExternal(target.ip):
       connections[socket] = .some(nil)
       Task { await relay(socket, to: target) }

@@ -29,14 +29,14 @@ final class PacketRouter {
   /// The container's addresses. The last one has the default route.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
   private let toPlug: (SidecarFrame, [UInt8]) -> Void
-  private let order: (NetOrder) -> Void
+  private let order: (NetAction) -> Void
   private var connections: [SocketNumber: Connection] = [:]
   private var sockets: [ConnectionKey: SocketNumber] = [:]
   private var questions: [NameLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
   private var pings: [Int: Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 
-  init(toPlug: @escaping (SidecarFrame, [UInt8]) -> Void, order: @escaping (NetOrder) -> Void) {
+  init(toPlug: @escaping (SidecarFrame, [UInt8]) -> Void, order: @escaping (NetAction) -> Void) {
     (self.toPlug, self.order) = (toPlug, order)
   }
 
@@ -158,8 +158,8 @@ final class PacketRouter {
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
     for segment in tcp.segments { send(segment.bytes, on: ends) }
-    tcp.orders.forEach(order)
-    (tcp.segments, tcp.orders) = ([], [])
+    tcp.actions.forEach(order)
+    (tcp.segments, tcp.actions) = ([], [])
     if tcp.isOver { forget(socket) } else { connections[socket]?.tcp = tcp }
   }
 

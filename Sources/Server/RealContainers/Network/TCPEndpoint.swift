@@ -18,7 +18,7 @@ struct TCPEndpoint {
 
   /// The outboxes for the container and the world, which `PacketRouter` drains.
   var segments: [Segment] = []
-  var orders: [NetOrder] = []
+  var actions: [NetAction] = []
 
   private let socket: SocketNumber
   private var phase: Phase
@@ -51,7 +51,7 @@ struct TCPEndpoint {
     case .received(_, let bytes):
       waiting += bytes
       if waiting.count > TCPEndpoint.bufferLimit {
-        orders.append(.reset(socket))
+        actions.append(.reset(socket))
         handle(.reset(socket))
       }
     case .finished: isFinishing = true
@@ -72,7 +72,7 @@ struct TCPEndpoint {
       guard segment.flags.contains([.syn, .ack]) else { return post(.reset, at: segment.acknowledged) }
       (phase, expected, window) = (.open, segment.number &+ 1, Int(segment.window))
       post(.ack)
-      orders.append(.send(socket, []))
+      actions.append(.send(socket, []))
     case .open:
       if segment.flags.contains(.ack) { receiveAcknowledgement(segment) }
       receiveData(segment)
@@ -101,11 +101,11 @@ struct TCPEndpoint {
   private mutating func receiveData(_ segment: Segment) {
     let known = Int(expected &- segment.number)
     guard known <= segment.data.count else { return post(.ack) }
-    if known < segment.data.count { orders.append(.send(socket, Array(segment.data[known...]))) }
+    if known < segment.data.count { actions.append(.send(socket, Array(segment.data[known...]))) }
     expected &+= UInt32(segment.data.count - known)
     if segment.flags.contains(.fin) {
       (expected, hasHeardFinish) = (expected &+ 1, true)
-      orders.append(.finish(socket))
+      actions.append(.finish(socket))
     }
     if expected != segment.number { post(.ack) }
   }
@@ -126,8 +126,8 @@ struct TCPEndpoint {
     segments.append(Segment(flags: flags, number: number ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
-  private mutating func end(_ order: NetOrder) {
+  private mutating func end(_ action: NetAction) {
     phase = .over
-    orders.append(order)
+    actions.append(action)
   }
 }

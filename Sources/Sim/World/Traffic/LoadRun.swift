@@ -42,7 +42,7 @@ struct LoadRun: NetProgram {
     if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetOrder>) {
+  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {
@@ -75,12 +75,12 @@ struct LoadRun: NetProgram {
     }
   }
 
-  private mutating func begin(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func begin(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     (self.address, began) = (address, now)
     sendDueRequests(at: now, &out)
   }
 
-  private mutating func sendDueRequests(at now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func sendDueRequests(at now: Instant, _ out: inout Outbox<NetAction>) {
     while let first = pending.first, first.value.began + plan.patience <= now {
       finishRequest(.own(first.key), "timed out", at: now, &out)
     }
@@ -92,7 +92,7 @@ struct LoadRun: NetProgram {
   }
 
   private mutating func handleReceived(
-    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetOrder>
+    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, _ out: inout Outbox<NetAction>
   ) {
     guard case .own(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
@@ -102,7 +102,7 @@ struct LoadRun: NetProgram {
     if let answer = answers.first { finishRequest(socket, answer.start, at: now, &out) }
   }
 
-  private mutating func finishRequest(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetOrder>) {
+  private mutating func finishRequest(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetAction>) {
     guard case .own(let number) = socket, let shot = pending.removeValue(number) else { return }
     out.post(.close(socket))
     // Drop the version from a status line such as `HTTP/1.1 200 OK`.
@@ -115,7 +115,7 @@ struct LoadRun: NetProgram {
     if sent == plan.requests && pending.isEmpty { finish(0, &out) }
   }
 
-  private mutating func finish(_ code: Int32, _ out: inout Outbox<NetOrder>) {
+  private mutating func finish(_ code: Int32, _ out: inout Outbox<NetAction>) {
     if isOver { return }
     isOver = true
     if code == 6 || plan.listsLosses { return out.post(.exit(code)) }

@@ -22,9 +22,9 @@ extension World {
   }
 
   /// Performs one network action of a program.
-  mutating func obey(_ order: NetOrder, of speaker: Delivery.Recipient, from origin: Origin) {
-    if forwardToEngine(order, of: speaker) { return }
-    switch order {
+  mutating func obey(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
+    if forwardToEngine(action, of: speaker) { return }
+    switch action {
     case .ask(let socket, let request, let streams):
       sendGuestRequest(request, streams: streams, for: speaker, on: socket, from: origin)
     case .resolve(let question):
@@ -116,7 +116,7 @@ extension World {
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realRun(of: container) {
         let offer = RealIncomingConnection(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
-        realOrders.append((listener.host, .offer(run, offer)))
+        realActions.append((listener.host, .offer(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
         notify(end.recipient, .accepted(socket, port: listener.port.number, from: caller), cause: 0)

@@ -57,7 +57,7 @@ extension World {
   }
 
   /// Forwards a program's action on its connection to the engine. Returns false if it concerns another connection.
-  mutating func forwardToEngine(_ order: NetOrder, of speaker: Delivery.Recipient) -> Bool {
+  mutating func forwardToEngine(_ order: NetAction, of speaker: Delivery.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
     func find(_ socket: SocketNumber) -> RequestID? {
       traffic.guestRequests.first { $0.value.speaker == speaker && $0.value.socket == socket }?.key

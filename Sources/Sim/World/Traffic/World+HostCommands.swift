@@ -66,17 +66,17 @@ extension World {
     if case .connected(let socket) = event { reportResponder(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
-    var orders = Outbox<NetOrder>()
+    var actions = Outbox<NetAction>()
     let (now, place) = (now, place(of: origin))
-    traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &orders) }
-    for order in orders.drain() {
-      switch order {
+    traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &actions) }
+    for action in actions.drain() {
+      switch action {
       case .write(let way, let bytes): post(.wrote(id, way == .output ? .output : .error, bytes))
       case .save(let path, let bytes): post(.saved(id, path: path, bytes))
       case .exit(let code):
         endHostCommand(id)
         post(.exited(id, code))
-      default: obey(order, of: .hostCommand(id), from: origin)
+      default: obey(action, of: .hostCommand(id), from: origin)
       }
     }
     guard let due = traffic.hostCommands.read(id, { $0.machine.nextDeadline }) else { return }

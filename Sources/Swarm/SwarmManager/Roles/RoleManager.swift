@@ -29,7 +29,7 @@ public struct RoleManager: LeaderComponent {
   /// Raft's membership. The driver refreshes it before `start`, `wake` and each node event.
   public var view = RaftView()
   /// The pending Raft operations, which the driver drains.
-  public private(set) var orders: [Action] = []
+  public private(set) var actions: [Action] = []
 
   private let leader: NodeID
 
@@ -37,9 +37,9 @@ public struct RoleManager: LeaderComponent {
   public init(leader: NodeID) { self.leader = leader }
 
   /// Removes and returns the pending Raft operations.
-  public mutating func drainOrders() -> [Action] {
-    defer { orders = [] }
-    return orders
+  public mutating func drainActions() -> [Action] {
+    defer { actions = [] }
+    return actions
   }
 
   /// Reconciles every node's role, and removes the Raft members whose nodes were deleted.
@@ -104,7 +104,7 @@ public struct RoleManager: LeaderComponent {
   @discardableResult
   private mutating func removeMember(on node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }
-    orders.append(node == leader ? .transferLeadership : .removeMember(node))
+    actions.append(node == leader ? .transferLeadership : .removeMember(node))
     return true
   }
 

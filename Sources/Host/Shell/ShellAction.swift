@@ -66,7 +66,7 @@ public enum ShellInput: Sendable {
 }
 
 /// An action that a shell asks its host to perform.
-public enum ShellOrder: Sendable, Equatable {
+public enum ShellAction: Sendable, Equatable {
   /// Writes bytes to the shell's standard output or standard error.
   case write(ShellStream, [UInt8])
   /// Runs an external program. Its output and exit status come back as `ShellInput`.

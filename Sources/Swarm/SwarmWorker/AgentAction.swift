@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 
 /// An action that an agent asks its node to perform.
-public enum AgentOrder: Sendable {
+public enum AgentAction: Sendable {
   /// Pick a manager and connect to it; `handleConnected` or `handleDisconnected` follows.
   case connect
   /// Make this call on the connection.

@@ -7,7 +7,7 @@ import Workloads
 public typealias RealProcessID = ExecID
 
 /// A one-time request from a simulated engine to the real one. Lasting state (pause, limits, removal) is in `RealPlan`.
-public enum RealOrder: Sendable {
+public enum RealAction: Sendable {
   /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)
   /// Starts a container. The reply is `.started` or `.failed`.
@@ -56,7 +56,7 @@ public enum RealReport: Sendable, Equatable {
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
   /// A container performed a network action. It accepts a connection by sending zero bytes, and refuses one with a
   /// reset.
-  case talked(RealProcessID, NetOrder)
+  case talked(RealProcessID, NetAction)
 }
 
 /// The desired state of a real container.
