@@ -62,10 +62,10 @@ public struct EndpointTable: Sendable {
   public init() {}
 
   /// Applies an endpoint event from a node's engine.
-  public mutating func apply(_ news: EndpointNews, of owner: HostID, at now: Instant) {
+  public mutating func apply(_ event: EndpointEvent, of owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
-    switch news {
+    switch event {
     case .joined(let record):
       leave(record.network, record.container, of: owner, at: now)
       entries[record.network, default: []].append(Entry(owner: owner, record: record, joined: now))

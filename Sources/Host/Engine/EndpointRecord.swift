@@ -61,7 +61,7 @@ public struct MeshPort: Sendable, Hashable {
 }
 
 /// A change to the endpoint records of one engine's containers.
-public enum EndpointNews: Sendable, Equatable {
+public enum EndpointEvent: Sendable, Equatable {
   /// A container became reachable on a network.
   case joined(EndpointRecord)
   /// A task was removed from DNS and load balancing. Its open connections continue.
@@ -76,7 +76,7 @@ extension Engine {
   public var hasEndpointEvents: Bool { !memory.endpointEvents.isEmpty }
 
   /// Removes and returns the pending endpoint events, oldest first.
-  public mutating func drainEndpointEvents() -> [EndpointNews] {
+  public mutating func drainEndpointEvents() -> [EndpointEvent] {
     defer { memory.endpointEvents = [] }
     return memory.endpointEvents
   }
@@ -114,7 +114,7 @@ extension Engine {
   }
 
   /// Queues an endpoint event for other nodes. An engine outside a lab has no peers and discards it.
-  mutating func queueEndpointEvent(_ news: EndpointNews) { if config.isConnectedToLab { memory.endpointEvents.append(news) } }
+  mutating func queueEndpointEvent(_ event: EndpointEvent) { if config.isConnectedToLab { memory.endpointEvents.append(event) } }
 }
 
 extension Container {

@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 
 /// A lifecycle event of a simulated machine that is represented by a container.
-public enum MachineNews: Sendable, Equatable {
+public enum MachineEvent: Sendable, Equatable {
   /// The machine was powered on.
   case on(ContainerID)
   /// The machine was shut down or lost power.
@@ -31,7 +31,7 @@ extension Engine {
   public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
 
   /// Removes and returns the pending machine events, oldest first.
-  public mutating func drainMachineEvents() -> [MachineNews] {
+  public mutating func drainMachineEvents() -> [MachineEvent] {
     defer { memory.machineEvents = [] }
     return memory.machineEvents
   }
@@ -72,7 +72,7 @@ extension Engine {
   }
 
   /// Queues a machine event if the container is a node.
-  mutating func queueMachineEvent(_ number: ContainerNumber, _ news: (ContainerID) -> MachineNews) {
+  mutating func queueMachineEvent(_ number: ContainerNumber, _ news: (ContainerID) -> MachineEvent) {
     if config.hostsMachines, machineFlags(of: number) != nil {
       memory.machineEvents.append(news(disk.containers[existing: number].id))
     }

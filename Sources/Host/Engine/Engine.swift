@@ -155,9 +155,9 @@ struct EngineMemory: Sendable {
   var programs: SortedMap<ProgramID, RunningProgram> = [:]
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
-  var endpointEvents: [EndpointNews] = []
+  var endpointEvents: [EndpointEvent] = []
   /// Machine events that have not been drained yet.
-  var machineEvents: [MachineNews] = []
+  var machineEvents: [MachineEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.

@@ -98,7 +98,7 @@ final class BuildJob {
 
   private func send(_ order: BuildKitRequest, _ wish: BuildRequest) {
     hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildNews.init) { handle(news, wish) }
+      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handle(news, wish) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
@@ -108,9 +108,9 @@ final class BuildJob {
     }
   }
 
-  private func handle(_ news: BuildNews, _ wish: BuildRequest) {
-    progress.report(news)
-    switch news {
+  private func handle(_ event: BuildEvent, _ wish: BuildRequest) {
+    progress.report(event)
+    switch event {
     case .built(let id):
       image = id
       guard let names = wish.order.names?.compactMap({ try? ImageReference($0).canonical }) else { return }

@@ -37,11 +37,11 @@ final class BuildProgress {
     watcher?.finish()
   }
 
-  func report(_ news: BuildNews) {
+  func report(_ event: BuildEvent) {
     // Clients order steps by timestamp, and simulated steps often take no time, so keep timestamps increasing.
     lastDate = max(engine.date, lastDate + .nanoseconds(1))
     let now = PBDate(lastDate)
-    switch news {
+    switch event {
     case .step(let name):
       step = (name, "sha256:" + SHA256.hex(build + name), now)
       partsStarted = [:]

@@ -20,7 +20,7 @@ extension SwarmNode {
   public mutating func drainNetworkCalls() -> [NetworkCall] { engine.drainNetworkCalls() }
 
   /// Removes and returns the pending changes to this node's container endpoints on swarm networks.
-  public mutating func drainEndpointNews() -> [EndpointNews] { engine.drainEndpointEvents() }
+  public mutating func drainEndpointEvents() -> [EndpointEvent] { engine.drainEndpointEvents() }
 
   /// Reserves the routing mesh's published ports on this node.
   public mutating func occupy(_ ports: [MeshPort]) { engine.reserveMeshPorts(ports) }

@@ -100,15 +100,15 @@ extension World {
       site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
-      machineNews.append(piece)
+      machineEvents.append(piece)
       queue.schedule(.machine, at: now, causedBy: 0)
     }
   }
 
   /// Applies the oldest queued node container event to its machine.
-  mutating func handleMachineNews() {
-    if machineNews.isEmpty { return }
-    let news = machineNews.removeFirst()
+  mutating func handleMachineEvents() {
+    if machineEvents.isEmpty { return }
+    let news = machineEvents.removeFirst()
     if isShuttingDown { return }
     guard case .command(let container, let id, let words) = news else { return changeFleet { $0.handle(news) } }
     nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
@@ -124,8 +124,8 @@ extension World {
     scheduleNetwork(cause: 0)
   }
 
-  private mutating func handle(_ news: MachineNews) {
-    switch news {
+  private mutating func handle(_ event: MachineEvent) {
+    switch event {
     case .on(let container): switchOn(container)
     case .off(let container, let inGoodOrder):
       guard let host = fleet.machines[container], isOn(host) else { break }

@@ -119,7 +119,7 @@ public struct World: Sendable {
   /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
   public internal(set) var fleetRevision = 0
   /// Node container events from the laptop's engine that have not been handled yet.
-  var machineNews: [MachineNews] = []
+  var machineEvents: [MachineEvent] = []
   var nodeCommands: SortedMap<Int, NodeCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
   var shownFiles: SortedMap<HostID, (files: FileTree, disk: PersistedNode)> = [:]
@@ -377,7 +377,7 @@ public struct World: Sendable {
       handle(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
-      handleMachineNews()
+      handleMachineEvents()
     case .nodeCommand(let id):
       hasher.mix(8 << 32)
       continueNodeCommand(id)

@@ -27,9 +27,9 @@ struct ControlOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     context.respond(EngineAnswer(completion.controlResult, as: shape))
   }
 }

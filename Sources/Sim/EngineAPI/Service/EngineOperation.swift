@@ -13,7 +13,7 @@ protocol EngineOperation: Sendable {
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
   /// Handles an event that the operation may be waiting for.
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode)
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
   /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
   /// The time at which the operation next receives `.due`; nil for never.
@@ -28,7 +28,7 @@ extension EngineOperation {
 }
 
 /// An event delivered to an `EngineOperation`.
-enum OperationNews: Sendable {
+enum OperationEvent: Sendable {
   /// The result of the operation's control API, membership or logs request.
   case completion(SwarmNode.Completion)
   /// An event from the node's engine.

@@ -132,12 +132,12 @@ public struct EngineService: Sendable {
   }
 
   private mutating func deliver(
-    _ id: RequestID, _ news: OperationNews, on node: inout SwarmNode, at now: Instant,
+    _ id: RequestID, _ event: OperationEvent, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>
   ) {
     if !operations.contains(id) { return }
     var context = OperationContext(id: id, now: now)
-    operations[existing: id].handle(news, &context, on: &node)
+    operations[existing: id].handle(event, &context, on: &node)
     if context.isFinished { operations[id] = nil }
     flush(&context, into: &out)
   }

@@ -19,9 +19,9 @@ struct InfoOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     switch completion.controlResult {
     case .success(.summary(let summary)):
       context.respond(.info(EngineInfo(node, summary: .success(summary), at: context.now), for: version))

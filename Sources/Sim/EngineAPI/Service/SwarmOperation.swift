@@ -45,9 +45,9 @@ struct SwarmOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     switch (phase, completion) {
     case (_, .swarm(.failure(let error))): context.respond(.refusal(error))
     case (.begun, .swarm(.success(let id))):

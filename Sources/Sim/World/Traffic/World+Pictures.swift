@@ -23,7 +23,7 @@ extension World {
 
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
-    for news in sites[host].node.drainEndpointNews() { traffic.endpoints.apply(news, of: host, at: now) }
+    for news in sites[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
     occupyMeshPorts()
   }
 

@@ -76,10 +76,10 @@ struct ContainerLifecycleOperation: EngineOperation {
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if attaching != nil { return resumeAttaching(news, &context, on: &node) }
-    guard case .notice(let notice) = news, let container else { return }
+    if attaching != nil { return resumeAttaching(event, &context, on: &node) }
+    guard case .notice(let notice) = event, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
       do throws(APIError) { try startOrAttach(&context, on: &node) } catch { context.respond(.refusal(error)) }
       return
@@ -125,9 +125,9 @@ extension ContainerLifecycleOperation {
   }
 
   private mutating func resumeAttaching(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(news, context, on: &node) {
+    switch attaching?.handle(event, context, on: &node) {
     case .pending, nil: return
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {

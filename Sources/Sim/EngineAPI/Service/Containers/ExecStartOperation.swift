@@ -56,11 +56,11 @@ struct ExecStartOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
     let (text, now) = (text, context.now)
-    switch news {
+    switch event {
     case .input(let bytes):
       let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
       node.updateEngine(at: now) { engine, out in

@@ -66,10 +66,10 @@ struct LogsOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
-    switch news {
+    switch event {
     case .due where !unsentLines.isEmpty: sendBatch(&context, node)
     case .notice(.logged(container)) where isFollowing:
       queueNewLines(node)

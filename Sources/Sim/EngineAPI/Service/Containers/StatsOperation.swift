@@ -44,10 +44,10 @@ struct StatsOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
-    switch news {
+    switch event {
     case .due: takeSample(&context, node)
     case .notice(.removed(container)): context.finish()
     default: break

@@ -33,9 +33,9 @@ struct WaitOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .notice(let notice) = news, let container else { return }
+    guard case .notice(let notice) = event, let container else { return }
     switch notice {
     case .died(container, let code):
       exitCode = code

@@ -25,9 +25,9 @@ struct DistributionOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch news {
+    switch event {
     case .due:
       if call != nil { return }
       nextDeadline = nil

@@ -26,5 +26,5 @@ struct LoadOperation: EngineOperation {
     context.finish()
   }
 
-  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {}
+  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
 }

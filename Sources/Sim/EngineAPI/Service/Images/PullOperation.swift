@@ -43,9 +43,9 @@ struct PullOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch news {
+    switch event {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       // Any other reply, such as an error, is ignored here because the pull will receive it too.
       if case .tags(let tags) = reply { waiting = tags.compactMap { try? ImageReference(requestedReference.familiarName, tag: $0) } }

@@ -59,9 +59,9 @@ struct PushOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard let push, let image, case .notice(.pushed(push, let error)) = news else { return }
+    guard let push, let image, case .notice(.pushed(push, let error)) = event else { return }
     let known = node.engine.push(push)?.known ?? []
     node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
     if let error { return fail(error.message, &context) }

@@ -51,9 +51,9 @@ struct NetworkConnectOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(news, context, on: &node) {
+    switch attaching?.handle(event, context, on: &node) {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
     case .failed(let error): context.respond(.refusal(APIError(.system, error.message)))

@@ -23,9 +23,9 @@ struct NetworkCreateOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     if isAwaitingCreation {
       context.respond(EngineAnswer(completion.controlResult, as: .networkCreated))
     } else if completion.networks.isEmpty {

@@ -38,9 +38,9 @@ struct NetworkInspectOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch news {
+    switch event {
     case .due: finish(&context, on: node, tasks: [])
     case .completion(let completion):
       if view == nil { return find(among: completion.networks, &context, on: &node) }

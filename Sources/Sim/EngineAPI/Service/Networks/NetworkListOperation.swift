@@ -25,9 +25,9 @@ struct NetworkListOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if case .completion(let completion) = news { respondWithList(completion.networks, &context, node) }
+    if case .completion(let completion) = event { respondWithList(completion.networks, &context, node) }
   }
 
   private func respondWithList(_ swarm: [Shared<Network>], _ context: inout OperationContext, _ node: SwarmNode) {

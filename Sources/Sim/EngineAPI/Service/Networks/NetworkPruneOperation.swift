@@ -31,9 +31,9 @@ struct NetworkPruneOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     if !isListed {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in

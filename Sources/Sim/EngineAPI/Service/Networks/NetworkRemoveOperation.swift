@@ -21,9 +21,9 @@ struct NetworkRemoveOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     if isBeingRemoved {
       context.respond(EngineAnswer(completion.controlResult, as: .noContent))
     } else {

@@ -67,9 +67,9 @@ struct SwarmNetworkAttacher: Sendable {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {
-    switch news {
+    switch event {
     case .due:
       if context.now >= deadline { return giveUp(context, on: &node) }
       nextDeadline = deadline

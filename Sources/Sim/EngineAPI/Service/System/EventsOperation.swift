@@ -30,9 +30,9 @@ struct EventsOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch news {
+    switch event {
     case .notice(.eventsAdded): sendNew(&context, node)
     case .due:
       sendNew(&context, node)

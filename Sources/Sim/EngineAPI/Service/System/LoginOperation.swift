@@ -30,8 +30,8 @@ struct LoginOperation: EngineOperation {
     call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = news, id == call { context.respond(response(to: reply)) }
+  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = event, id == call { context.respond(response(to: reply)) }
   }
 
   private func response(to reply: RegistryReply) -> EngineAnswer {

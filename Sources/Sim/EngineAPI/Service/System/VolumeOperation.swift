@@ -32,9 +32,9 @@ struct VolumeOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard case .completion(let completion) = news else { return }
+    guard case .completion(let completion) = event else { return }
     switch (action, completion.controlResult) {
     case (.list(let volumes), .success(.volumes(let cluster))):
       context.respond(.volumes(volumes, cluster.map(\.value), warnings: []))

@@ -53,9 +53,9 @@ struct BuildOperation: EngineOperation {
   }
 
   mutating func handle(
-    _ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode
+    _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    guard let wait, case .notice(let notice) = news else { return }
+    guard let wait, case .notice(let notice) = event else { return }
     switch wait {
     case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, story, step, &context, on: &node)
     case .run(let container, let command, let words):

@@ -18,7 +18,7 @@ import Workloads
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
 struct SolveOperation: EngineOperation {
   private enum WorkItem: Sendable {
-    case tell([BuildNews])
+    case tell([BuildEvent])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
     /// Waits for an image's layers. `told` is the number of layers already reported as complete.
@@ -77,8 +77,8 @@ struct SolveOperation: EngineOperation {
     goOn(&context, on: &node)
   }
 
-  mutating func handle(_ news: OperationNews, _ context: inout OperationContext, on node: inout SwarmNode) {
-    guard case .notice(let notice) = news else { return }
+  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    guard case .notice(let notice) = event else { return }
     if sources.handle(notice) || running?.handle(notice, &context) == true { goOn(&context, on: &node) }
   }
 
@@ -130,9 +130,9 @@ struct SolveOperation: EngineOperation {
     return nil
   }
 
-  private mutating func end(_ news: BuildNews, _ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func end(_ event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     abandon(at: context.now, on: &node)
-    context.sendBuildEvents(news)
+    context.sendBuildEvents(event)
     context.finish()
   }
 
@@ -260,8 +260,8 @@ struct SolveOperation: EngineOperation {
 
 extension OperationContext {
   /// Sends build progress events to the client.
-  mutating func sendBuildEvents(_ news: BuildNews...) {
-    for news in news { send(DatedBytes(news.json.text + "\n")) }
+  mutating func sendBuildEvents(_ event: BuildEvent...) {
+    for event in event { send(DatedBytes(event.json.text + "\n")) }
   }
 }
 

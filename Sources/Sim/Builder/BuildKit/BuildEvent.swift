@@ -12,7 +12,7 @@ public struct SolveError: Error, Hashable, Sendable {
 }
 
 /// A progress event of a BuildKit build, sent as one line of JSON. Only one step runs at a time.
-public enum BuildNews: Hashable, Sendable {
+public enum BuildEvent: Hashable, Sendable {
   /// A step begins: `[2/3] RUN make`.
   case step(String)
   /// The current step has printed output.
