@@ -31,7 +31,7 @@ import Workloads
     #expect(rig.state(id)?.finishedAt == asked + .seconds(10))
   }
 
-  @Test("a stop request's timeout overrides the container's, which overrides the engine's") func patience() throws {
+  @Test("a stop request's timeout overrides the container's, which overrides the engine's") func timeout() throws {
     var rig = Rig()
     var config = ContainerConfig()
     config.image = "busybox"

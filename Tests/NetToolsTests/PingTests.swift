@@ -41,7 +41,7 @@ import Testing
     #expect(outcome.code == 0)
   }
 
-  @Test func aHostThatIsDownIsSilentUntilThePatienceIsOver() {
+  @Test func aHostThatIsDownIsSilentUntilTheTimeoutIsOver() {
     let outcome = network.run("ping -c 1 -W 2 down")
     #expect(
       outcome.output == """

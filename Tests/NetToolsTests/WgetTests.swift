@@ -50,7 +50,7 @@ import Testing
     #expect(outcome.code == 1)
   }
 
-  @Test func itsPatienceIsWhatItIsTold() {
+  @Test func itsTimeoutIsWhatItIsTold() {
     let slow = network.run("wget -T 2 -qO- http://who/slow")
     #expect(slow.errors == "wget: download timed out\n")
     #expect(slow.time == .seconds(2) + .microseconds(500))

@@ -46,7 +46,7 @@ struct DelayedStartsTests {
   }
 
   @Test("the wait for the old task times out after a minute, but a longer restart delay still applies")
-  func patience() {
+  func timeout() {
     var starts = DelayedStarts()
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     starts.wake(at: start + .seconds(5))

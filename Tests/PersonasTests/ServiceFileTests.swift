@@ -92,7 +92,7 @@ struct ServiceFileTests {
     var reply = WebReply(type: "text/x", headers: [.init("Set-Cookie", "seen={id}")], "{quote} {seen}")
     reply.line = "got {form:vote}"
     var seen = ServiceCall.redis("seen", "INCR hits", at: "store:6380", otherwise: "none")
-    seen.patience = .seconds(2)
+    seen.timeout = .seconds(2)
     let calls = [
       ServiceCall.web("quote", "GET", "http://quotes/api"), seen,
       .rows("saved", "PUT votes {id} {form:vote}", at: "rows"),
@@ -127,7 +127,7 @@ struct ServiceFileTests {
         says: "Processing {job.vote}"
       """
     var job = ServiceCall.redis("job", "BLPOP votes 30")
-    job.patience = .seconds(35)
+    job.timeout = .seconds(35)
     let work = ServiceCall.rows("saved", "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
     let worker = QueueWorker(job: job, work: [work], line: "Processing {job.vote}")
     #expect(try services(text) == [PersonaService(nil, .worker(worker))])

@@ -13,7 +13,7 @@ final class LabCall: ChannelInboundHandler {
 
   /// The size and time limits for a response read by `fetch`.
   private static let largestBody: Int = 2 << 20
-  private static let patience: TimeAmount = .seconds(20)
+  private static let timeout: TimeAmount = .seconds(20)
 
   init(on channel: any Channel) throws {
     (self.channel, http) = (channel, try HTTPClientHandler(on: channel))
@@ -35,7 +35,7 @@ final class LabCall: ChannelInboundHandler {
   func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
     let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
     var (answer, failure) = (EngineResponse(status: 0), ClassRequestError(502, "the lab closed the connection"))
-    let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) { [self] in
+    let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.timeout) { [self] in
       failure = ClassRequestError(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
       end(isWhole: false)
     }

@@ -93,7 +93,7 @@ extension SimNetwork {
     mutating func startTimer(_ id: ConnectionID, _ connection: inout Connection, at now: Instant) {
       if connection.hasTimer { return }
       connection.hasTimer = true
-      schedule.append((.timeout(id, generation: connection.generation), now + SimNetwork.patience))
+      schedule.append((.timeout(id, generation: connection.generation), now + SimNetwork.timeout))
     }
   }
 }

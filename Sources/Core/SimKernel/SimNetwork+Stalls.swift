@@ -24,7 +24,7 @@ extension SimNetwork {
     guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty, !connectivity.isConnected(a.host, b.host) else {
       return
     }
-    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(dialler: a.host, acceptor: b.host, since: now - Self.patience)
+    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
   /// Sets the next retransmission time of each stalled connection whose link has healed.

@@ -47,7 +47,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
   /// How long a connection lives without progress while something waits.
-  public static var patience: Duration { .seconds(20) }
+  public static var timeout: Duration { .seconds(20) }
   /// How long ARP asks for an address that nobody has.
   static var noRouteDelay: Duration { .milliseconds(3_060) }
   /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.

@@ -37,12 +37,12 @@ extension Engine {
     guard let asked = Signal(name) else {
       throw .invalidSignal(name, .stop(disk.containers[existing: number].name))
     }
-    let patience = timeout ?? container.stopTimeoutSeconds.map { .seconds(Int64($0)) } ?? config.stopTimeout
+    let timeout = timeout ?? container.stopTimeoutSeconds.map { .seconds(Int64($0)) } ?? config.stopTimeout
     disk.containers[existing: number].state.isStoppedByUser = !memory.isShuttingDown
     memory.running[existing: number].isStopRequested = true
     emitKillEvent(asked, number, at: now, into: &out)
     deliver(asked, to: number, at: now, into: &out)
-    if patience >= .zero && !isEnding(number) { memory.running[existing: number].killAt = now + patience }
+    if timeout >= .zero && !isEnding(number) { memory.running[existing: number].killAt = now + timeout }
     reschedule(number)
   }
 

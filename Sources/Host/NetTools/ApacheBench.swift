@@ -34,7 +34,7 @@ struct ApacheBench: NetProgram {
 
   var nextDeadline: Instant? {
     if address == nil || isOver { return nil }
-    return earliest(lastActivity + options.patience, options.span.map { start + $0 })
+    return earliest(lastActivity + options.timeout, options.span.map { start + $0 })
   }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
@@ -46,7 +46,7 @@ struct ApacheBench: NetProgram {
       out.post(.exit(50))
     case .due:
       if let span = options.span, start + span <= now { return printReportAndExit(now, code: 0, &out) }
-      if lastActivity + options.patience <= now {
+      if lastActivity + options.timeout <= now {
         fail("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
       }
     case .connected(.own(let number)):

@@ -13,7 +13,7 @@ struct BenchOptions {
   let isQuiet: Bool
   let showsPercentages: Bool
   let span: Duration?
-  let patience: Duration
+  let timeout: Duration
   let postFile: String?
   private let options: ToolOptions
 
@@ -45,7 +45,7 @@ struct BenchOptions {
     if concurrency > count {
       throw BenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
     }
-    patience = .seconds(Int64(try number("s", 30, "Invalid timeout")))
+    timeout = .seconds(Int64(try number("s", 30, "Invalid timeout")))
     keepsAlive = options.has("k")
     isVariable = options.has("l")
     ignoresResets = options.has("r")

@@ -144,7 +144,7 @@ struct GNUWget: NetProgram {
     log("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", &out)
     connection += 1
     (isUp, self.address) = (false, address)
-    deadline = options.isTimed ? now + options.patience : nil
+    deadline = options.isTimed ? now + options.timeout : nil
     out.post(.dial(.own(connection), to: SocketAddress(address, port)))
   }
 
@@ -152,14 +152,14 @@ struct GNUWget: NetProgram {
     log("HTTP request sent, awaiting response... ", &out)
     reader = WebMessageReader(isAnswer: true, answersHead: options.isSpider)
     idleEndpoint = nil
-    deadline = now + options.patience
+    deadline = now + options.timeout
     out.post(.send(.own(connection), options.requestBytes(url)))
   }
 
   // MARK: The response
 
   private mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    deadline = now + options.patience
+    deadline = now + options.timeout
     for part in reader.parseParts(bytes) {
       switch part {
       case .head(let head): if !handleResponseHead(head, place, now, &out) { return }

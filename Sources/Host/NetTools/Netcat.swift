@@ -13,7 +13,7 @@ struct Netcat: NetProgram {
   private let host: String
   private let ports: [UInt16]
   private let transport: Transport
-  private let patience: Duration?
+  private let timeout: Duration?
   private let isScan: Bool
   private let verbosity: Int
   /// Whether the connection is half-closed at the end of standard input.
@@ -62,9 +62,9 @@ struct Netcat: NetProgram {
     transport = options.has("u") ? .udp : .tcp
     if let text = options["w"] {
       guard let span = Duration(seconds: text) else { throw ToolUsageError("nc: invalid number '\(text)'") }
-      patience = span
+      timeout = span
     } else {
-      patience = nil
+      timeout = nil
     }
     isScan = options.has("z")
     verbosity = options.all("v").count
@@ -121,7 +121,7 @@ struct Netcat: NetProgram {
 
   private mutating func dial(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
-    deadline = patience.map { now + $0 }
+    deadline = timeout.map { now + $0 }
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
@@ -129,7 +129,7 @@ struct Netcat: NetProgram {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
-      deadline = now + (patience ?? .milliseconds(20))
+      deadline = now + (timeout ?? .milliseconds(20))
       return
     }
     succeed(place, now, &out)
@@ -197,7 +197,7 @@ struct Netcat: NetProgram {
 
   // MARK: Relaying data
 
-  private mutating func resetIdleTimer(from now: Instant) { deadline = patience.map { now + $0 } }
+  private mutating func resetIdleTimer(from now: Instant) { deadline = timeout.map { now + $0 } }
 
   private mutating func handleInput(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
     if isScan || isPeerOver { return }

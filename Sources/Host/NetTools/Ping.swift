@@ -14,7 +14,7 @@ struct Ping: NetProgram {
   private let host: String
   private let count: Int?
   private let interval: Duration
-  private let patience: Duration
+  private let timeout: Duration
   private let span: Duration?
   private let size: Int
   private let hops: Int
@@ -51,7 +51,7 @@ struct Ping: NetProgram {
     // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
     let pause = try Ping.span(options["i"], flavor: flavor) ?? .seconds(1)
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
-    patience = try Ping.span(options["W"], flavor: flavor) ?? .seconds(10)
+    timeout = try Ping.span(options["W"], flavor: flavor) ?? .seconds(10)
     span = try Ping.span(options["w"], flavor: flavor)
     isQuiet = options.has("q")
     source = options["I"]
@@ -116,8 +116,8 @@ struct Ping: NetProgram {
     nextPing = nil
     let reply = account.longest * 2
     switch flavor {
-    case .busybox: replyDeadline = now + (account.received == 0 ? patience : max(.seconds(1), reply))
-    case .debian: replyDeadline = now + (account.received == 0 ? patience : max(interval, reply))
+    case .busybox: replyDeadline = now + (account.received == 0 ? timeout : max(.seconds(1), reply))
+    case .debian: replyDeadline = now + (account.received == 0 ? timeout : max(interval, reply))
     }
   }
 

@@ -20,7 +20,7 @@ struct Traceroute: NetProgram {
   private let isNumeric: Bool
   private let hops: Int
   private let probesPerHop: Int
-  private let patience: Duration
+  private let timeout: Duration
   private let window: Int
 
   private var address: IPv4Address?
@@ -56,11 +56,11 @@ struct Traceroute: NetProgram {
     isNumeric = options.has("n")
     hops = try number("m", 30, 1...255)
     probesPerHop = try number("q", 3, 1...10)
-    patience = .seconds(Int64(try number("w", flavor == .busybox ? 3 : 5, 1...86_400)))
+    timeout = .seconds(Int64(try number("w", flavor == .busybox ? 3 : 5, 1...86_400)))
     window = flavor == .busybox ? 1 : 16
   }
 
-  var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + patience } }
+  var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + timeout } }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
@@ -79,7 +79,7 @@ struct Traceroute: NetProgram {
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:
-      for index in probes.indices where !probes[index].isOver && probes[index].sent + patience <= now {
+      for index in probes.indices where !probes[index].isOver && probes[index].sent + timeout <= now {
         probes[index].isLost = true
       }
     case .echoed(let number, let from, let after, let isExpired):

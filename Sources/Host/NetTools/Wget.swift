@@ -56,7 +56,7 @@ struct Wget: NetProgram {
     }
   }
 
-  private mutating func resetTimeout(from now: Instant) { deadline = now + options.patience }
+  private mutating func resetTimeout(from now: Instant) { deadline = now + options.timeout }
 
   /// Exits with an error, saving any partial download.
   private func fail(_ reason: String, _ out: inout Outbox<NetAction>) {

@@ -7,7 +7,7 @@ struct WgetOptions {
   let output: String?
   let folder: String?
   /// The network timeout (`-T`).
-  let patience: Duration
+  let timeout: Duration
   /// Whether a timeout was given, in which case GNU `wget` also applies it to connecting.
   let isTimed: Bool
   /// The maximum number of attempts by GNU `wget`; zero means unlimited.
@@ -44,7 +44,7 @@ struct WgetOptions {
         ? ToolUsageError("wget: invalid number '\(time)'")
         : ToolUsageError("wget: --timeout: Invalid time period ‘\(time)’", code: 2)
     }
-    patience = span == .zero ? .hours(24 * 365) : span
+    timeout = span == .zero ? .hours(24 * 365) : span
     guard let tries = Int(count == "inf" ? "0" : count), tries >= 0 else {
       throw ToolUsageError("wget: --tries: Invalid number ‘\(count)’.", code: 2)
     }

@@ -48,7 +48,7 @@ extension KnownServers {
     job: {
       // BLPOP has a timeout, so that the worker notices a Redis that disappeared without closing the connection.
       var pop = ServiceCall.redis("job", "BLPOP votes 30")
-      pop.patience = .seconds(35)
+      pop.timeout = .seconds(35)
       return pop
     }(),
     work: [.rows("saved", "PUT votes {job.voter_id} {job.vote}")],

@@ -63,7 +63,7 @@ extension ServiceCall {
       // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped
       // responding.
       let span = Int64(String(decoding: last, as: UTF8.self)) ?? 0
-      patience = span == 0 ? .hours(24) : .seconds(min(span, 86_400) + 5)
+      timeout = span == 0 ? .hours(24) : .seconds(min(span, 86_400) + 5)
     }
   }
 

@@ -18,7 +18,7 @@ public struct ServiceCall: Hashable, Sendable {
   /// A template that wraps a non-empty result, and refers to the raw result by the call's name: `, "quote": {quote}`.
   public var resultTemplate: Template?
   /// The time after which the call fails.
-  public var patience = Duration.seconds(5)
+  public var timeout = Duration.seconds(5)
   let question: Request
 
   private init(_ name: String, _ question: Request, otherwise: Template?) {

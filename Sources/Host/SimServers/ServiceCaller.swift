@@ -67,7 +67,7 @@ struct ServiceCaller: Sendable {
     guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
     last += 1
     var began = Call(
-      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: filling.now + call.patience)
+      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: filling.now + call.timeout)
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
     } else {

@@ -28,7 +28,7 @@ struct CallReader {
     }
     var line = field
     var place = host
-    var patience: Duration?
+    var timeout: Duration?
     var otherwise: Template?
     if !field.isText {
       let pairs = try field.pairs()
@@ -41,7 +41,7 @@ struct CallReader {
         case "do": break
         case "at": place = value
         case "else": otherwise = try value.template(scope)
-        case "within": patience = try value.span()
+        case "within": timeout = try value.span()
         default: throw value.unknownKeyError(["do", "at", "else", "within"])
         }
       }
@@ -51,7 +51,7 @@ struct CallReader {
     let host = try place?.template(scope)
     do throws(ServiceCall.ParseError) {
       var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
-      if let patience { call.patience = patience }
+      if let timeout { call.timeout = timeout }
       return call
     } catch {
       throw line.validationError(error.sentence)

@@ -40,7 +40,7 @@ public final class DaemonWorld {
   /// The interval for checking signals and persisting changes that no client waits for.
   private static let pollInterval = TimeAmount.milliseconds(50)
   /// How long the process waits for the first daemon to connect.
-  private static let patience = TimeAmount.seconds(60)
+  private static let timeout = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
   private let served: ServedWorld
@@ -50,7 +50,7 @@ public final class DaemonWorld {
   /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
   private var hostsByDataRoot: [String: HostID] = [:]
   /// The deadline until which the process keeps running without any node.
-  private var staysUntil = NIODeadline.now() + DaemonWorld.patience
+  private var staysUntil = NIODeadline.now() + DaemonWorld.timeout
 
   /// Serves in the working directory, and exits when no daemon is left.
   public static func run() throws -> Never {

@@ -17,14 +17,14 @@ extension LabFolder {
   /// Stops the lab's process, whatever its status, and keeps the lab's files.
   public func stop() throws(LabError) {
     if holder == nil { throw .notRunning(name) }
-    try terminateHolder(patience: LabFolder.stopTimeout)
+    try terminateHolder(timeout: LabFolder.stopTimeout)
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
   public func stopAndRemove() throws(LabError) -> [LeftoverFolder] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
-      try terminateHolder(patience: LabFolder.removeTimeout)
+      try terminateHolder(timeout: LabFolder.removeTimeout)
       let lock = try folders.lock()
       defer { withExtendedLifetime(lock) {} }
       if !exists { return [] }  // Another `down` was quicker.
@@ -39,8 +39,8 @@ extension LabFolder {
   }
 
   /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.
-  private func terminateHolder(patience: Duration) throws(LabError) {
-    let pollLimit = Int(patience.milliseconds / 10)
+  private func terminateHolder(timeout: Duration) throws(LabError) {
+    let pollLimit = Int(timeout.milliseconds / 10)
     var signalled: Int32?
     var polls = 0
     while let holder {

@@ -15,7 +15,7 @@ struct BootWaiter {
   private let wallLimit: Int64 = WallClock.system.monotonic() + 10_000_000_000
 
   /// The timeout for nodes, and then for tasks. Engines themselves wait up to 20 s for their swarm.
-  private static let patience = Duration.seconds(30)
+  private static let timeout = Duration.seconds(30)
   private static let pollInterval = Duration.milliseconds(250)
 
   /// Advances virtual time until the swarm has recovered or a timeout expires.
@@ -25,7 +25,7 @@ struct BootWaiter {
       advance(BootWaiter.pollInterval)
     }
     let up = plan.nodes.indices.filter(server.world.isUp)
-    let answers = server.sendRequests(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, patience: BootWaiter.patience)
+    let answers = server.sendRequests(up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, timeout: BootWaiter.timeout)
     var active: [Int] = []
     var manager: Int?
     for (node, answer) in zip(up, answers) {
@@ -65,7 +65,7 @@ struct BootWaiter {
 
   /// Polls a list endpoint until `isDone` returns true or the timeout expires.
   private func wait(on manager: Int, _ path: String, until isDone: ([JSON]) -> Bool) {
-    let limit = server.world.now() + BootWaiter.patience
+    let limit = server.world.now() + BootWaiter.timeout
     while server.world.now() < limit, !isLate {
       guard let answer = server.sendRequest(manager, EngineRequest("GET", path)), answer.status == 200 else { return }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }

@@ -488,19 +488,19 @@ extension LabServer {
 
 extension LabServer {
   /// Sends a request and runs the world at full speed until the response arrives. Returns nil after a virtual timeout.
-  package func sendRequest(_ node: Int, _ request: EngineRequest, patience: Duration = .seconds(60)) -> EngineResponse? {
-    sendRequests([(node, request)], patience: patience).first ?? nil
+  package func sendRequest(_ node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60)) -> EngineResponse? {
+    sendRequests([(node, request)], timeout: timeout).first ?? nil
   }
 
   /// Sends all requests at once and runs the world at full speed until the last response arrives.
-  func sendRequests(_ requests: [(node: Int, request: EngineRequest)], patience: Duration) -> [EngineResponse?] {
+  func sendRequests(_ requests: [(node: Int, request: EngineRequest)], timeout: Duration) -> [EngineResponse?] {
     let answers = requests.map { node, request in
       let answer = LocalResponse()
       inbox.append(.request(registerRequest(.local(answer), request), node: node, request))
       return answer
     }
     acceptAll()
-    runUnpaced(to: world.now() + patience) { answers.allSatisfy(\.isWhole) }
+    runUnpaced(to: world.now() + timeout) { answers.allSatisfy(\.isWhole) }
     return answers.map { $0.isWhole ? $0.response : nil }
   }
 

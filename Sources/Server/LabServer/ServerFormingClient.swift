@@ -11,7 +11,7 @@ struct ServerFormingClient: SwarmSetupClient {
   func sendAndWait(_ node: Int, _ request: EngineRequest) -> EngineResponse? { server.sendRequest(node, request) }
 
   func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    server.sendRequests(requests, patience: .seconds(120))
+    server.sendRequests(requests, timeout: .seconds(120))
   }
 
   func pause() { server.runUnpaced(to: server.world.now() + .milliseconds(100)) }

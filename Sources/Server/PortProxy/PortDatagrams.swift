@@ -34,7 +34,7 @@ final class PortDatagrams: ChannelInboundHandler {
   private var flows: [SocketAddress: Flow] = [:]
   private var sweep: Scheduled<Void>?
 
-  private static let patience = TimeAmount.seconds(60)
+  private static let timeout = TimeAmount.seconds(60)
   private static let maximumFlows = 1_000
 
   init(_ lab: any PortHost, to destination: @escaping () -> LabPort?) {
@@ -64,7 +64,7 @@ final class PortDatagrams: ChannelInboundHandler {
   }
 
   private func sweepLater(_ loop: any EventLoop) {
-    sweep = loop.assumeIsolated().scheduleTask(in: PortDatagrams.patience) { [weak self] in
+    sweep = loop.assumeIsolated().scheduleTask(in: PortDatagrams.timeout) { [weak self] in
       guard let self else { return }
       removeIdleFlows()
       sweep = nil
@@ -73,7 +73,7 @@ final class PortDatagrams: ChannelInboundHandler {
   }
 
   private func removeIdleFlows() {
-    let limit = NIODeadline.now() - PortDatagrams.patience
+    let limit = NIODeadline.now() - PortDatagrams.timeout
     for (client, flow) in flows where flow.lastActivity <= limit || flow.connectionID == nil {
       flows[client] = nil
       if let connectionID = flow.connectionID { lab.hangUp(connectionID) }

@@ -206,7 +206,7 @@ extension RealRuntime {
     }
     try await onThread { [self, request, renamed, engine] in
       var hasNames = false
-      try LibCurl.shared.get().transfer(request, to: engine.settings.host, patienceSeconds: 0) { head in
+      try LibCurl.shared.get().transfer(request, to: engine.settings.host, timeoutSeconds: 0) { head in
         hasNames = !renamed.isEmpty && (head.status >= 400 || passed.request.target.hasPrefix("/stats"))
         return (try? client(.head(EngineResponse(status: head.status, headers: head.headers.endToEnd))).wait()) ?? false
       } body: { bytes in

@@ -29,7 +29,7 @@ struct RemedyTester {
   private var eventsLeft: Int = 1_500_000
   private var trialsLeft: Int = 16
 
-  static let patience: Duration = .minutes(3)
+  static let timeout: Duration = .minutes(3)
   private static let steadyTime: Duration = .minutes(1)
 
   init(of subject: ExplanationSubject, from start: Simulation) { (self.subject, self.start) = (subject, start) }
@@ -62,7 +62,7 @@ struct RemedyTester {
     for step in steps where !copy.perform(step) { return (nil, nil) }
     let began = copy.now
     var (health, since) = (subject.health(in: copy.world), began)
-    while spent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.patience {
+    while spent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.health(in: copy.world)
@@ -83,7 +83,7 @@ extension Simulation {
     case .command(let node, let words):
       let (laptop, config) = (world.laptop, ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON)
       guard let id = (try? call("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
-        (try? call("POST", "/exec/\(id)/start", [:], at: laptop, patience: .minutes(1))) != nil
+        (try? call("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
       else { return false }
       return (try? call("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
     }

@@ -32,7 +32,7 @@ extension Simulation {
     let id = begin(.run(nextRequest(), at: origin, words))
     if !input.isEmpty { write(input, to: id) }
     closeWriting(id)
-    return finish(id, by: limit ?? now + Simulation.patience)
+    return finish(id, by: limit ?? now + Simulation.timeout)
   }
 
   /// Starts a network command in the background. Use `hasEnded` to poll it, and `close` to release it.

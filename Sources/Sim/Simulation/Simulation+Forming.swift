@@ -47,7 +47,7 @@ extension Simulation: SwarmSetupClient {
     let open = requests.map { self.open($0.request, at: HostID($0.node)) }
     return open.map { request in
       defer { close(request) }
-      return head(of: request, by: now + Simulation.patience)
+      return head(of: request, by: now + Simulation.timeout)
     }
   }
 

@@ -30,9 +30,9 @@ extension Simulation {
   ///
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func call(
-    _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, patience: Duration = Simulation.patience
+    _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, timeout: Duration = Simulation.timeout
   ) throws(EngineUnreachableError) -> JSONResponse {
-    JSONResponse(try send(Simulation.request(method, path, body), to: host, patience: patience))
+    JSONResponse(try send(Simulation.request(method, path, body), to: host, timeout: timeout))
   }
 
   /// The swarm's current leader; the first leader, if there are several swarms.

@@ -30,7 +30,7 @@ public struct Simulation: Sendable {
   private var pendingWrites = SortedMap<RequestID, PendingWrite>()
 
   /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
-  public static let patience = Duration.seconds(120)
+  public static let timeout = Duration.seconds(120)
 
   /// Creates a simulation of an existing world.
   public init(_ world: World, checker: InvariantChecker? = InvariantChecker(.traps)) {
@@ -126,10 +126,10 @@ public struct Simulation: Sendable {
   ///
   /// Throws if the node is down or does not respond within `timeout`.
   public mutating func send(
-    _ request: EngineRequest, to host: HostID, patience: Duration = Simulation.patience
+    _ request: EngineRequest, to host: HostID, timeout: Duration = Simulation.timeout
   ) throws(EngineUnreachableError) -> EngineResponse {
     let id = open(request, at: host)
-    let limit = world.now + patience
+    let limit = world.now + timeout
     while streams[id]?.isEnded == false {
       if !stepTowards(limit) { break }
     }

@@ -89,12 +89,12 @@ extension Manager {
   ) {
     lastNumber += 1
     let ref = CallRef(lastNumber)
-    let patience =
+    let timeout =
       switch call {
       case .control, .logs: Manager.engineTimeout
       case .dispatcher, .ca, .join: Manager.agentTimeout
       }
-    calls[ref] = PendingCall(origin: origin, call: call, caller: caller, deadline: now + patience)
+    calls[ref] = PendingCall(origin: origin, call: call, caller: caller, deadline: now + timeout)
     if case .remote(let remote) = origin { remoteCalls[remote] = ref }
     dispatch(ref, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)

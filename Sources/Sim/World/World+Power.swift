@@ -25,10 +25,10 @@ extension World {
 
   /// Shuts all machines down gracefully, and waits up to the timeout for their containers to stop. Open API requests
   /// lose their connections.
-  public mutating func shutDown(patience: Duration = .seconds(15)) {
+  public mutating func shutDown(timeout: Duration = .seconds(15)) {
     isShuttingDown = true
     for host in hosts where sites[host].node.isUp && !sites[host].isFrozen { beginShutDown(of: host) }
-    let limit = now + patience
+    let limit = now + timeout
     while let next = nextEventAt, next <= limit, hosts.contains(where: { self[$0].engine.hasRunningContainers }) {
       run(until: next, atMost: 1)
     }

@@ -92,7 +92,7 @@ enum Up {
       try convergence.create()
       var starting = ServiceStarter(call: call, project: convergence.project, progress: progress)
       starting.waitsForAll = call.flags.isOn("wait")
-      if call.flags.int("wait-timeout") > 0 { starting.patience = .seconds(call.flags.int("wait-timeout")) }
+      if call.flags.int("wait-timeout") > 0 { starting.timeout = .seconds(call.flags.int("wait-timeout")) }
       try starting.start()
     }
   }

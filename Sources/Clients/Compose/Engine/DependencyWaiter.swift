@@ -10,7 +10,7 @@ struct DependencyWaiter {
   let project: Project
   let progress: Progress
   var onPoll: () throws(CLIError) -> Void = {}
-  var patience: Duration?
+  var timeout: Duration?
   /// Whether the wait is for the whole project (`--wait`). This selects the timeout message.
   var isForAll = false
 
@@ -45,7 +45,7 @@ struct DependencyWaiter {
         waits.append(PendingDependency(name: name, dependency: dependency, replicas: own))
       }
     }
-    let end = patience.map { call.session.now + $0 }
+    let end = timeout.map { call.session.now + $0 }
     while !waits.isEmpty {
       for _ in 0..<5 {
         call.engine.sleep(.milliseconds(100))
@@ -58,7 +58,7 @@ struct DependencyWaiter {
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
         throw CLIError(
-          isForAll ? "application not healthy after \(patience ?? .zero)" : "timeout waiting for dependencies")
+          isForAll ? "application not healthy after \(timeout ?? .zero)" : "timeout waiting for dependencies")
       }
     }
   }

@@ -13,7 +13,7 @@ struct ServiceStarter {
   /// Whether to wait until all services are running or healthy (`--wait`).
   var waitsForAll = false
   /// The time limit of that wait (`--wait-timeout`).
-  var patience: Duration?
+  var timeout: Duration?
   /// Called between steps, so that an attached `up` can print pending container output.
   var onPoll: () throws(CLIError) -> Void = {}
 
@@ -43,7 +43,7 @@ struct ServiceStarter {
       all[name] = Dependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
     }
     var waiting = DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
-    (waiting.patience, waiting.isForAll) = (patience, true)
+    (waiting.timeout, waiting.isForAll) = (timeout, true)
     try waiting.wait(for: all, by: project.name, among: replicas)
   }
 

@@ -17,7 +17,7 @@ struct SteadyState {
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmView
 
-  private static let patience: Duration = .minutes(10)
+  private static let timeout: Duration = .minutes(10)
   private static let stablePeriod: Duration = .seconds(10)
   private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
@@ -102,14 +102,14 @@ struct SteadyState {
         let isStuck = tasks.isEmpty || tasks.contains { $0.isWanted && $0.error.hasPrefix("no suitable node") }
         guard
           isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && testbed.now - began > .minutes(2)
-            || testbed.now - began > patience
+            || testbed.now - began > timeout
         else { continue }
         throw .cannotTell(
           "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(reason(view, name))"
             + testbed.causes(of: name).map { "\n  - " + $0 }.joined())
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
-      if testbed.now - began > patience * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
+      if testbed.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
     }
   }
 

@@ -63,7 +63,7 @@ struct LibCurl: Sendable {
 
   /// Sends a request and streams the response to the callbacks until one returns false. A timeout of 0 means none.
   func transfer(
-    _ request: EngineRequest, to host: String, patienceSeconds: Int, head: @escaping (EngineResponse) -> Bool,
+    _ request: EngineRequest, to host: String, timeoutSeconds: Int, head: @escaping (EngineResponse) -> Bool,
     body: @escaping ([UInt8]) -> Bool
   ) throws {
     let handle = open(host, request.target)
@@ -87,7 +87,7 @@ struct LibCurl: Sendable {
     set(handle, .headData, Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
     set(handle, .bodyData, Int(bitPattern: Unmanaged.passUnretained(bodyListener).toOpaque()))
     set(handle, .headers, headers)
-    set(handle, .timeout, patienceSeconds)
+    set(handle, .timeout, timeoutSeconds)
     set(handle, .method, request.method)
     if request.method == "HEAD" { set(handle, .noBody, 1) }
     try request.body.withUnsafeBytes { bytes in

@@ -45,7 +45,7 @@ extension RealEngine {
   /// Checks that the engine responds and that its platform can run this program as the network sidecar.
   public func check() throws(RealEngineError) {
     try runBlocking {
-      let version = try await call("GET", "/version", patienceSeconds: 20)
+      let version = try await call("GET", "/version", timeoutSeconds: 20)
       let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
       if platform == SidecarImage.platform { return }
       throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(SidecarImage.platform)")

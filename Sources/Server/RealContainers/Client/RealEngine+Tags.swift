@@ -48,7 +48,7 @@ extension RealEngine {
     }
   }
 
-  func allImages() async throws -> [JSON] { try await call("GET", "/images/json", patienceSeconds: 10).array ?? [] }
+  func allImages() async throws -> [JSON] { try await call("GET", "/images/json", timeoutSeconds: 10).array ?? [] }
 
   private static func marker(of alias: String) -> String { "alias-" + SHA256.hex(alias).prefix(16) }
 

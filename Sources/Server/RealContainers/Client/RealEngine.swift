@@ -24,8 +24,8 @@ public struct RealEngine: Sendable {
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult
-  func call(_ method: String, _ target: String, _ body: JSON = .null, patienceSeconds: Int = 120) async throws -> JSON {
-    let answer = try await send(EngineRequest(method, target, json: body), patienceSeconds: patienceSeconds)
+  func call(_ method: String, _ target: String, _ body: JSON = .null, timeoutSeconds: Int = 120) async throws -> JSON {
+    let answer = try await send(EngineRequest(method, target, json: body), timeoutSeconds: timeoutSeconds)
     return (try? JSON.parse(answer)) ?? .null
   }
 
@@ -40,17 +40,17 @@ public struct RealEngine: Sendable {
   /// Sends a request whose response is a stream of JSON progress lines, and returns the last line.
   @discardableResult
   func sendAwaitingProgress(_ request: EngineRequest) async throws -> JSON {
-    let answer = try await send(request, patienceSeconds: 0)
+    let answer = try await send(request, timeoutSeconds: 0)
     let last = answer.suffix(16_384).split(separator: 0x0A).last.flatMap { try? JSON.parse(Array($0)) } ?? .null
     if let why = last["errorDetail"]["message"].string { throw RealEngineError(why, status: 500) }
     return last
   }
 
   @discardableResult
-  func send(_ request: EngineRequest, patienceSeconds: Int = 120) async throws -> [UInt8] {
+  func send(_ request: EngineRequest, timeoutSeconds: Int = 120) async throws -> [UInt8] {
     try await onThread {
       var answer = EngineResponse(status: 502)
-      try LibCurl.shared.get().transfer(request, to: settings.host, patienceSeconds: patienceSeconds) { head in
+      try LibCurl.shared.get().transfer(request, to: settings.host, timeoutSeconds: timeoutSeconds) { head in
         answer = head
         return true
       } body: { bytes in

@@ -12,7 +12,7 @@ public struct LoadPlan: Sendable, Equatable {
   /// How long new requests are sent.
   public var span = Duration.seconds(10)
   /// The timeout of each request.
-  public var patience = Duration.seconds(5)
+  public var timeout = Duration.seconds(5)
   /// Whether the report is JSON.
   public var isJSON = false
   /// The `Host` header; nil to derive it from the URL.
@@ -59,7 +59,7 @@ public struct LoadPlan: Sendable, Equatable {
         }
         self.rate = rate
       case "--for": span = try LoadPlan.span(value(), "--for")
-      case "--timeout": patience = try LoadPlan.span(value(), "--timeout")
+      case "--timeout": timeout = try LoadPlan.span(value(), "--timeout")
       case "--json": isJSON = true
       case "--host": hostHeader = try value()
       case "--list-losses": listsLosses = true

@@ -30,7 +30,7 @@ struct LoadRun: NetProgram {
 
   var nextDeadline: Instant? {
     guard address != nil, !isOver else { return nil }
-    return earliest(nextSendTime, pending.first.map { $0.value.began + plan.patience })
+    return earliest(nextSendTime, pending.first.map { $0.value.began + plan.timeout })
   }
 
   private var nextSendTime: Instant? {
@@ -81,7 +81,7 @@ struct LoadRun: NetProgram {
   }
 
   private mutating func sendDueRequests(at now: Instant, _ out: inout Outbox<NetAction>) {
-    while let first = pending.first, first.value.began + plan.patience <= now {
+    while let first = pending.first, first.value.began + plan.timeout <= now {
       finishRequest(.own(first.key), "timed out", at: now, &out)
     }
     while let due = nextSendTime, due <= now, let address {

@@ -47,16 +47,16 @@ struct ContainerLifecycleOperation: EngineOperation {
       case .start: try startOrAttach(&context, on: &node)
       case .stop(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.stop(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
+          try engine.stop(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds) where try needsReattachment(node):
         isRestartingInTwoSteps = true
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.stop(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
+          try engine.stop(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.restart(key, timeout: seconds.patience, signal: signal, at: now, into: &out)
+          try engine.restart(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .kill(let signal):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -156,5 +156,5 @@ extension ContainerLifecycleOperation {
 
 extension Int? {
   /// The stop timeout before SIGKILL: negative for no limit, nil for the container's own timeout.
-  fileprivate var patience: Duration? { map { .seconds(Int64($0)) } }
+  fileprivate var timeout: Duration? { map { .seconds(Int64($0)) } }
 }

@@ -23,7 +23,7 @@ struct NetworkInspectOperation: EngineOperation {
   private(set) var nextDeadline: Instant?
 
   /// How long to wait for the swarm's reply.
-  private static let patience = Duration.seconds(1)
+  private static let timeout = Duration.seconds(1)
 
   init(_ term: String, scope: String, isVerbose: Bool) {
     self.term = term
@@ -68,7 +68,7 @@ struct NetworkInspectOperation: EngineOperation {
         return context.respond(.network(found))
       }
       view = found
-      nextDeadline = context.now + NetworkInspectOperation.patience
+      nextDeadline = context.now + NetworkInspectOperation.timeout
       node.sendNodeRequest(.listNodes(NodeFilter()), for: context.id, at: context.now)
     } catch {
       context.respond(.refusal(error))

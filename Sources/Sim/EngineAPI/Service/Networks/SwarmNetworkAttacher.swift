@@ -29,7 +29,7 @@ struct SwarmNetworkAttacher: Sendable {
   /// The time of the next poll, or of the timeout.
   private(set) var nextDeadline: Instant?
 
-  private static let patience = Duration.seconds(20)
+  private static let timeout = Duration.seconds(20)
   private static let pollInterval = Duration.milliseconds(50)
 
   /// Creates an attempt to attach a container to the network with this name or ID, optionally at a requested address.
@@ -37,7 +37,7 @@ struct SwarmNetworkAttacher: Sendable {
     self.container = container
     self.name = name
     self.address = address
-    deadline = now + SwarmNetworkAttacher.patience
+    deadline = now + SwarmNetworkAttacher.timeout
     nextDeadline = deadline
   }
 
