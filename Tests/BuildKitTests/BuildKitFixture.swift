@@ -116,7 +116,7 @@ final class BuildKitFixture: BuildEngine {
 
   var date: Timestamp { Epoch.fixed.date(lab.now) }
 
-  func schedule(_ span: Duration, _ body: @escaping () -> Void) { timers.append(body) }
+  func schedule(_ duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
   func sendRequest(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> () -> Void
   {

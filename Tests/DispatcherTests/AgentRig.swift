@@ -28,7 +28,7 @@ struct AgentRig {
   var states: [NodeState] { rig.store.nodes.map(\.value.value.status.state) }
   var taskStates: [TaskState] { rig.store.tasks.map(\.value.value.status.state) }
 
-  mutating func pass(_ span: Duration) { rig.run(for: span) }
+  mutating func pass(_ duration: Duration) { rig.run(for: duration) }
 
   // MARK: Asking
 

@@ -89,8 +89,8 @@ struct EngineAPIFixture {
   }
 
   /// Returns the bytes that a stream delivers within the given duration.
-  mutating func read(_ id: RequestID, for span: Duration) -> [UInt8] {
-    let end = lab.now + span
+  mutating func read(_ id: RequestID, for duration: Duration) -> [UInt8] {
+    let end = lab.now + duration
     var bytes: [UInt8] = []
     while let more = lab.read(id, by: end) { bytes += more }
     return bytes

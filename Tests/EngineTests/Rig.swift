@@ -20,8 +20,8 @@ struct Rig {
   mutating func collect() { for notice in out.drain() { notices.append((now, notice)) } }
 
   /// Advances virtual time, firing each deadline in order.
-  mutating func run(for span: Duration) {
-    let end = now + span
+  mutating func run(for duration: Duration) {
+    let end = now + duration
     collect()
     while let due = engine.nextDeadline, due <= end {
       now = max(now, due)

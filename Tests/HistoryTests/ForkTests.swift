@@ -16,15 +16,15 @@ import World
       var storm = try Storm(StormPlan(seed: seed))
       for _ in 0..<rng.int(in: 1..<12) { _ = storm.step() }
       var copies = [storm.lab.world, storm.lab.world]
-      let spans = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
+      let durations = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
       for place in copies.indices {
-        for span in spans { copies[place].run(until: copies[place].now + span) }
+        for duration in durations { copies[place].run(until: copies[place].now + duration) }
       }
       #expect(copies[0].traceHash == copies[1].traceHash, "\(Seeds.replay(seed, "ForkTests"))")
       // The original is where it was, and goes on as if there were no copies.
       let before = storm.lab.world.traceHash
       var third = storm.lab.world
-      for span in spans { third.run(until: third.now + span) }
+      for duration in durations { third.run(until: third.now + duration) }
       #expect(third.traceHash == copies[0].traceHash && storm.lab.world.traceHash == before)
     }
   }

@@ -20,18 +20,18 @@ import World
   /// Measures on every seed, and requires every result to be in the range and the invariants to hold.
   private func expect(
     _ what: String, in range: ClosedRange<Duration>, source: SourceLocation = #_sourceLocation,
-    _ measure: (UInt64) throws -> (span: Duration?, lab: Simulation)
+    _ measure: (UInt64) throws -> (duration: Duration?, lab: Simulation)
   ) rethrows {
     var (least, most) = (Duration.seconds(1 << 30), Duration.zero)
     for seed in Self.seeds {
-      let (span, lab) = try measure(seed)
-      let text = span.map { "\($0)" } ?? "never"
+      let (duration, lab) = try measure(seed)
+      let text = duration.map { "\($0)" } ?? "never"
       #expect(
-        span.map(range.contains) == true, "\(what) took \(text); \(Seeds.replay(seed, "TimelineTests"))",
+        duration.map(range.contains) == true, "\(what) took \(text); \(Seeds.replay(seed, "TimelineTests"))",
         sourceLocation: source)
       let broken = lab.checker?.violations ?? []
       #expect(broken.isEmpty, "\(broken) \(Seeds.replay(seed, "TimelineTests"))", sourceLocation: source)
-      if let span { (least, most) = (min(least, span), max(most, span)) }
+      if let duration { (least, most) = (min(least, duration), max(most, duration)) }
     }
     print("\(what): \(least) to \(most) over \(Self.seeds.count) seeds")
   }
@@ -89,10 +89,10 @@ import World
       let host = try #require(lab.world.hosts.first { lab.world[$0].nodeID == task.nodeID })
       let dies = lab.advance(upTo: .seconds(20)) { !$0[host].engine.containers.contains { $0.state.isRunning } }
       #expect(dies)
-      let span = lab.time(atMost: .seconds(20)) { world in
+      let duration = lab.time(atMost: .seconds(20)) { world in
         world.tasks.contains { $0.id != task.id && $0.status.state == .running }
       }
-      return (span, lab)
+      return (duration, lab)
     }
   }
 
@@ -104,9 +104,9 @@ import World
       let node = lab.world[HostID(2)].nodeID
       let lost = lab.world.tasks.count { $0.nodeID == node }
       lab.apply(.powerCut(HostID(2)))
-      let span = lab.time(atMost: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
+      let duration = lab.time(atMost: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
       if lost > 0 { replaced.append(lab.time(atMost: .seconds(60)) { $0.running(except: node) == 4 } ?? .zero) }
-      return (span, lab)
+      return (duration, lab)
     }
     let range = Duration.milliseconds(5_050) ... .milliseconds(5_400)
     #expect(!replaced.isEmpty && replaced.allSatisfy(range.contains), "\(replaced.filter { !range.contains($0) })")
@@ -125,10 +125,10 @@ import World
       let others = lab.advance(upTo: .seconds(20)) { $0.nodes.count { $0.status.state == .ready } == 4 }
       #expect(others, "\(Seeds.replay(seed, "TimelineTests"))")
       let down = lab.advance(upTo: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
-      let span = down ? lab.now - start : nil
+      let duration = down ? lab.now - start : nil
       let replaced = lab.advance(upTo: .milliseconds(5_400)) { $0.running(except: dead) == 3 }
       #expect(replaced, "\(Seeds.replay(seed, "TimelineTests"))")
-      return (span, lab)
+      return (duration, lab)
     }
     let (least, most) = (elections.min() ?? .zero, elections.max() ?? .zero)
     let prompt = elections.count { $0 <= .seconds(20) }
@@ -149,13 +149,13 @@ import World
         let task = try #require(lab.world.tasks.first)
         let host = try #require(lab.world.hosts.first { lab.world[$0].nodeID == task.nodeID })
         #expect(try update(host, "Availability", "drain", in: &lab).status == 200)
-        let span = lab.time(atMost: .seconds(30)) { world in
+        let duration = lab.time(atMost: .seconds(30)) { world in
           world.tasks.contains { $0.id == task.id && $0.status.state > .running }
         }
         let replaced = lab.time(atMost: .seconds(30)) { $0.running == 1 }
         let follows = Duration.milliseconds(50) ... .milliseconds(350)
         #expect(replaced.map(follows.contains) == true, "\(replaced ?? .zero) \(Seeds.replay(seed, "TimelineTests"))")
-        return (span, lab)
+        return (duration, lab)
       }
     }
   }
@@ -189,7 +189,7 @@ import World
     try expect("promotion", in: .milliseconds(500) ... .seconds(3)) { seed in
       var lab = try Simulation.idle(managers: 3, workers: 1, seed: seed)
       #expect(try update(HostID(3), "Role", "manager", in: &lab).status == 200)
-      let span = lab.time(atMost: .seconds(60)) { $0[HostID(3)].raftStatus?.leader != nil }
+      let duration = lab.time(atMost: .seconds(60)) { $0[HostID(3)].raftStatus?.leader != nil }
       lab.advance(by: .seconds(10))
       #expect(try update(HostID(3), "Role", "worker", in: &lab).status == 200)
       let left = lab.time(atMost: .seconds(5)) { $0[HostID(3)].raftStatus == nil }
@@ -201,7 +201,7 @@ import World
         lab.time(atMost: .seconds(120)) {
           $0.nodes.contains { $0.id == node && $0.certificate.issued.role == .worker }
         } ?? .seconds(200))
-      return (span, lab)
+      return (duration, lab)
     }
     print(
       "demotion: role \(observed.min() ?? .zero) to \(observed.max() ?? .zero), certificate up to "
@@ -218,7 +218,7 @@ import World
       for host in [0, 1] { lab.apply(.powerCut(HostID(host))) }
       let start = lab.now
       let said = try lab.call("GET", "/nodes", at: HostID(2))
-      let span = lab.now - start
+      let duration = lab.now - start
       #expect(said.status >= 500)
       lab.advance(by: .seconds(40))
       let later = lab.now
@@ -227,7 +227,7 @@ import World
         "\(again.json.text)" != ""
           && again.json["message"].string?.contains("The swarm does not have a leader.") == true)
       #expect(lab.now - later <= .milliseconds(1), "\(Seeds.replay(seed, "TimelineTests"))")
-      return (span, lab)
+      return (duration, lab)
     }
   }
 

@@ -74,14 +74,14 @@ struct FakeTaskPlatform: LeaderComponent {
   private mutating func plan(_ task: SwarmTask, at now: Instant) {
     if isIdle { return }
     let behaviour = behaviours[task.spec.container?.image ?? ""] ?? Behaviour()
-    guard let (next, span) = step(of: task, behaviour) else {
+    guard let (next, duration) = step(of: task, behaviour) else {
       steps.cancel(task.id)
       planned[task.id] = nil
       return
     }
     if planned[task.id] == next && steps[task.id] != nil { return }
     planned[task.id] = next
-    steps.set(task.id, to: now + span)
+    steps.set(task.id, to: now + duration)
   }
 
   private func step(of task: SwarmTask, _ behaviour: Behaviour) -> (TaskState, Duration)? {

@@ -47,7 +47,7 @@ struct Rig {
 
   // MARK: Time
 
-  mutating func run(for span: Duration) { run(until: now + span) }
+  mutating func run(for duration: Duration) { run(until: now + duration) }
 
   mutating func run(until end: Instant) {
     while true {

@@ -44,7 +44,7 @@ final class ScriptedBackend: ClusterBackend {
       while words.last == "-", let more = program.readInput() { input += more }
       calls.append((place.name, words, String(decoding: input, as: UTF8.self)))
       return .exitCode(answer(self, Call(place: place, words: words, program: program)))
-    case .wait(let span): program.sleep(span)
+    case .wait(let duration): program.sleep(duration)
     default: controls.append(command)
     }
     return .done

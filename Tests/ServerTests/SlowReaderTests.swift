@@ -95,8 +95,8 @@ import Testing
 
 extension TestLab {
   /// Lets so much time pass, and waits until the world has come along: it would slip behind a clock that jumps.
-  fileprivate func live(_ span: Duration) throws {
-    let end = try onLoop { $0.world.now() } + span
+  fileprivate func live(_ duration: Duration) throws {
+    let end = try onLoop { $0.world.now() } + duration
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
       try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.due($0.clock) } }

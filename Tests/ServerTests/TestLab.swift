@@ -97,10 +97,10 @@ final class TestLab {
   }
 
   /// Lets so much wall time pass, between two turns: within one it would count as a stall, and the pace would slip.
-  func pass(_ span: Duration) throws {
+  func pass(_ duration: Duration) throws {
     let clock = clock
     try onLoop {
-      clock.pass(span)
+      clock.pass(duration)
       $0.pump()
     }
   }
@@ -149,15 +149,15 @@ final class HandClock: Sendable {
   }
 
   /// Wall time passes.
-  func pass(_ span: Duration) {
+  func pass(_ duration: Duration) {
     state.withLock {
-      $0.monotonic += span.nanoseconds
-      $0.date += span.nanoseconds
+      $0.monotonic += duration.nanoseconds
+      $0.date += duration.nanoseconds
     }
   }
 
   /// The laptop sleeps: its date moves on, and nothing else.
-  func sleep(_ span: Duration) { state.withLock { $0.date += span.nanoseconds } }
+  func sleep(_ duration: Duration) { state.withLock { $0.date += duration.nanoseconds } }
 
   var date: Timestamp { wall.date() }
 }

@@ -28,7 +28,7 @@ import Testing
       ("(sleep 2 & sleep 1; wait)", 2_000), ("sleep 1 | sleep 3", 3_000), ("x=$(sleep 1; echo)", 1_000),
       ("timeout 2 sleep 10", 2_000), ("timeout 5 sleep 1", 1_000),
     ])
-  func spans(script: String, milliseconds: Int64) {
+  func durations(script: String, milliseconds: Int64) {
     let runner = ShellRunner.run(script)
     #expect(runner.now == .zero + .milliseconds(milliseconds))
   }

@@ -70,8 +70,8 @@ final class ShellRunner {
     }
   }
 
-  func advance(by span: Duration) {
-    let end = now + span
+  func advance(by duration: Duration) {
+    let end = now + duration
     while let next = shell.nextDeadline, next <= end {
       now = max(now, next)
       send(.wake)

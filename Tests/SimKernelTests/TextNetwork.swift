@@ -36,7 +36,7 @@ struct TextNetwork {
     let connection = words.first.flatMap { Self.number($0, "c") }.map { ConnectionID(number: UInt64($0)) }
     let address = words.last.flatMap { $0.contains(":") ? NetAddress($0, defaultPort: 0) : nil }
     let owner = address.flatMap { Self.number($0.ip, "h") }.map { HostID($0) }
-    let span = words.lazy.compactMap { Duration(span: $0) }.first ?? .zero
+    let duration = words.lazy.compactMap { Duration(parsing: $0) }.first ?? .zero
     switch (verb, connection, address, owner) {
     case ("listen", _, let address?, let owner?): network.listen(owner, at: address)
     case ("unlisten", _, let address?, let owner?): network.unlisten(owner, at: address)
@@ -52,7 +52,7 @@ struct TextNetwork {
     case ("unblock", _, _, _): network.unblock(hosts[0], hosts[1], at: now)
     case ("block-port", _, let address?, let owner?): network.blockPort(address.port, of: owner)
     case ("unblock-port", _, let address?, let owner?): network.unblockPort(address.port, of: owner, at: now)
-    case ("slow", _, _, _): network.degradeLink(of: hosts[0], by: span, lossPercent: 0)
+    case ("slow", _, _, _): network.degradeLink(of: hosts[0], by: duration, lossPercent: 0)
     case ("lossy", _, _, _): network.degradeLink(of: hosts[0], by: .zero, lossPercent: Int(words[1]) ?? 0)
     case ("crash", _, _, _): network.crash(hosts[0], silently: false, at: now)
     case ("power-cut", _, _, _): network.crash(hosts[0], silently: true, at: now)
@@ -62,9 +62,9 @@ struct TextNetwork {
     case ("lost", _, _, _): lines.append("\(network.lostMessageCount(at: [hosts[0]])) lost")
     case ("alarm", _, _, _):
       for number in words.dropFirst().compactMap({ Int($0) }) {
-        queue.schedule(.alarm(number), at: now + span, causedBy: 0)
+        queue.schedule(.alarm(number), at: now + duration, causedBy: 0)
       }
-    case ("run", _, _, _): pass(span)
+    case ("run", _, _, _): pass(duration)
     default: lines.append("no such command: \(verb) \(words.joined(separator: " "))")
     }
   }
@@ -73,8 +73,8 @@ struct TextNetwork {
     word.first == letter ? Int(word.dropFirst()) : nil
   }
 
-  private mutating func pass(_ span: Duration) {
-    let end = now + span
+  private mutating func pass(_ duration: Duration) {
+    let end = now + duration
     while let entry = queue.popFirst(upTo: end) {
       now = Instant(nanoseconds: entry.instant)
       switch entry.event {

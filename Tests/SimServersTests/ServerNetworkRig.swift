@@ -98,8 +98,8 @@ struct ServerNetworkRig {
   }
 
   /// Advances virtual time, firing deadlines in order.
-  mutating func wait(_ span: Duration) {
-    let end = now + span
+  mutating func wait(_ duration: Duration) {
+    let end = now + duration
     while let next = houses.indices.compactMap({ index in
       houses[index].exit == nil ? houses[index].server.nextDeadline.map { ($0, index) } : nil
     }).min(by: { $0 < $1 }), next.0 <= end {

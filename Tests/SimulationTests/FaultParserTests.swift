@@ -36,7 +36,7 @@ import Testing
     let quoted = try FaultParser.parse(["partition", "worker1|manager1"], in: world)
     #expect(quoted.map(\.fault) == [.partition([HostID(1)], [HostID(0)])])
     let brief = try FaultParser.parse(["cut", "worker1", "--for", "30s"], in: world)
-    #expect(brief == [.init(fault: .cut(HostID(1)), span: .seconds(30), selectors: ["worker1"])])
+    #expect(brief == [.init(fault: .cut(HostID(1)), duration: .seconds(30), selectors: ["worker1"])])
   }
 
   @Test("a node name pattern selects each matching node once, in node order")
@@ -84,7 +84,7 @@ import Testing
 @Suite struct LastingFaultTests {
   func apply(_ text: String, to lab: inout Simulation) throws {
     for order in try FaultParser.parse(text.split(separator: " ").map(String.init), in: lab.world) {
-      lab.apply(order.fault, for: order.span)
+      lab.apply(order.fault, for: order.duration)
     }
   }
 

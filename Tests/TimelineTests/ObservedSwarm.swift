@@ -52,7 +52,7 @@ struct ObservedSwarm {
 
   mutating func chaos(_ line: String) throws {
     for order in try FaultParser.parse(line.split(separator: " ").map(String.init), in: world) {
-      accept { _ in .fault(order.fault, for: order.span) }
+      accept { _ in .fault(order.fault, for: order.duration) }
     }
   }
 

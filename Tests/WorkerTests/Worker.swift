@@ -94,8 +94,8 @@ struct Worker {
 
   // MARK: Time
 
-  mutating func run(for span: Duration) {
-    let end = now + span
+  mutating func run(for duration: Duration) {
+    let end = now + duration
     while let due = earliest(engine.nextDeadline, agent.nextDeadline), due <= end {
       now = max(now, due)
       var notices = Outbox<EngineNotice>()

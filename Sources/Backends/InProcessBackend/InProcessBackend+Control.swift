@@ -18,9 +18,9 @@ extension InProcessBackend {
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.listing(of: simulation.world))
     case .clock(let change): return .clock(try set(change, for: program))
-    case .wait(let span):
+    case .wait(let duration):
       if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
-      program.sleep(try checked(span))
+      program.sleep(try checked(duration))
       return .done
     case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: program))
     case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: program))
@@ -37,10 +37,10 @@ extension InProcessBackend {
     case .status: break
     case .pause, .resume: isPaused = change == .pause
     case .speed(let factor): speed = factor
-    case .advance(let span):
+    case .advance(let duration):
       if jumpTarget != nil { throw .refused("the clock is advancing already") }
-      jumpTarget = now + (try checked(span))
-      program.sleep(span)
+      jumpTarget = now + (try checked(duration))
+      program.sleep(duration)
       jumpTarget = nil
     case .rewind:
       throw .refused("only a running lab keeps a history to rewind: make one with `swarmlab up --lab FILE`.")
@@ -51,9 +51,9 @@ extension InProcessBackend {
     return ClockStatus(now: now.description, date: date.rfc3339, speed: speed, isPaused: isPaused)
   }
 
-  private func checked(_ span: Duration) throws(LabError) -> Duration {
-    if now + span > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
-    return span
+  private func checked(_ duration: Duration) throws(LabError) -> Duration {
+    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
+    return duration
   }
 
   private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & Waiter) -> Int32 {

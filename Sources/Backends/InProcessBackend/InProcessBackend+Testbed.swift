@@ -30,7 +30,7 @@ extension InProcessBackend: Testbed {
   }
 
   package func inject(_ order: FaultParser.TimedFault) {
-    simulation.accept(.fault(order.fault, for: order.span, selectors: order.selectors))
+    simulation.accept(.fault(order.fault, for: order.duration, selectors: order.selectors))
   }
 
   package func checkpoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }

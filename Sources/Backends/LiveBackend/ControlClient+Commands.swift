@@ -17,12 +17,12 @@ extension ControlClient {
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
     case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))
     case .clock(.speed(let factor)): return .clock(ClockStatus(try post("/clock/speed", ["speed": .double(factor)])))
-    case .clock(.advance(let span)): return .clock(ClockStatus(try advance(by: span)))
+    case .clock(.advance(let duration)): return .clock(ClockStatus(try advance(by: duration)))
     case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
     case .clock(.rewind(let target)): return .rewound(RewindResult(try rewind(target)))
     case .explain(let name): return .explanation(ExplanationReply(try post("/explain", ["name": .string(name)])))
-    case .wait(let span):
-      _ = try post("/wait", ["for": .string("\(span.nanoseconds)ns")])
+    case .wait(let duration):
+      _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
       return .done
     case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: host))
     case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: host))
@@ -33,7 +33,7 @@ extension ControlClient {
   func rewind(_ target: ControlCommand.Rewind) throws(LabError) -> JSON {
     let body: JSON =
       switch target {
-      case .by(let span): ["by": .string("\(span.nanoseconds)ns")]
+      case .by(let duration): ["by": .string("\(duration.nanoseconds)ns")]
       case .to(let instant): ["to": .string("\(instant.nanoseconds)ns")]
       case .undo: ["undo": true]
       case .lastCommand: [:]
@@ -41,8 +41,8 @@ extension ControlClient {
     return try post("/clock/rewind", body)
   }
 
-  func advance(by span: Duration) throws(LabError) -> JSON {
-    try post("/clock/advance", ["for": .string("\(span.nanoseconds)ns")])
+  func advance(by duration: Duration) throws(LabError) -> JSON {
+    try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
   }
 
   private func run(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {

@@ -67,8 +67,8 @@ package final class LiveBackend: ClusterBackend {
   }
 
   package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
-    if case .wait(let span) = command, fastForward != nil || !isPaused {
-      program.sleep(span)
+    if case .wait(let duration) = command, fastForward != nil || !isPaused {
+      program.sleep(duration)
       return .done
     }
     let changesClock = if case .clock = command { 1 } else { 0 }
@@ -168,10 +168,10 @@ package final class LiveBackend: ClusterBackend {
     if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
     // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
     let stride = Duration.milliseconds(min(250, 1 + (fastForward?.jumped.milliseconds ?? 0) / 8))
-    let span = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
-    guard span > .zero, clockChanges == 0 else { return }
-    clock = (try? control.advance(by: span)).map { ($0, wall) } ?? (clock.state, .zero)
-    jumped += span
-    fastForward?.jumped += span
+    let duration = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
+    guard duration > .zero, clockChanges == 0 else { return }
+    clock = (try? control.advance(by: duration)).map { ($0, wall) } ?? (clock.state, .zero)
+    jumped += duration
+    fastForward?.jumped += duration
   }
 }

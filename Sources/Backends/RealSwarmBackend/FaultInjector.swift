@@ -104,7 +104,7 @@ final class FaultInjector {
     case .firewall: throw .malformed("a real node's firewall is switched on at that node")
     case .fullDisk(let host): all = try of("fill-disk", host)
     case .narrowMTU(let host, let size): all = try of("mtu", host, ["bytes": String(size)])
-    case .skew(let host, let span): all = try of("skew", host, ["seconds": String(span.seconds)])
+    case .skew(let host, let duration): all = try of("skew", host, ["seconds": String(duration.seconds)])
     case .task(let fault, let host, let container, _):
       if fault != .kill { all = try of(fault.rawValue, host, ["container": container.description]) }
     case .registry(let name, let failure):
@@ -141,7 +141,7 @@ final class FaultInjector {
       throw .refused("the command `\(command.inject)` of \(backend.file.path) failed")
     }
     count += 1
-    let (id, until) = (FaultID(number: count), order.span.map { backend.now + $0 })
+    let (id, until) = (FaultID(number: count), order.duration.map { backend.now + $0 })
     active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
     undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }

@@ -103,9 +103,9 @@ package final class RealSwarmBackend: ClusterBackend {
     case .storm: throw skip("`chaos storm` runs only on simulated swarms", changesCluster: false)
     case .explain: throw skip("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
     case .clock(.rewind): throw skip("a real swarm cannot go back", changesCluster: true)
-    case .wait(let span), .clock(.advance(let span)):
-      if span > Self.longestWait { throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true) }
-      program.sleep(span)
+    case .wait(let duration), .clock(.advance(let duration)):
+      if duration > Self.longestWait { throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true) }
+      program.sleep(duration)
     case .clock(.status), .clock(.resume): break
     case .clock(.pause), .clock(.speed), .clock(.step):
       throw skip("a real swarm's clock cannot be set", changesCluster: false)

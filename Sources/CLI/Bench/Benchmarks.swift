@@ -156,9 +156,9 @@ enum Benchmarks {
     }
   }
 
-  private static func idle(_ span: Duration, managers: Int, workers: Int) throws -> Double {
+  private static func idle(_ duration: Duration, managers: Int, workers: Int) throws -> Double {
     var lab = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
-    return try Clock.time { lab.advance(by: span) }.wall
+    return try Clock.time { lab.advance(by: duration) }.wall
   }
 
   private static var failover: Double {

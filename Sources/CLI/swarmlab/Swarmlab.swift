@@ -79,7 +79,7 @@ struct Swarmlab: ParsableCommand {
     if case .wait = verb.command {
       try PausedClockNotice.refuseIfPaused(verb.lab.existing(), "the wait would never end")
     }
-    if case .clock(.advance(let span)) = verb.command, span >= .hours(24) { QuickBuild.suggestOptimising() }
+    if case .clock(.advance(let duration)) = verb.command, duration >= .hours(24) { QuickBuild.suggestOptimising() }
     Terminal.writeWithReadableTimes(try verb.text(of: client.perform(verb.command, for: TerminalHost(variables: [:]))))
   }
 }

@@ -110,8 +110,8 @@ struct CommandProgram: NetProgram {
         return out.post(.exit(host.status ?? 1))
       case .answer(let request, let socket): return out.post(.ask(.own(socket), request, streams: false))
       case .head(let request, let socket): return out.post(.ask(.own(socket), request, streams: true))
-      case .time(let span):
-        nextDeadline = now + span
+      case .time(let duration):
+        nextDeadline = now + duration
         return
       case .bytes(let stream):
         guard let more = streams[stream]?.nextReply() else { return }

@@ -51,11 +51,11 @@ package final class CooperativeScheduler {
   /// elapsed. Returns whether the condition holds.
   @discardableResult
   package func wait(
-    until alarm: Instant? = nil, atMost span: Duration? = nil, for condition: @escaping () -> Bool = { false }
+    until alarm: Instant? = nil, atMost duration: Duration? = nil, for condition: @escaping () -> Bool = { false }
   ) -> Bool {
     if condition() { return true }
     let own = BinarySemaphore()
-    queue.append(Waiting(resume: own, alarm: alarm, timeout: span.map { clock.elapsed + $0 }, condition: condition))
+    queue.append(Waiting(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
     next().signal()
     own.wait()
     return condition()

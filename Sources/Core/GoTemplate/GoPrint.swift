@@ -32,7 +32,7 @@ extension GoValue {
     case .string(let text): text
     case .bytes(let bytes): "[" + bytes.map { String($0) }.joined(separator: " ") + "]"
     case .time(let date): goTime(date)
-    case .duration(let span): span.description
+    case .duration(let duration): duration.description
     case .fileMode(let bits): goFileMode(bits)
     case .slice(_, let elements): "[" + (elements ?? []).map { $0.text(named: named) }.joined(separator: " ") + "]"
     case .map(_, let entries):

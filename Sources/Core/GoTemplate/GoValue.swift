@@ -68,7 +68,7 @@ extension GoValue {
     case .string(let text): !text.isEmpty
     case .bytes(let bytes): !bytes.isEmpty
     case .time, .record, .object: true
-    case .duration(let span): span != .zero
+    case .duration(let duration): duration != .zero
     case .fileMode(let bits): bits != 0
     case .slice(_, let elements): !(elements ?? []).isEmpty
     case .map(_, let entries): !(entries?.isEmpty ?? true)
@@ -94,7 +94,7 @@ extension GoValue {
     switch self {
     case .int(let value): value
     case .uint(let value): Int64(clamping: value)
-    case .duration(let span): span.nanoseconds
+    case .duration(let duration): duration.nanoseconds
     case .fileMode(let bits): Int64(bits)
     case .pointer(_, let target?): target.integer
     case .named(_, let value): value.integer

@@ -43,12 +43,12 @@ extension Duration: CustomStringConvertible {
   public var description: String {
     if nanoseconds == 0 { return "0s" }
     let sign = nanoseconds < 0 ? "-" : ""
-    let span = nanoseconds.magnitude
-    if span < 1_000 { return "\(sign)\(span)ns" }
-    if span < 1_000_000 { return sign + decimal(span, per: 1_000) + "µs" }
-    if span < 1_000_000_000 { return sign + decimal(span, per: 1_000_000) + "ms" }
-    let minutes = span / 60_000_000_000
-    let seconds = decimal(span % 60_000_000_000, per: 1_000_000_000) + "s"
+    let duration = nanoseconds.magnitude
+    if duration < 1_000 { return "\(sign)\(duration)ns" }
+    if duration < 1_000_000 { return sign + decimal(duration, per: 1_000) + "µs" }
+    if duration < 1_000_000_000 { return sign + decimal(duration, per: 1_000_000) + "ms" }
+    let minutes = duration / 60_000_000_000
+    let seconds = decimal(duration % 60_000_000_000, per: 1_000_000_000) + "s"
     if minutes == 0 { return sign + seconds }
     if minutes < 60 { return "\(sign)\(minutes)m\(seconds)" }
     return "\(sign)\(minutes / 60)h\(minutes % 60)m\(seconds)"
@@ -122,7 +122,7 @@ extension Duration: CustomStringConvertible {
 
   /// Parses a user's duration: `500ms`, `5s`, `2h45m`, `3d`, `1d12h`, or a bare number of seconds. Nil for anything
   /// else.
-  public init?(span text: String) {
+  public init?(parsing text: String) {
     if let seconds = Int64(text), seconds.magnitude < 9_000_000_000 {
       self = .seconds(seconds)
       return

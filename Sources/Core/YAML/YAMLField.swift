@@ -67,14 +67,14 @@ package struct YAMLField {
   }
 
   /// Parses a duration: `200ms`, `5s`, `2h45m`, `21d`.
-  package func span() throws(YAMLFileError) -> Duration { try span(text()) }
+  package func duration() throws(YAMLFileError) -> Duration { try duration(text()) }
 
   /// Parses part of this value as a duration, reporting errors at this value's location.
-  package func span(_ text: String) throws(YAMLFileError) -> Duration {
-    guard let span = Duration(span: text), span >= .zero else {
+  package func duration(_ text: String) throws(YAMLFileError) -> Duration {
+    guard let duration = Duration(parsing: text), duration >= .zero else {
       throw validationError("'\(text)' is no span of time; write 200ms, 5s, 2h45m or 21d.")
     }
-    return span
+    return duration
   }
 
   /// A number of bytes: `48MB`, `1.5GiB`, `4096`.

@@ -110,11 +110,11 @@ extension Engine {
       throw .invalidConfig(.emptyVariable(bad))
     }
     if let check = config.healthCheck {
-      let spans = [
+      let durations = [
         ("Interval", check.interval), ("Timeout", check.timeout), ("StartPeriod", check.startPeriod),
         ("StartInterval", check.startInterval),
       ]
-      if let short = spans.first(where: { $0.1 != .zero && $0.1 < .milliseconds(1) }) {
+      if let short = durations.first(where: { $0.1 != .zero && $0.1 < .milliseconds(1) }) {
         throw .invalidConfig(.shortHealthDuration(short.0))
       }
       if check.retries < 0 { throw .invalidConfig(.negativeRetries) }

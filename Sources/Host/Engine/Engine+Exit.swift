@@ -27,10 +27,10 @@ extension Engine {
     }
     let container = disk.containers[existing: number]
     if run.isStopRequested { post(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
-    let span = String(max(0, (now - startedAt).seconds))
+    let duration = String(max(0, (now - startedAt).seconds))
     post(
       EngineEvent(
-        "die", container: container, attributes: [("execDuration", span), ("exitCode", String(code))], at: now),
+        "die", container: container, attributes: [("execDuration", duration), ("exitCode", String(code))], at: now),
       into: &out)
     out.post(.died(container.id, exitCode: code))
     if run.isStopRequested { out.post(.stopped(container.id)) }
@@ -65,7 +65,7 @@ extension Engine {
 
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go` (`ShouldRestart`).
   private func shouldRestart(
-    _ number: ContainerNumber, code: Int32, run: RunningContainer, ranFor span: Duration
+    _ number: ContainerNumber, code: Int32, run: RunningContainer, ranFor duration: Duration
   ) -> Bool {
     let container = disk.containers[existing: number]
     if memory.isShuttingDown || run.removal != nil || run.restartsAfter || container.state.isStoppedByUser {

@@ -40,8 +40,8 @@ extension Engine {
     memory.nextPull += 1
     let id = PushID(number: memory.nextPull)
     let bytes = image.layers.reduce(0) { $0 + $1.downloadSize }
-    let span = Engine.transferDuration(of: bytes, at: config.costs.downloadRate)
-    let endsAt = now + randomDelay(config.costs.manifest) + span
+    let duration = Engine.transferDuration(of: bytes, at: config.costs.downloadRate)
+    let endsAt = now + randomDelay(config.costs.manifest) + duration
     memory.pushes[id] = Push(reference: reference, image: image, login: login, endsAt: endsAt)
     memory.deadlines.set(.push(id), to: endsAt)
     return id

@@ -84,8 +84,8 @@ struct RestartTimer: Sendable {
   /// Returns the next restart delay: 100 ms, doubling up to a minute. A run of ten seconds resets it.
   ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go`.
-  mutating func nextWait(afterRunOf span: Duration) -> Duration {
-    if span >= .seconds(10) { wait = .zero }
+  mutating func nextWait(afterRunOf duration: Duration) -> Duration {
+    if duration >= .seconds(10) { wait = .zero }
     wait = wait == .zero ? .milliseconds(100) : min(wait * 2, .minutes(1))
     return wait
   }

@@ -34,7 +34,7 @@ struct ApacheBench: NetProgram {
 
   var nextDeadline: Instant? {
     if address == nil || isOver { return nil }
-    return earliest(lastActivity + options.timeout, options.span.map { start + $0 })
+    return earliest(lastActivity + options.timeout, options.duration.map { start + $0 })
   }
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
@@ -45,7 +45,7 @@ struct ApacheBench: NetProgram {
       out.complain("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
       out.post(.exit(50))
     case .due:
-      if let span = options.span, start + span <= now { return printReportAndExit(now, code: 0, &out) }
+      if let duration = options.duration, start + duration <= now { return printReportAndExit(now, code: 0, &out) }
       if lastActivity + options.timeout <= now {
         fail("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
       }

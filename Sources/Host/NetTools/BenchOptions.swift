@@ -12,7 +12,7 @@ struct BenchOptions {
   let ignoresResets: Bool
   let isQuiet: Bool
   let showsPercentages: Bool
-  let span: Duration?
+  let duration: Duration?
   let timeout: Duration
   let postFile: String?
   private let options: ToolOptions
@@ -38,7 +38,7 @@ struct BenchOptions {
       return number
     }
     let seconds = options["t"].flatMap { Int64($0) }
-    span = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
+    duration = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
     count = try number("n", seconds == nil ? 1 : 50_000, "Invalid number of requests")
     concurrency = try number("c", 1, "Invalid Concurrency [Range 0..20000]")
     if concurrency > 20_000 { throw BenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }

@@ -171,7 +171,7 @@ struct Curl: NetProgram {
     facts = fresh
     sink.removeAll()
     isRedirected = false
-    deadline = options.span.map { now + $0 + .milliseconds(1) }
+    deadline = options.duration.map { now + $0 + .milliseconds(1) }
     if showsMeter { out.post(.write(.error, Array((CurlMeter.head + CurlMeter.line(facts, at: now)).utf8))) }
     url = WebURL(facts.url)
     if options.putsDataInURL, let data = options.data({ $0 == "-" ? input : place.read($0) }) {
@@ -208,7 +208,7 @@ struct Curl: NetProgram {
       dial(address, now, &out)
     } else {
       stage = .resolving
-      connectDeadline = now + options.connectSpan + .milliseconds(1)
+      connectDeadline = now + options.connectDuration + .milliseconds(1)
       out.post(.resolve(NameLookup(peer.host)))
     }
   }
@@ -232,7 +232,7 @@ struct Curl: NetProgram {
     connections += 1
     facts.local.port = UInt16(truncatingIfNeeded: 32_768 + 2 * (connection % 14_000))
     stage = .connecting
-    connectDeadline = connectDeadline ?? now + options.connectSpan + .milliseconds(1)
+    connectDeadline = connectDeadline ?? now + options.connectDuration + .milliseconds(1)
     if options.isVerbose { out.complain("*   Trying \(end)...") }
     out.post(.dial(.own(connection), to: end))
   }

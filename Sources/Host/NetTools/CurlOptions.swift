@@ -111,15 +111,15 @@ struct CurlOptions {
   var globs: Bool { !options.has("g") }
   var headFile: String? { options["D"] }
   var writeOut: String? { options["w"] }
-  var span: Duration? { span("m") }
-  var connectSpan: Duration { span("connect-timeout") ?? .seconds(300) }
+  var duration: Duration? { duration("m") }
+  var connectDuration: Duration { duration("connect-timeout") ?? .seconds(300) }
   var retries: Int { Int(options["retry"] ?? "0") ?? 0 }
-  var retryDelay: Duration? { span("retry-delay") }
+  var retryDelay: Duration? { duration("retry-delay") }
   var retriesRefused: Bool { options.has("retry-connrefused") || options.has("retry-all-errors") }
   var retriesAll: Bool { options.has("retry-all-errors") }
 
   /// Parses a duration option. As in curl, zero means no limit.
-  private func span(_ name: String) -> Duration? {
+  private func duration(_ name: String) -> Duration? {
     options[name].flatMap { Duration(seconds: $0) }.flatMap { $0 == .zero ? nil : $0 }
   }
 

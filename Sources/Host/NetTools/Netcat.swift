@@ -61,8 +61,8 @@ struct Netcat: NetProgram {
     ports = Array(first...last)
     transport = options.has("u") ? .udp : .tcp
     if let text = options["w"] {
-      guard let span = Duration(seconds: text) else { throw ToolUsageError("nc: invalid number '\(text)'") }
-      timeout = span
+      guard let duration = Duration(seconds: text) else { throw ToolUsageError("nc: invalid number '\(text)'") }
+      timeout = duration
     } else {
       timeout = nil
     }

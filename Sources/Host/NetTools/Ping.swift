@@ -15,7 +15,7 @@ struct Ping: NetProgram {
   private let count: Int?
   private let interval: Duration
   private let timeout: Duration
-  private let span: Duration?
+  private let duration: Duration?
   private let size: Int
   private let hops: Int
   private let isQuiet: Bool
@@ -49,10 +49,10 @@ struct Ping: NetProgram {
     let numbers = try Ping.numbers(options, flavor: flavor)
     (count, size, hops) = (numbers.count.flatMap { $0 > 0 ? $0 : nil }, numbers.size ?? 56, numbers.hops ?? 64)
     // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
-    let pause = try Ping.span(options["i"], flavor: flavor) ?? .seconds(1)
+    let pause = try Ping.duration(options["i"], flavor: flavor) ?? .seconds(1)
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
-    timeout = try Ping.span(options["W"], flavor: flavor) ?? .seconds(10)
-    span = try Ping.span(options["w"], flavor: flavor)
+    timeout = try Ping.duration(options["W"], flavor: flavor) ?? .seconds(10)
+    duration = try Ping.duration(options["w"], flavor: flavor)
     isQuiet = options.has("q")
     source = options["I"]
     // iputils does no reverse lookup if the host was given as an address.
@@ -97,7 +97,7 @@ struct Ping: NetProgram {
       let from = source.map { " from \(place.addresses.first ?? address) \($0):" } ?? ""
       out.print("PING \(host) (\(address))\(from) \(size)(\(size + 28)) bytes of data.")
     }
-    deadline = span.map { now + $0 }
+    deadline = duration.map { now + $0 }
     nextPing = now
     goOn(now, &out)
   }
@@ -188,10 +188,10 @@ extension Ping {
     return (try number("c"), try number("s"), try number("t"))
   }
 
-  private static func span(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
+  private static func duration(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
     guard let text else { return nil }
-    guard let span = Duration(seconds: text) else { throw invalidNumberError(text, flavor) }
-    return span
+    guard let duration = Duration(seconds: text) else { throw invalidNumberError(text, flavor) }
+    return duration
   }
 
   private static func invalidNumberError(_ text: String, _ flavor: NetTool.Flavor) -> ToolUsageError {

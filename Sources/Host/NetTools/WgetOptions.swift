@@ -38,13 +38,13 @@ struct WgetOptions {
     headers = options.all("header")
     post = options["post-data"]
     let (time, count) = (options["T"] ?? "900", options["t"] ?? "20")
-    let span = flavor == .busybox ? Int64(time).map { .seconds($0) } : Duration(seconds: time)
-    guard let span, span >= .zero, span <= .seconds(1_000_000_000) else {
+    let duration = flavor == .busybox ? Int64(time).map { .seconds($0) } : Duration(seconds: time)
+    guard let duration, duration >= .zero, duration <= .seconds(1_000_000_000) else {
       throw flavor == .busybox
         ? ToolUsageError("wget: invalid number '\(time)'")
         : ToolUsageError("wget: --timeout: Invalid time period ‘\(time)’", code: 2)
     }
-    timeout = span == .zero ? .hours(24 * 365) : span
+    timeout = duration == .zero ? .hours(24 * 365) : duration
     guard let tries = Int(count == "inf" ? "0" : count), tries >= 0 else {
       throw ToolUsageError("wget: --tries: Invalid number ‘\(count)’.", code: 2)
     }

@@ -70,9 +70,9 @@ struct RedisRequest {
   /// Parses an argument as an expiry time: a duration in `unit`, or with `isDate` a Unix time in `unit`.
   func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
     let number = try integer(place)
-    let (span, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
+    let (duration, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
     if overflow { throw RedisError("ERR invalid expire time in '\(name)' command") }
-    return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: span)) : now + .nanoseconds(span)
+    return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
   }
 
   static func parseFloat(_ bytes: [UInt8]) throws(RedisError) -> Double {

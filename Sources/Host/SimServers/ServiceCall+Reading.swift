@@ -62,8 +62,8 @@ extension ServiceCall {
     if ["blpop", "brpop"].contains(first.lowercased()), let last = words.last {
       // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped
       // responding.
-      let span = Int64(String(decoding: last, as: UTF8.self)) ?? 0
-      timeout = span == 0 ? .hours(24) : .seconds(min(span, 86_400) + 5)
+      let duration = Int64(String(decoding: last, as: UTF8.self)) ?? 0
+      timeout = duration == 0 ? .hours(24) : .seconds(min(duration, 86_400) + 5)
     }
   }
 

@@ -60,8 +60,8 @@ extension WebServer {
       send(head, [], filling, socket, into: &out)
     } else if let range = WebServer.parseRange(filling.request?.header("Range"), of: file.body.count) {
       head.status = 206
-      let span = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
-      head.own.append(("Content-Range", Array(span.utf8)))
+      let duration = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
+      head.own.append(("Content-Range", Array(duration.utf8)))
       send(head, Array(file.body[range]), filling, socket, into: &out)
     } else {
       send(head, file.body, filling, socket, into: &out)

@@ -15,5 +15,5 @@ extension Persona {
 }
 
 extension Step {
-  fileprivate var pause: Duration? { if case .pause(let span) = self { span } else { nil } }
+  fileprivate var pause: Duration? { if case .pause(let duration) = self { duration } else { nil } }
 }

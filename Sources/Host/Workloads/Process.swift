@@ -192,7 +192,7 @@ public struct Process: Sendable {
   }
 
   /// Accounts for time during which the process was frozen, by delaying all its deadlines.
-  public mutating func freeze(for span: Duration) { frozenFor += span }
+  public mutating func freeze(for duration: Duration) { frozenFor += duration }
 
   /// Handles an input and posts the resulting actions to `out`.
   public mutating func step(

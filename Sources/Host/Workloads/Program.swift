@@ -80,8 +80,8 @@ extension Program {
       let unit = ["s", "m", "h", "d"].firstIndex { words[1].hasSuffix($0) }
       let number = unit == nil ? words[1] : String(words[1].dropLast())
       guard let count = Int64(number), count >= 0, count < 100_000_000 else { return nil }
-      let span = Duration.seconds(count * [1, 60, 3_600, 86_400][unit ?? 0])
-      self.init(prologue: [.pause(span)], ending: .exit(0), onStop: .none)
+      let duration = Duration.seconds(count * [1, 60, 3_600, 86_400][unit ?? 0])
+      self.init(prologue: [.pause(duration)], ending: .exit(0), onStop: .none)
     case ("tail", 3) where ["-f", "-F"].contains(words[1]) && words[2] == "/dev/null": self.init(onStop: .none)
     default: return nil
     }
@@ -139,7 +139,7 @@ public struct ProgramRun: Sendable {
           stepIndex = UInt32(program.prologue.count)
           round &+= 1
           let passesTime = program.rounds.contains {
-            if case .pause(let span) = $0 { span >= .milliseconds(1) } else { false }
+            if case .pause(let duration) = $0 { duration >= .milliseconds(1) } else { false }
           }
           if !passesTime { nextDeadline = now + .milliseconds(1) }
         }
@@ -168,7 +168,7 @@ public struct ProgramRun: Sendable {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
     case .complain(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
-    case .pause(let span): nextDeadline = now + span
+    case .pause(let duration): nextDeadline = now + duration
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }
   }

@@ -19,8 +19,8 @@ package final class BinarySemaphore: Sendable {
 
   /// Returns false if the time ran out.
   @discardableResult
-  package func wait(atMost span: Duration) -> Bool {
-    guard lock.lock(whenValue: true, timeoutSeconds: Double(max(0, span.nanoseconds)) / 1e9) else { return false }
+  package func wait(atMost duration: Duration) -> Bool {
+    guard lock.lock(whenValue: true, timeoutSeconds: Double(max(0, duration.nanoseconds)) / 1e9) else { return false }
     lock.unlock(withValue: false)
     return true
   }

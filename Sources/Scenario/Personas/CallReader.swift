@@ -41,7 +41,7 @@ struct CallReader {
         case "do": break
         case "at": place = value
         case "else": otherwise = try value.template(scope)
-        case "within": timeout = try value.span()
+        case "within": timeout = try value.duration()
         default: throw value.unknownKeyError(["do", "at", "else", "within"])
         }
       }

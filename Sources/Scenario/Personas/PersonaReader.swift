@@ -47,7 +47,7 @@ struct PersonaReader {
     persona.tags = try fields["tags"]?.texts() ?? []
     if let tag = reference.tag, !persona.tags.contains(tag) { persona.tags.insert(tag, at: 0) }
     if let imported = fields["imported"] { persona.isImported = try imported.flag() }
-    if let age = fields["age"] { persona.age = try age.span() }
+    if let age = fields["age"] { persona.age = try age.duration() }
     for layer in try fields["layers"]?.elements() ?? [] {
       for (name, size) in try layer.pairs() { persona.layers.append(Persona.Layer(name, size: try size.size())) }
     }
@@ -124,10 +124,10 @@ struct PersonaReader {
         } else {
           check.test = ["CMD"] + (try value.texts())
         }
-      case "interval": check.interval = try value.span()
-      case "timeout": check.timeout = try value.span()
-      case "start-period": check.startPeriod = try value.span()
-      case "start-interval": check.startInterval = try value.span()
+      case "interval": check.interval = try value.duration()
+      case "timeout": check.timeout = try value.duration()
+      case "start-period": check.startPeriod = try value.duration()
+      case "start-interval": check.startInterval = try value.duration()
       case "retries": check.retries = try value.number(in: 1...1_000)
       default: throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
       }

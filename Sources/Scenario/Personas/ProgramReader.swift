@@ -34,7 +34,7 @@ struct ProgramReader {
       switch verb {
       case "say": steps.append(.print(rest))
       case "complain": steps.append(.complain(rest))
-      case "wait": steps.append(.pause(try step.span(rest)))
+      case "wait": steps.append(.pause(try step.duration(rest)))
       default: throw step.validationError("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
       }
     }
@@ -44,14 +44,14 @@ struct ProgramReader {
   private func stopReaction(_ field: YAMLField) throws(YAMLFileError) -> Program.StopReaction {
     if field.isText { return try field.choice([("ignore", .none)]) }
     var code: Int32 = 0
-    var span = Duration.zero
+    var duration = Duration.zero
     for (key, value) in try field.pairs() where !value.isNull {
       switch key {
       case "exit": code = Int32(try value.number(in: 0...255))
-      case "after": span = try value.span()
+      case "after": duration = try value.duration()
       default: throw value.unknownKeyError(["exit", "after"])
       }
     }
-    return .exits(code, after: span)
+    return .exits(code, after: duration)
   }
 }

@@ -93,7 +93,7 @@ struct RouteReader {
     let scope = Template.Scope(names: names + route.calls.map(\.name))
     for (key, value) in pairs {
       switch key {
-      case "delay": route.delay = try value.span()
+      case "delay": route.delay = try value.duration()
       case "failure": route.failure = try reply(value, status: 502, scope)
       case "calls": break
       case "at": if route.calls.isEmpty { throw value.validationError("it says where `calls` go, and there are none.") }

@@ -11,7 +11,7 @@ public protocol BuildEngine {
     _ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void
   /// Calls `body` after a wall-clock delay.
-  func schedule(_ span: Duration, _ body: @escaping () -> Void)
+  func schedule(_ duration: Duration, _ body: @escaping () -> Void)
 }
 
 /// An engine's BuildKit endpoint, as used by buildx and compose.

@@ -33,8 +33,8 @@ private struct NodeBuildEngine: BuildEngine {
 
   var date: Timestamp { server.date }
 
-  func schedule(_ span: Duration, _ body: @escaping () -> Void) {
-    server.loop.assumeIsolated().scheduleTask(in: .nanoseconds(span.nanoseconds), body)
+  func schedule(_ duration: Duration, _ body: @escaping () -> Void) {
+    server.loop.assumeIsolated().scheduleTask(in: .nanoseconds(duration.nanoseconds), body)
   }
 
   func sendRequest(

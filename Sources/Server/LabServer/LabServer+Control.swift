@@ -235,16 +235,16 @@ extension LabServer: DashboardHost {
     persistAndAnswer(connection)
   }
 
-  private func advance(_ span: String?, _ connection: HTTPConnection) {
-    guard let span = span.flatMap(Duration.init(span:)), span >= .zero else {
+  private func advance(_ duration: String?, _ connection: HTTPConnection) {
+    guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
       return refuse(connection, 400, "an advance takes a span of time: 30s, 5m, 2h45m, 3d")
     }
-    if world.now() + span > .zero + InputLimits.virtualTime {
+    if world.now() + duration > .zero + InputLimits.virtualTime {
       return refuse(connection, 400, ClockLimits.tooFar)
     }
     if refuseIfContainersAreReal("jump ahead", connection) { return }
     if jump != nil { return refuse(connection, 409, "the clock is advancing already") }
-    jump = ClockAdvance(from: world.now(), target: world.now() + span, connection: connection)
+    jump = ClockAdvance(from: world.now(), target: world.now() + duration, connection: connection)
     pump()
   }
 
@@ -264,14 +264,14 @@ extension LabServer: DashboardHost {
     persistAndAnswer(connection)
   }
 
-  private func wait(_ span: String?, _ connection: HTTPConnection) {
-    guard let span = span.flatMap(Duration.init(span:)), span >= .zero else {
+  private func wait(_ duration: String?, _ connection: HTTPConnection) {
+    guard let duration = duration.flatMap(Duration.init(parsing:)), duration >= .zero else {
       return refuse(connection, 400, "a wait takes a span of time: 500ms, 5s, 2m")
     }
     if pace.isPaused {
       return refuse(connection, 409, ClockLimits.waitWhilePaused)
     }
-    waiting.append((world.now() + span, connection))
+    waiting.append((world.now() + duration, connection))
     pump()
   }
 

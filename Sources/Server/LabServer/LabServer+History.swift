@@ -28,10 +28,10 @@ extension LabServer {
       let target: Rewinder.Target =
         if body["undo"].bool == true {
           .undo
-        } else if let span = try Self.span(body["by"]) {
-          .instant(before - span)
+        } else if let duration = try Self.duration(body["by"]) {
+          .instant(before - duration)
         } else {
-          try Self.span(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
+          try Self.duration(body["to"]).map { .instant(.zero + $0) } ?? .beforeLastCommand
         }
       outcome = try rewinder.rewind(to: target)
     } catch { return refuse(connection, error) }
@@ -61,7 +61,7 @@ extension LabServer {
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
       persist(synced: false)
-      let saved = try SavedLab.pack(rewinder, at: Self.span(body["at"]).map { .zero + $0 }, plan: plan)
+      let saved = try SavedLab.pack(rewinder, at: Self.duration(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
       connection.answer(EngineResponse(status: 200, headers: headers), saved.file)
     } catch { refuse(connection, error) }
@@ -108,12 +108,12 @@ extension LabServer {
       + "and after a kill its nodes start from their disks."
   }
 
-  private static func span(_ value: JSON) throws(LabError) -> Duration? {
+  private static func duration(_ value: JSON) throws(LabError) -> Duration? {
     if value == .null { return nil }
-    guard let span = value.string.flatMap(Duration.init(span:)), span >= .zero else {
+    guard let duration = value.string.flatMap(Duration.init(parsing:)), duration >= .zero else {
       throw .malformed("\(value.text) is no span of time: write \"500ms\", \"30s\" or \"5m\"")
     }
-    return span
+    return duration
   }
 
   private func refuse(_ connection: HTTPConnection, _ error: LabError) {

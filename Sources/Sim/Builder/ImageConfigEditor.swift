@@ -196,8 +196,8 @@ public struct ImageConfigEditor: Sendable {
 
   private mutating func setHealthCheck(_ check: HealthCheck) -> String {
     config.healthCheck = check
-    let spans = [check.interval, check.timeout, check.startPeriod, check.startInterval]
-    let figures = spans.map(\.description).joined(separator: " ")
+    let durations = [check.interval, check.timeout, check.startPeriod, check.startInterval]
+    let figures = durations.map(\.description).joined(separator: " ")
     return "HEALTHCHECK &{[\(check.test.joined(separator: " "))] \(figures) \(check.retries)}"
   }
 

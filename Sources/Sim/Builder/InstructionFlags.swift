@@ -73,11 +73,11 @@ struct InstructionFlags {
 
   private func parseDuration(_ text: String, _ name: String) throws(DockerfileError) -> Duration {
     if text.isEmpty { return .zero }
-    guard let span = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(of: text)) }
-    if span != .zero, span < .milliseconds(1) {
+    guard let duration = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(of: text)) }
+    if duration != .zero, duration < .milliseconds(1) {
       throw DockerfileError("Interval \(name.goQuoted) cannot be less than 1ms")
     }
-    return span
+    return duration
   }
 
   private static let known: SortedMap<String, SortedMap<String, ValueKind>> = [

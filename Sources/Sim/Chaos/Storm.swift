@@ -182,15 +182,15 @@ public struct Storm: Sendable {
     case 4: injectLasting(.lossy(host, percent: rng.int(in: 5..<60)))
     case 5:
       // This cut heals automatically.
-      let span = rng.duration(in: .seconds(1)..<Duration.seconds(40))
+      let duration = rng.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
-      lab.apply(.cut(host), for: span)
+      lab.apply(.cut(host), for: duration)
       report.cuts += 1
-      appendToLog("cut \(name(host)) for \(span)")
+      appendToLog("cut \(name(host)) for \(duration)")
     case 6:
-      let span = rng.duration(in: .seconds(20)..<Duration.seconds(200))
-      appendToLog("let \(span) pass")
-      lab.advance(by: span)
+      let duration = rng.duration(in: .seconds(20)..<Duration.seconds(200))
+      appendToLog("let \(duration) pass")
+      lab.advance(by: duration)
     default: if canWipe(host) { kill(host, .wipe(host), FaultVerb.wipe.word) }
     }
   }

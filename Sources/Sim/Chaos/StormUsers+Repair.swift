@@ -110,9 +110,9 @@ extension StormUsers {
 
   private mutating func repair(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
     let isShort = !Convergence.unmetConditions(service, in: store).isEmpty
-    let span = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
+    let duration = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
     let timeout = StormTimeouts.update(of: service.spec.value, nodeCount: lab.world.hosts.count)
-    let isStuck = span.map { $0 > timeout } ?? false
+    let isStuck = duration.map { $0 > timeout } ?? false
     if isStuck && hasPhantomSlot(service, in: store), let wanted = services[service.name] {
       return removeForRecreation(repaired(wanted, store), at: leader, &lab)
     }

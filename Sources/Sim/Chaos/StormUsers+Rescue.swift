@@ -177,5 +177,5 @@ extension StormUsers {
     return .zero
   }
 
-  private func exceedsRescueDelay(_ span: Duration?) -> Bool { span.map { $0 >= Self.rescueDelay } ?? false }
+  private func exceedsRescueDelay(_ duration: Duration?) -> Bool { duration.map { $0 >= Self.rescueDelay } ?? false }
 }

@@ -15,7 +15,7 @@ enum RemedyStep: Equatable {
       switch self {
       case .chaos(let words): (.null, ["chaos"] + words)
       case .command(let node, let words): (.string(node), words)
-      case .wait(let span): (.null, ["wait", "\(span.seconds)s"])
+      case .wait(let duration): (.null, ["wait", "\(duration.seconds)s"])
       }
     return ["node": node, "words": .array(words.map(JSON.string))]
   }
@@ -77,8 +77,8 @@ extension Simulation {
   fileprivate mutating func perform(_ step: RemedyStep) -> Bool {
     switch step {
     case .chaos(let words): return (try? inject(words)) != nil
-    case .wait(let span):
-      advance(by: span)
+    case .wait(let duration):
+      advance(by: duration)
       return true
     case .command(let node, let words):
       let (laptop, config) = (world.laptop, ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON)

@@ -61,7 +61,7 @@ public struct Simulation: Sendable {
   public var now: Instant { world.now }
 
   /// Runs the simulation for a duration of virtual time.
-  public mutating func advance(by span: Duration) { advance(to: world.now + span) }
+  public mutating func advance(by duration: Duration) { advance(to: world.now + duration) }
 
   /// Runs the simulation until an instant.
   public mutating func advance(to instant: Instant) {
@@ -219,8 +219,8 @@ public struct Simulation: Sendable {
   // MARK: Faults
 
   /// Injects or heals a fault.
-  public mutating func apply(_ fault: Fault, for span: Duration? = nil) {
-    accept(.fault(fault, for: span))
+  public mutating func apply(_ fault: Fault, for duration: Duration? = nil) {
+    accept(.fault(fault, for: duration))
     collectOutputs()
   }
 
@@ -230,7 +230,7 @@ public struct Simulation: Sendable {
     run(until: now)
     let actions = try FaultParser.parse(words, in: world)
     let outcome = FaultOutcome(of: actions, in: world)
-    for action in actions { accept(.fault(action.fault, for: action.span, selectors: action.selectors)) }
+    for action in actions { accept(.fault(action.fault, for: action.duration, selectors: action.selectors)) }
     return outcome
   }
 

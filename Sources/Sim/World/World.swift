@@ -311,8 +311,8 @@ public struct World: Sendable {
       stepNode(host, cause: 0) { site, now, out in
         site.service.hangUp(id, on: &site.node, at: now)
       }
-    case .fault(let fault, let span, let selectors):
-      applyFault(FaultParser.TimedFault(fault: fault, span: span, selectors: selectors))
+    case .fault(let fault, let duration, let selectors):
+      applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
     case .daemon(let host, let event): handleDaemonEvent(event, host)
     case .real(let host, let report): handleRealReport(report, at: host)
     case .files(let host, let changes): apply(changes, to: host)

@@ -25,8 +25,8 @@ package struct Rig<Component: LeaderComponent> {
   }
 
   /// Lets the component write and wake until nothing is left, or until the duration has passed.
-  package mutating func run(for span: Duration = .seconds(60)) {
-    let end = now + span
+  package mutating func run(for duration: Duration = .seconds(60)) {
+    let end = now + duration
     while true {
       while component.wantsToWrite {
         version += 1

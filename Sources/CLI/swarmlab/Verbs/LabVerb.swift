@@ -160,7 +160,7 @@ struct LabRunOptions: ParsableArguments {
 
   var settings: LabRunner.Options {
     get throws {
-      guard let timeout = Duration(span: commandTimeout), timeout > .zero else {
+      guard let timeout = Duration(parsing: commandTimeout), timeout > .zero else {
         throw ValidationError("--command-timeout \(commandTimeout): write a duration such as 90s.")
       }
       var settings = LabRunner.Options()

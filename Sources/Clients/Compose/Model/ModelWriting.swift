@@ -82,10 +82,10 @@ struct ModelWriter {
         throw error.failure
       }
     case "span":
-      guard let span = Duration(go: value.string ?? "") else {
+      guard let duration = Duration(go: value.string ?? "") else {
         throw CLIError("time: invalid duration \((value.string ?? "").goQuoted)")
       }
-      return .string(span.description)
+      return .string(duration.description)
     case "mode":
       let bits = value.int ?? value.string.flatMap { Int64($0, radix: 8) } ?? 0
       return .string("0" + String(bits, radix: 8))

@@ -115,19 +115,19 @@ class Progress {
     let text = "\(entry.id) \(entry.text)"
     let room = width - displayWidth(text) - column - 15
     let status = room > 0 && entry.status.count > room ? entry.status.prefix(room) + "..." : entry.status
-    let span = (entry.end ?? session.now) - entry.start
-    let (mark, colour) = style(entry.state, after: span)
+    let duration = (entry.end ?? session.now) - entry.start
+    let (mark, colour) = style(entry.state, after: duration)
     let left = " \(coloured(mark, entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
     let shown = colour.isEmpty ? status : coloured(status, colour)
-    let time = "\(fixed(Double(span.milliseconds) / 1000, 1))s "
+    let time = "\(fixed(Double(duration.milliseconds) / 1000, 1))s "
     let used = 4 + max(column, displayWidth(text)) + displayWidth(status) + time.count
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, "34")
   }
 
-  private func style(_ state: State, after span: Duration) -> (mark: String, colour: String) {
+  private func style(_ state: State, after duration: Duration) -> (mark: String, colour: String) {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
-    case .working: return (wheel[Int(max(0, span.milliseconds) / 100) % wheel.count], "")
+    case .working: return (wheel[Int(max(0, duration.milliseconds) / 100) % wheel.count], "")
     case .done: return ("✔", "32")
     case .warning: return ("!", "33;1")
     case .failed: return ("✘", "31;1")

@@ -165,9 +165,9 @@ package enum PortList {
       }
     }
     let merged = runs.map { run in
-      let span =
+      let duration =
         run.ports.count == 1 ? String(run.ports.lowerBound) : "\(run.ports.lowerBound)-\(run.ports.upperBound)"
-      return (run.address.isEmpty ? "" : "\(bracketed(run.address)):\(span)->") + "\(span)/\(run.transport)"
+      return (run.address.isEmpty ? "" : "\(bracketed(run.address)):\(duration)->") + "\(duration)/\(run.transport)"
     }
     return (merged + singles).joined(separator: ", ")
   }

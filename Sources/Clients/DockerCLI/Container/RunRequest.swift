@@ -95,8 +95,8 @@ struct RunRequest {
       throw error.failure
     }
     for text in flags.list("expose") {
-      let (span, transport) = text.cut("/") ?? (text, "tcp")
-      let (low, high) = span.cut("-") ?? (span, span)
+      let (duration, transport) = text.cut("/") ?? (text, "tcp")
+      let (low, high) = duration.cut("-") ?? (duration, duration)
       func failure(_ reason: String) -> CLIError {
         CLIError("invalid range format for --expose: \(text), error: \(reason)")
       }
@@ -106,7 +106,7 @@ struct RunRequest {
       } catch {
         throw failure(error.reason)
       }
-      if bounds.0 > bounds.1 { throw failure("invalid range specified for port: \(span)") }
+      if bounds.0 > bounds.1 { throw failure("invalid range specified for port: \(duration)") }
       for port in bounds.0...bounds.1 { exposed.insert("\(port)/\(transport)") }
     }
     return (Array(exposed), .map(.slice(type), bindings))

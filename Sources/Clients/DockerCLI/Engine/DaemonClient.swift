@@ -45,7 +45,7 @@ package final class DaemonClient {
   package var now: Timestamp { client?.now ?? Timestamp(unixNanoseconds: 0) }
 
   /// Sleeps on the engine's clock, which is virtual in a lab.
-  package func sleep(_ span: Duration) { client?.sleep(span) }
+  package func sleep(_ duration: Duration) { client?.sleep(duration) }
 
   /// Sends a GET request and returns the parsed JSON response.
   package func get(_ path: String, _ query: Query = Query()) throws(CLIError) -> JSON {

@@ -34,7 +34,7 @@ package func engineDate(_ text: String, now: Timestamp, of name: String) throws(
     let digits = String(rest)
     return "\(whole).\(String(repeating: "0", count: max(0, 9 - digits.count)))\(digits)"
   }
-  if let span = Duration(go: text) { return seconds(now + .nanoseconds(-span.nanoseconds)) }
+  if let duration = Duration(go: text) { return seconds(now + .nanoseconds(-duration.nanoseconds)) }
   if text.utf8.allSatisfy({ (48...57).contains($0) || $0 == UInt8(ascii: ".") }) { return text }
   for suffix in ["", "Z", ":00Z", ":00:00Z", "T00:00:00Z"] {
     if let date = Timestamp(rfc3339: text + suffix) { return seconds(date) }

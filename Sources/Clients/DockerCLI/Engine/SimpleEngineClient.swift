@@ -18,7 +18,7 @@ package struct SimpleEngineClient {
   package var now: Timestamp { engine.now }
 
   /// Sleeps on the engine's clock, which is virtual in a lab.
-  package func sleep(_ span: Duration) { engine.sleep(span) }
+  package func sleep(_ duration: Duration) { engine.sleep(duration) }
 
   /// Sends a GET request and returns the parsed JSON response.
   package func get(_ path: String, _ parameters: QueryParameters = [:]) throws(CLIError) -> JSON {

@@ -53,7 +53,7 @@ extension GoValue {
     case .string(let text): return .string(text)
     case .bytes(let bytes): return .string(base64Text(bytes))
     case .time(let date): return .string(date?.rfc3339 ?? "0001-01-01T00:00:00Z")
-    case .duration(let span): return .int(span.nanoseconds)
+    case .duration(let duration): return .int(duration.nanoseconds)
     case .fileMode(let bits): return .int(Int64(bits))
     case .slice(_, let elements): return elements.map { .array($0.map(\.json)) } ?? .null
     case .map(_, let entries): return entries.map { .object($0.map { .init($0.key, $0.value.json) }) } ?? .null

@@ -70,10 +70,10 @@ enum ServiceList {
     var transport: String
 
     var text: String {
-      func span(_ range: ClosedRange<Int64>) -> String {
+      func duration(_ range: ClosedRange<Int64>) -> String {
         range.count == 1 ? String(range.lowerBound) : "\(range.lowerBound)-\(range.upperBound)"
       }
-      return "*:\(span(published))->\(span(target))/\(transport)"
+      return "*:\(duration(published))->\(duration(target))/\(transport)"
     }
   }
 

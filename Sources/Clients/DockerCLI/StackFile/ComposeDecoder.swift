@@ -36,10 +36,10 @@ struct ComposeDecoder {
     case .unsigned where value.double ?? 0 < 0: return recordError("cannot parse '\(place)', \(value.text) overflows uint")
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
-      guard let span = Duration(go: value.string ?? "") else {
+      guard let duration = Duration(go: value.string ?? "") else {
         throw FlagError(Duration.goParseErrorMessage(of: value.string ?? ""))
       }
-      return .int(span.nanoseconds)
+      return .int(duration.nanoseconds)
     case .size: return .int(try parsedSize(value.string ?? ""))
     case .command:
       guard let line = value.string else { return decode(value, .list(.text), at: place) }

@@ -64,12 +64,12 @@ enum ComposeSchema {
     Key("driver"), Key("options", .options, rule: .mapping(.any, ComposeRule(.string, .number, .null))))
 
   private static let healthcheck = closed(
-    Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthSpan),
-    Key("interval", .duration, kept: .always, rule: healthSpan),
+    Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthDuration),
+    Key("interval", .duration, kept: .always, rule: healthDuration),
     Key("retries", .unsigned, kept: .always, rule: ComposeRule(.number)),
     Key("start_period", .duration, kept: .always, since: 4), Key("start_interval", .duration, kept: .always, since: 12),
     Key("disable", .truth))
-  private static let healthSpan = ComposeRule(for: .duration).since(4, before: ComposeRule(.string))
+  private static let healthDuration = ComposeRule(for: .duration).since(4, before: ComposeRule(.string))
 
   // MARK: Deployment
 

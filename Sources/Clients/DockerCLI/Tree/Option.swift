@@ -198,6 +198,6 @@ private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
 
 /// Go's `time.ParseDuration`.
 package func goDuration(_ text: String) throws(FlagError) -> Duration {
-  if let span = Duration(go: text) { return span }
+  if let duration = Duration(go: text) { return duration }
   throw FlagError(Duration.goParseErrorMessage(of: text))
 }

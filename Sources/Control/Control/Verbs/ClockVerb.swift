@@ -81,10 +81,10 @@ package struct ClockVerb: ParsableCommand {
       commandName: "advance", abstract: "Advance virtual time as fast as possible. Ctrl+C stops early.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:)) var span:
+    @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:)) var duration:
       Duration
 
-    var command: ControlCommand { .clock(.advance(span)) }
+    var command: ControlCommand { .clock(.advance(duration)) }
   }
 
   struct Rewind: ControlVerb {
@@ -93,16 +93,16 @@ package struct ClockVerb: ParsableCommand {
       discussion: "Open connections are closed. The history reaches back to the lab's last start.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var span: Duration?
+    @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration: Duration?
     @Option(help: Instant.argumentHelp("Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 
     var command: ControlCommand {
-      .clock(.rewind(span.map { .by($0) } ?? to.map { .to($0) } ?? (undo ? .undo : .lastCommand)))
+      .clock(.rewind(duration.map { .by($0) } ?? to.map { .to($0) } ?? (undo ? .undo : .lastCommand)))
     }
 
     func validate() throws {
-      if [span != nil, to != nil, undo].count(where: { $0 }) > 1 {
+      if [duration != nil, to != nil, undo].count(where: { $0 }) > 1 {
         throw ValidationError("give only one of a duration, --to and --undo.")
       }
     }
@@ -140,11 +140,11 @@ extension Instant {
   package init(argument: String) throws {
     let parts = argument.split(separator: ":", omittingEmptySubsequences: false)
     let withUnits = parts.count > 3 ? "" : zip(parts, ["h", "m", "s"].suffix(parts.count)).map { $0 + $1 }.joined()
-    guard let span = Duration(span: argument) ?? Duration(span: withUnits), span >= .zero else {
+    guard let duration = Duration(parsing: argument) ?? Duration(parsing: withUnits), duration >= .zero else {
       throw ValidationError(
         "'\(argument)' is not an instant: write the time since the lab began, as 75.5, 1:15 or 1m15s.")
     }
-    self = .zero + span
+    self = .zero + duration
   }
 }
 

@@ -16,7 +16,7 @@ package struct LoadVerb: ControlVerb {
   @Argument(help: "The URL, as http://NODE:PORT/PATH with a node's name or address. tcp://NODE:PORT only connects.")
   var url: String
   @Option(help: "Requests per second.") var rate: Int64 = 10
-  @Option(name: .customLong("for"), help: "How long to send requests, in virtual time.") var span: String = "10s"
+  @Option(name: .customLong("for"), help: "How long to send requests, in virtual time.") var duration: String = "10s"
   @Option(help: "How long each request may take.") var timeout: String = "5s"
   @Option(help: ArgumentHelp("The Host header, if it differs from the URL's host.", valueName: "name")) var host:
     String?
@@ -30,7 +30,7 @@ package struct LoadVerb: ControlVerb {
 
   private var words: [String] {
     let given = [("--host", host), ("--max-outage", maxOutage), ("--max-lost", maxLost)]
-    return [url, "--rate", String(rate), "--for", span, "--timeout", timeout] + (json ? ["--json"] : [])
+    return [url, "--rate", String(rate), "--for", duration, "--timeout", timeout] + (json ? ["--json"] : [])
       + given.flatMap { flag, value in value.map { [flag, $0] } ?? [] }
   }
 

@@ -7,20 +7,20 @@ package struct WaitVerb: ControlVerb {
 
   @OptionGroup package var lab: LabOption
   @Argument(help: "How long to wait, such as 500ms, 5s, 2m, 1h30m or 3d.", transform: Duration.init(argument:))
-  var span: Duration
+  var duration: Duration
 
   package init() {}
 
-  package var command: ControlCommand { .wait(span) }
+  package var command: ControlCommand { .wait(duration) }
 
   package func text(of reply: ControlReply) -> String { "" }
 }
 
 extension Duration {
   init(argument: String) throws {
-    guard let span = Duration(span: argument), span >= .zero else {
+    guard let duration = Duration(parsing: argument), duration >= .zero else {
       throw ValidationError("'\(argument)' is not a duration: write 500ms, 30s, 5m or 3d.")
     }
-    self = span
+    self = duration
   }
 }

@@ -125,9 +125,9 @@ enum Applet: String, CaseIterable, Sendable {
     if call.arguments.isEmpty { return call.fail("missing operand") }
     var total = Duration.zero
     for word in call.arguments {
-      guard let span = duration(word) else { return call.fail("invalid number '\(word)'") }
-      if span == .forever { return .sleep(.forever) }
-      total += span
+      guard let duration = duration(word) else { return call.fail("invalid number '\(word)'") }
+      if duration == .forever { return .sleep(.forever) }
+      total += duration
     }
     return .sleep(total)
   }
@@ -156,8 +156,8 @@ enum Applet: String, CaseIterable, Sendable {
     guard let first = parts.first, let whole = first.isEmpty ? 0 : Int64(first), whole >= 0, whole < 4_000_000_000,
       let nanoseconds = Int64(fraction), !bare.isEmpty, bare != "."
     else { return nil }
-    let (span, isEndless) = (whole * 1_000_000_000 + nanoseconds).multipliedReportingOverflow(by: scale)
-    return isEndless ? .forever : Duration(nanoseconds: span)
+    let (duration, isEndless) = (whole * 1_000_000_000 + nanoseconds).multipliedReportingOverflow(by: scale)
+    return isEndless ? .forever : Duration(nanoseconds: duration)
   }
 
   /// Parses a byte count as `head -c` and `dd` do: `100`, `4k`, `1M`, `10MB`. Returns nil for invalid text.

@@ -43,8 +43,8 @@ struct SequenceFilter: Filter {
     // The padding width comes from the last number actually reached, which may have fewer digits than `last`.
     let hasAny = step > 0 ? first <= last : first >= last
     next = hasAny ? first : nil
-    let (span, isTooWide) = last.subtractingReportingOverflow(first)
-    let reached = !hasAny ? first : isTooWide ? last : last - span % step
+    let (duration, isTooWide) = last.subtractingReportingOverflow(first)
+    let reached = !hasAny ? first : isTooWide ? last : last - duration % step
     width = isPadded ? max(String(first).count, String(reached).count) : 0
   }
 

@@ -17,7 +17,7 @@ struct HAProxyReader {
     }
 
     func timeout(_ kind: String) -> Duration? {
-      arguments("timeout", kind).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "ms") }
+      arguments("timeout", kind).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "ms") }
     }
   }
 

@@ -233,7 +233,7 @@ struct NginxReader {
       }
       if !path.isEmpty { (route.strippedPrefix, route.addedPrefix) = (prefix ?? "", path) }
       func timeout(_ name: String) -> Duration {
-        inherited(name).last?.first.flatMap { Duration(span: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
+        inherited(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
       }
       let servers = servers(of: String(authority), at: pass.origin, followsName: followsName)
       let upstream = Upstream(

@@ -57,7 +57,7 @@ struct TraefikDiscovery: Hashable, Sendable {
       return nil
     }
     let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"
-    nextPoll = now + max(.seconds(1), Duration(span: Int(period) == nil ? period : period + "s") ?? .seconds(15))
+    nextPoll = now + max(.seconds(1), Duration(parsing: Int(period) == nil ? period : period + "s") ?? .seconds(15))
     guard let listed = services.take(), let response, response.status == 200 else {
       let cause =
         response.flatMap { try? JSON.parse($0.body) }?["message"].string

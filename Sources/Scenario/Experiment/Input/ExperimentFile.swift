@@ -50,12 +50,12 @@ package struct ExperimentFile {
       case "stacks": design.stacks = try stacks(value)
       case "env": for (name, text) in try value.assignments() { design.variables[name] = text }
       case "personas": design.personas = path(try value.text())
-      case "startup" where value.isText: design.startups[""] = try span(value)
-      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try span(time) }
+      case "startup" where value.isText: design.startups[""] = try duration(value)
+      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try duration(time) }
       case "seeds": design.seeds = try value.number(in: ExperimentSpec.seedCounts)
-      case "for": design.window = try span(value, least: .seconds(1))
+      case "for": design.window = try duration(value, least: .seconds(1))
       case "rate": design.rate = try value.number(in: ExperimentSpec.rates)
-      case "timeout": design.timeout = try span(value, least: .milliseconds(1))
+      case "timeout": design.timeout = try duration(value, least: .milliseconds(1))
       case "probes": design.probes = try value.elements().map(probe)
       case "thresholds": try readThresholds(value)
       case "update-to": design.updateFiles = try value.texts().map(path)
@@ -67,10 +67,10 @@ package struct ExperimentFile {
 
   private func path(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
 
-  private func span(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
-    let span = try field.span()
-    guard (least...ExperimentSpec.maxDuration).contains(span) else { throw field.validationError("write a span from \(least) to 1h.") }
-    return span
+  private func duration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
+    let duration = try field.duration()
+    guard (least...ExperimentSpec.maxDuration).contains(duration) else { throw field.validationError("write a span from \(least) to 1h.") }
+    return duration
   }
 
   private mutating func readCluster(_ field: YAMLField) throws(YAMLFileError) {
@@ -132,7 +132,7 @@ package struct ExperimentFile {
         probe.onlyConnects = probe.onlyConnects ?? false
       case "protocol": probe.onlyConnects = try value.choice([("http", false), ("tcp", true)])
       case "rate": probe.rate = try value.number(in: ExperimentSpec.rates)
-      case "timeout": probe.timeout = try span(value, least: .milliseconds(1))
+      case "timeout": probe.timeout = try duration(value, least: .milliseconds(1))
       default: throw value.unknownKeyError(["port", "path", "host", "protocol", "rate", "timeout"])
       }
     }
@@ -153,7 +153,7 @@ package struct ExperimentFile {
         case "name": scenario.name = try value.text()
         case "steps": scenario.steps = try value.elements().map(step)
         case "storm": scenario.storm = try storm(value)
-        case "for": scenario.window = try span(value, least: .seconds(1))
+        case "for": scenario.window = try duration(value, least: .seconds(1))
         default: throw value.unknownKeyError(["name", "steps", "storm", "for"])
         }
       }
@@ -171,8 +171,8 @@ package struct ExperimentFile {
     var actions: [FaultScenario.Action] = []
     for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNull {
       switch key {
-      case "at": step.time = try span(value)
-      case "after": step.delay = try span(value)
+      case "at": step.time = try duration(value)
+      case "after": step.delay = try duration(value)
       case "when": step.trigger = try trigger(value)
       case "run": actions.append(.command(try value.text()))
       case "update" where value.node.text == "force": actions.append(.update(nil))
@@ -211,7 +211,7 @@ package struct ExperimentFile {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.number(in: 1...1_000)
-      case "over": storm.span = try span(value, least: .seconds(1))
+      case "over": storm.duration = try duration(value, least: .seconds(1))
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {

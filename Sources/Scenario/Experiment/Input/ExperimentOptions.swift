@@ -125,7 +125,7 @@ package struct ExperimentOptions: ParsableArguments {
     }
     for text in startup {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
-      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.span(parts.last ?? "", "--startup", least: .zero)
+      design.startups[parts.count == 2 ? parts[0] : ""] = try Self.duration(parts.last ?? "", "--startup", least: .zero)
     }
   }
 
@@ -135,8 +135,8 @@ package struct ExperimentOptions: ParsableArguments {
     for line in fault where !design.scenarios.contains(where: { $0.name == line.trimmed() }) {
       design.scenarios.append(try FaultScenario(faults: line))
     }
-    design.window = try Self.span(window, "--for", least: .seconds(1)) ?? design.window
-    design.timeout = try Self.span(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
+    design.window = try Self.duration(window, "--for", least: .seconds(1)) ?? design.window
+    design.timeout = try Self.duration(timeout, "--timeout", least: .milliseconds(1)) ?? design.timeout
     design.rate = try Self.checked(rate, "--rate", in: ExperimentSpec.rates) ?? design.rate
     for index in design.probes.indices {
       if rate != nil { design.probes[index].rate = design.rate }
@@ -153,11 +153,11 @@ package struct ExperimentOptions: ParsableArguments {
     throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
   }
 
-  private static func span(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
+  private static func duration(_ text: String?, _ flag: String, least: Duration) throws(ExperimentError) -> Duration? {
     guard let text else { return nil }
-    guard let span = Duration(span: text), (least...ExperimentSpec.maxDuration).contains(span) else {
+    guard let duration = Duration(parsing: text), (least...ExperimentSpec.maxDuration).contains(duration) else {
       throw .badInput("\(flag) \(text): write a span from \(least) to 1h, such as 30s.")
     }
-    return span
+    return duration
   }
 }

@@ -35,12 +35,12 @@ package struct FaultScenario: Sendable {
     static let allKinds: [String] = ["kill", "power-cut", "stop", "cut", "freeze", "slow", "lossy", "kill-task"]
 
     var count: Int = 8
-    var span: Duration = .minutes(5)
+    var duration: Duration = .minutes(5)
     var kinds: [String] = allKinds
 
     func steps(seed: UInt64, services: [String]) -> [Step] {
       var rng = SeededRNG(seed: seed, label: "experiment/storm")
-      return (0..<count).map { _ in rng.duration(in: .zero..<span) }.sorted().map { time in
+      return (0..<count).map { _ in rng.duration(in: .zero..<duration) }.sorted().map { time in
         let kind = rng.pick(kinds) ?? "kill"
         if kind == "kill-task" { return Step(action: .fault([kind, "one(\(rng.pick(services) ?? ""))"]), time: time) }
         let amount: [String] =

@@ -158,10 +158,10 @@ final class ScenarioRun {
     moveProbesAway(from: actions.map(\.fault))
     for action in actions {
       let line =
-        FaultParser.commandText(for: action.fault, in: testbed.faultContext) + (action.span.map { " --for \($0)" } ?? "")
+        FaultParser.commandText(for: action.fault, in: testbed.faultContext) + (action.duration.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
       do { try testbed.inject(action) } catch { throw .cannotTell("\(error)") }
-      busyUntil = max(busyUntil, observation.elapsed + (action.span ?? .zero))
+      busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
       causes.record(action.fault, selectors: action.selectors, in: testbed.faultContext)
       switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true

@@ -176,12 +176,12 @@ extension Program: Waiter {
     return condition()
   }
 
-  func sleep(_ span: Duration) {
+  func sleep(_ duration: Duration) {
     // An interrupted program must not wait for a paused clock, but must still yield to other tasks if it loops.
     if isInterrupted {
-      scheduler.wait(atMost: min(span, .milliseconds(isAbandoned ? 1 : 200)))
+      scheduler.wait(atMost: min(duration, .milliseconds(isAbandoned ? 1 : 200)))
     } else {
-      scheduler.wait(until: backend.now + span) { self.isInterrupted }
+      scheduler.wait(until: backend.now + duration) { self.isInterrupted }
     }
   }
 }

@@ -175,7 +175,7 @@ extension LabPlan {
     shelf.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
     shelf.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {
-      shelf.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(span: $0) }
+      shelf.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(parsing: $0) }
     }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)

@@ -223,7 +223,7 @@ package class ServedWorld {
     case .files(let node, let changes): [.files(HostID(node), changes)]
     case .fault(let words):
       ((try? FaultParser.parse(words, in: world)) ?? []).map {
-        .fault($0.fault, for: $0.span, selectors: $0.selectors)
+        .fault($0.fault, for: $0.duration, selectors: $0.selectors)
       }
     case .connect(let id, let port):
       [

@@ -65,7 +65,7 @@ extension World {
   }
 
   mutating func switchOff(_ host: HostID, rebooting: Bool) {
-    applyFault(FaultParser.TimedFault(fault: .stop(host), span: rebooting ? Self.rebootTime : nil))
+    applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
   private func exportfs(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {

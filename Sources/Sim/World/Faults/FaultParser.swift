@@ -23,26 +23,26 @@ public enum FaultParser {
   public struct TimedFault: Sendable, Equatable {
     public var fault: Fault
     /// The time after which the fault is healed automatically; nil for never.
-    public var span: Duration?
+    public var duration: Duration?
     /// The selectors that chose the fault's nodes, such as `leader`.
     public var selectors: [String] = []
   }
 
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
   public static func parse(_ words: [String], in world: any FaultContext) throws(ParseError) -> [TimedFault] {
-    var (words, span) = try extractDuration(from: words)
+    var (words, duration) = try extractDuration(from: words)
     guard let word = words.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     words.removeFirst()
     guard let verb = FaultVerb(word: word) else {
       throw ParseError(reason: "there is no fault '\(word)': \(list)", isUsage: true)
     }
-    if span != nil && !verb.lasts {
+    if duration != nil && !verb.lasts {
       throw ParseError(reason: "chaos \(word) does not last, so it takes no --for", isUsage: true)
     }
     var targets = FaultTargets(world, forRemedy: verb.isRemedy)
     return try faults(verb, typedAs: word, words, &targets, in: world).map { fault in
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
-      return TimedFault(fault: fault, span: span, selectors: selectors)
+      return TimedFault(fault: fault, duration: duration, selectors: selectors)
     }
   }
 
@@ -63,16 +63,16 @@ public enum FaultParser {
       return try each(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
     case .skew:
       let text = words.last ?? ""
-      guard words.count >= 2, let span = Duration(span: String(text.drop { "+-".contains($0) })), span > .zero,
-        span <= InputLimits.virtualTime
+      guard words.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })), duration > .zero,
+        duration <= InputLimits.virtualTime
       else { throw misused(verb) }
-      return try each(words.dropLast(), word, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - span : span) }
+      return try each(words.dropLast(), word, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - duration : duration) }
     case .restart: return try each(words, word, &targets).map(Fault.restart)
     case .freeze: return try each(words, word, &targets).map(Fault.freeze)
     case .thaw: return try each(words, word, &targets).map(Fault.thaw)
     case .wipe: return try each(words, word, &targets).map(Fault.wipe)
     case .slow:
-      guard words.count >= 2, let delay = words.last.flatMap({ Duration(span: $0) }), delay > .zero else {
+      guard words.count >= 2, let delay = words.last.flatMap({ Duration(parsing: $0) }), delay > .zero else {
         throw misused(verb)
       }
       return try each(words.dropLast(), word, &targets).map { .slow($0, delay) }
@@ -196,7 +196,7 @@ public enum FaultParser {
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
-  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], span: Duration?) {
+  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], duration: Duration?) {
     // A quoted `partition 'a | b'` arrives as a single argument.
     var rest = words.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
@@ -204,10 +204,10 @@ public enum FaultParser {
     guard let index = rest.firstIndex(where: { $0 == "--for" || $0.hasPrefix("--for=") }) else { return (rest, nil) }
     var text = String(rest.remove(at: index).dropFirst("--for=".count))
     if text.isEmpty && index < rest.count { text = rest.remove(at: index) }
-    guard let span = Duration(span: text), span > .zero else {
+    guard let duration = Duration(parsing: text), duration > .zero else {
       throw ParseError(reason: "--for takes a span of time: 500ms, 30s, 2m, 1d", isUsage: true)
     }
-    return (rest, span)
+    return (rest, duration)
   }
 
   private static func each(

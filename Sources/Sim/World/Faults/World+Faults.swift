@@ -20,7 +20,7 @@ extension World {
     case .narrowMTU: return ("\(hits) packets were too large", hits > 0)
     case .registry: return ("\(hits) requests were refused", hits > 0)
     case .fullDisk: return ("nothing can be written", true)
-    case .skew(_, let span): return ("the clock is \(span < .zero ? "behind" : "ahead")", true)
+    case .skew(_, let duration): return ("the clock is \(duration < .zero ? "behind" : "ahead")", true)
     case .task(let fault, _, _, _): return (fault == .hang ? "it answers nothing" : "its health checks fail", true)
     case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: return ("", false)
     }
@@ -93,7 +93,7 @@ extension World {
   }
 
   mutating func activateFault(_ order: FaultParser.TimedFault) {
-    let until = order.span.map { now + $0 }
+    let until = order.duration.map { now + $0 }
     let id = faults.add(order.fault, since: now, until: until, selectors: order.selectors)
     faultHits[id] = -networkHits(of: order.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
@@ -139,7 +139,7 @@ extension World {
   mutating func updateCondition(of host: HostID) {
     var condition = MachineCondition()
     condition.isDiskFull = faults.contains(.fullDisk(host))
-    for case .skew(host, let span) in faults.active.map(\.fault) { condition.clockSkew += span }
+    for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
     sites[host].node.setCondition(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     sites[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }

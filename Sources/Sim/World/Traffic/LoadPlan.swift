@@ -10,7 +10,7 @@ public struct LoadPlan: Sendable, Equatable {
   /// Requests per second.
   public var rate: Int64 = 10
   /// How long new requests are sent.
-  public var span = Duration.seconds(10)
+  public var duration = Duration.seconds(10)
   /// The timeout of each request.
   public var timeout = Duration.seconds(5)
   /// Whether the report is JSON.
@@ -58,8 +58,8 @@ public struct LoadPlan: Sendable, Equatable {
           throw ArgumentError(reason: "--rate takes a number per second, not '\(text)'")
         }
         self.rate = rate
-      case "--for": span = try LoadPlan.span(value(), "--for")
-      case "--timeout": timeout = try LoadPlan.span(value(), "--timeout")
+      case "--for": duration = try LoadPlan.duration(value(), "--for")
+      case "--timeout": timeout = try LoadPlan.duration(value(), "--timeout")
       case "--json": isJSON = true
       case "--host": hostHeader = try value()
       case "--list-losses": listsLosses = true
@@ -81,13 +81,13 @@ public struct LoadPlan: Sendable, Equatable {
   public var interval: Duration { .nanoseconds(1_000_000_000 / rate) }
 
   /// The total number of requests to send.
-  var requests: Int64 { max(1, span.milliseconds.saturatingMultiply(rate) / 1_000) }
+  var requests: Int64 { max(1, duration.milliseconds.saturatingMultiply(rate) / 1_000) }
 
-  private static func span(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
-    guard let span = Duration(span: text), span > .zero else {
+  private static func duration(_ text: String, _ flag: String) throws(ArgumentError) -> Duration {
+    guard let duration = Duration(parsing: text), duration > .zero else {
       throw ArgumentError(reason: "\(flag) takes a span of time such as 30s, not '\(text)'")
     }
-    return span
+    return duration
   }
 
   private mutating func parseURL(_ url: String) throws(ArgumentError) {

@@ -23,10 +23,10 @@ struct LoadReport: Sendable {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
 
-  mutating func record(_ outcome: String, of number: Int, by answerer: String, after span: Duration) {
+  mutating func record(_ outcome: String, of number: Int, by answerer: String, after duration: Duration) {
     if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
     times[Kind(outcome: outcome, answerer: answerer), default: []].append(
-      UInt32(clamping: span.nanoseconds / 1_000))
+      UInt32(clamping: duration.nanoseconds / 1_000))
   }
 
   private var total: Int { times.reduce(0) { $0 + $1.value.count } }
@@ -40,10 +40,10 @@ struct LoadReport: Sendable {
 
   private var table: String {
     var rows = [["ANSWER", "FROM", "COUNT", "FASTEST", "MEDIAN", "SLOWEST"]]
-    for (kind, spans) in times {
-      let sorted = spans.sorted()
-      let figures = [sorted[0], sorted[sorted.count / 2], sorted[sorted.count - 1]].map(LoadReport.span)
-      rows.append([kind.outcome, kind.answerer.isEmpty ? "-" : kind.answerer, String(spans.count)] + figures)
+    for (kind, durations) in times {
+      let sorted = durations.sorted()
+      let figures = [sorted[0], sorted[sorted.count / 2], sorted[sorted.count - 1]].map(LoadReport.duration)
+      rows.append([kind.outcome, kind.answerer.isEmpty ? "-" : kind.answerer, String(durations.count)] + figures)
     }
     let widths = rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
     let lines = rows.map { row in
@@ -52,15 +52,15 @@ struct LoadReport: Sendable {
     return lines.joined() + (lost > 0 ? "\noutage \(outage.tenths) s" : "") + "\n\(total) requests, \(lost) lost\n"
   }
 
-  private static func span(_ microseconds: UInt32) -> String {
+  private static func duration(_ microseconds: UInt32) -> String {
     "\(microseconds / 1_000).\(microseconds / 100 % 10)ms"
   }
 
   private var json: String {
-    let rows = times.map { kind, spans in
-      let sorted = spans.sorted()
+    let rows = times.map { kind, durations in
+      let sorted = durations.sorted()
       return "{\"answer\":\(LoadReport.quoted(kind.outcome)),\"from\":\(LoadReport.quoted(kind.answerer)),"
-        + "\"count\":\(spans.count),\"fastestMicroseconds\":\(sorted[0]),"
+        + "\"count\":\(durations.count),\"fastestMicroseconds\":\(sorted[0]),"
         + "\"medianMicroseconds\":\(sorted[sorted.count / 2]),\"slowestMicroseconds\":\(sorted[sorted.count - 1])}"
     }
     return

@@ -43,10 +43,10 @@ public struct Thresholds: Sendable, Equatable {
   public var isEmpty: Bool { self == Thresholds() }
 
   public mutating func setMaxOutage(_ text: String) throws(LoadPlan.ArgumentError) {
-    guard let span = Duration(span: text), span >= .zero else {
+    guard let duration = Duration(parsing: text), duration >= .zero else {
       throw LoadPlan.ArgumentError(reason: "max-outage takes a span of time such as 10s, not '\(text)'")
     }
-    maxOutage = span
+    maxOutage = duration
   }
 
   public mutating func setMaxLost(_ text: String) throws(LoadPlan.ArgumentError) {
