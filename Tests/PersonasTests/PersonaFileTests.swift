@@ -57,7 +57,7 @@ struct PersonaFileTests {
     #expect(persona.config.exposedPorts.map(\.description) == ["53/udp", "8080/tcp"])
     #expect(persona.config.labels.map(\.key) == ["a", "tier"] && persona.config.stopSignal == "SIGINT")
     #expect(persona.config.healthCheck == HealthCheck(test: ["CMD", "probe"], interval: .seconds(2), retries: 4))
-    let ready: [Step] = [.pause(.milliseconds(300)), .print("ready"), .complain("of nothing")]
+    let ready: [Step] = [.pause(.milliseconds(300)), .print("ready"), .writeError("of nothing")]
     let api = Program(
       prologue: ready, rounds: [.print("tick {n}"), .pause(.seconds(1))], onStop: .exits(3, after: .milliseconds(20)))
     #expect(try persona.resolveCommand(["/start.sh", "api", "--fast"]) == .program(Shared(api)))

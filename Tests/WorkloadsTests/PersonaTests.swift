@@ -220,7 +220,7 @@ import Workloads
     #expect(program.value.ending == .exit(0))
     let said =
       switch step {
-      case .print(let text), .complain(let text): text;
+      case .print(let text), .writeError(let text): text;
       case .checkProxy, .pause: ""
       }
     #expect(said.hasPrefix(text))

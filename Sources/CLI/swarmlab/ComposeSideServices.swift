@@ -31,7 +31,7 @@ struct ComposeSideServices {
         EngineRequest("POST", "/v1.51/networks/lab/connect", headers: headers, body: Array(body.text.utf8)))
       if let answer, answer.status < 300 { continue }
       let reason = answer.flatMap { try? JSON.parse($0.body) }?["message"].string ?? "the lab does not answer"
-      Terminal.complain("\(service.string ?? "a service") runs, but is not on the nodes' network: \(reason)")
+      Terminal.writeError("\(service.string ?? "a service") runs, but is not on the nodes' network: \(reason)")
     }
   }
 }

@@ -43,7 +43,7 @@ struct LabGrowth {
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
       if responsive.contains(name) { return try swarmInfo(of: name)["LocalNodeState"].string == "inactive" }
-      Terminal.complain("\(name) exists but is stopped or frozen, and stays as it is.")
+      Terminal.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
       return false
     }
     if missing.isEmpty { return [] }
@@ -73,7 +73,7 @@ struct LabGrowth {
           throw LabError.interrupted("interrupted at \(name); run the same command again to continue.")
         }
         do { if isNew { _ = try sendRequest(laptop, "DELETE", "/v1.51/containers/\(name)?force=1") } } catch {
-          Terminal.complain("swarmlab: the machine \(name) could not be removed again: \(error)")
+          Terminal.writeError("swarmlab: the machine \(name) could not be removed again: \(error)")
         }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
       }

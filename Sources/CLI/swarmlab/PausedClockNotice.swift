@@ -75,7 +75,7 @@ final class PausedClockNotice {
     if printed.exchange(true, ordering: .relaxed) { return }
     // The terminal may be in raw mode, where a line feed alone keeps the column.
     let carriageReturn = isatty(2) == 1 ? "\r" : ""
-    Terminal.complain(
+    Terminal.writeError(
       "swarmlab: the clock of lab \(folder.name) is paused, and whatever takes time waits for it. "
         + "`\(resumeCommand(for: folder))` resumes it.\(carriageReturn)")
   }

@@ -66,7 +66,7 @@ struct RealOptions: ParsableArguments {
       owner: kept?.owner ?? RealSettings.owner(of: folder.absolutePath))
     let binds = BindPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.exposesEngine(path) {
-      Terminal.complain(
+      Terminal.writeError(
         "--share \(path) would expose the real engine: containers can bind only those parts of it that do not.")
     }
     return settings

@@ -59,15 +59,15 @@ struct Swarmlab: ParsableCommand {
       try Terminal.checkOutput()
     } catch let code as ExitCode {
       do { try Terminal.checkOutput() } catch {
-        Terminal.complain("swarmlab: \(error)")
+        Terminal.writeError("swarmlab: \(error)")
         if code.isSuccess { exit(withError: ExitCode.failure) }
       }
       exit(withError: code)
     } catch let error as OutputFileError {
-      Terminal.complain("swarmlab: \(error)")
+      Terminal.writeError("swarmlab: \(error)")
       exit(withError: ExitCode.failure)
     } catch let error as LabError {
-      Terminal.complain("swarmlab: \(error)")
+      Terminal.writeError("swarmlab: \(error)")
       exit(withError: ExitCode(error.exitCode))
     } catch {
       exit(withError: error)

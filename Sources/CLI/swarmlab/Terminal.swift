@@ -16,7 +16,7 @@ enum Terminal {
   /// Prints text on standard output without adding a line break.
   static func write(_ text: String) { put(text, 1) }
   /// Prints a line on standard error.
-  static func complain(_ text: String) { put(text + "\n", 2) }
+  static func writeError(_ text: String) { put(text + "\n", 2) }
 
   /// Shows a progress line that the next one overwrites. Prints nothing unless standard error is a terminal.
   static func showProgress(_ text: String) {

@@ -64,7 +64,7 @@ final class MachineSession {
   /// Writes a driver's progress messages, each prefixed with the machine's name.
   func log(_ lines: [String], of machine: String) { for line in lines { log("(\(machine)) \(line)") } }
   /// Writes a line to standard error.
-  func complain(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
+  func writeError(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
   /// Prompts on standard output and returns true if the answer begins with `y`.
   ///

@@ -42,7 +42,7 @@ struct ApacheBench: NetProgram {
     case .started: open(place, now, &out)
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return begin(first, now, &out) }
-      out.complain("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
+      out.writeError("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
       out.post(.exit(50))
     case .due:
       if let duration = options.duration, start + duration <= now { return printReportAndExit(now, code: 0, &out) }
@@ -82,7 +82,7 @@ struct ApacheBench: NetProgram {
     if let file = options.postFile {
       body = place.read(file)
       if body == nil {
-        out.complain("ab: Could not open POST data file (\(file)): No such file or directory")
+        out.writeError("ab: Could not open POST data file (\(file)): No such file or directory")
         return out.post(.exit(2))
       }
     }
@@ -151,7 +151,7 @@ struct ApacheBench: NetProgram {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
     recordStatistics(exchange, now)
     if isKept { report.keepAliveCount += 1 }
-    if let interval = progressInterval, report.done % interval == 0 { out.complain("Completed \(report.done) requests") }
+    if let interval = progressInterval, report.done % interval == 0 { out.writeError("Completed \(report.done) requests") }
     if report.done == options.count { return printReportAndExit(now, code: 0, &out) }
     guard isKept, started < options.count else { return connect(now, &out) }
     started += 1
@@ -177,14 +177,14 @@ struct ApacheBench: NetProgram {
 
   private mutating func fail(_ reason: String, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
-    out.complain(reason)
+    out.writeError(reason)
     if report.done > 0 { out.print("Total of \(report.done) requests completed") }
     out.post(.exit(code))
   }
 
   private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
-    if progressInterval == nil { out.print("..done") } else { out.complain("Finished \(report.done) requests") }
+    if progressInterval == nil { out.print("..done") } else { out.writeError("Finished \(report.done) requests") }
     out.write(report.text(options, after: now - start))
     out.post(.exit(code))
   }

@@ -11,7 +11,7 @@ extension Curl {
     facts.local.ip = facts.remote.map { $0.ip.isLoopback ? $0.ip : place.addresses.first ?? $0.ip } ?? .any
     if options.isVerbose, let remote = facts.remote {
       let end = "\(peer.host) (\(remote.ip) port \(remote.port))"
-      out.complain("* Established connection to \(end) from \(facts.local.ip) port \(facts.local.port) ")
+      out.writeError("* Established connection to \(end) from \(facts.local.ip) port \(facts.local.port) ")
     }
     sendRequest(place, now, &out)
   }
@@ -33,13 +33,13 @@ extension Curl {
     out.post(.send(.own(connection), Array(head.utf8) + (body ?? [])))
     guard options.isVerbose else { return }
     for line in head.replacing("\r\n", with: "\n").split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
-      out.complain("> \(line)\r")
+      out.writeError("> \(line)\r")
     }
     if let body, !body.isEmpty {
-      if !(isTerminal && sink.isStandard) { out.complain("} [\(body.count) bytes data]") }
-      out.complain("* upload completely sent off: \(body.count) bytes")
+      if !(isTerminal && sink.isStandard) { out.writeError("} [\(body.count) bytes data]") }
+      out.writeError("* upload completely sent off: \(body.count) bytes")
     } else {
-      out.complain("* Request completely sent off")
+      out.writeError("* Request completely sent off")
     }
   }
 }
@@ -55,7 +55,7 @@ extension Curl {
       case .body(let bytes):
         if location != nil { continue }
         facts.downloaded += bytes.count
-        if options.isVerbose, !(isTerminal && sink.isStandard) { out.complain("{ [\(bytes.count) bytes data]") }
+        if options.isVerbose, !(isTerminal && sink.isStandard) { out.writeError("{ [\(bytes.count) bytes data]") }
         deliver(bytes, &out)
       case .end: return finishResponse(place, now, &out)
       case .failure(let failure): return fail(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
@@ -73,8 +73,8 @@ extension Curl {
     let isRefused = status >= 400 && options.failsOnHTTPError
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" } + (isRefused ? [] : [""])
     if options.isVerbose {
-      if head.start.hasPrefix("HTTP/1.0") { out.complain("* HTTP 1.0, assume close after body") }
-      for line in lines { out.complain("< \(line)\r") }
+      if head.start.hasPrefix("HTTP/1.0") { out.writeError("* HTTP 1.0, assume close after body") }
+      for line in lines { out.writeError("< \(line)\r") }
     }
     let text = lines.map { $0 + "\r\n" }.joined()
     if options.includesHead { deliver(Array(text.utf8)[...], &out) }
@@ -90,7 +90,7 @@ extension Curl {
     if let next = head.header("Location"), status / 100 == 3 {
       if options.follows {
         location = next
-        if !options.isHead, options.isVerbose { out.complain("* Ignoring the response-body") }
+        if !options.isHead, options.isVerbose { out.writeError("* Ignoring the response-body") }
       } else {
         facts.redirectURL = url.resolvingRedirect(next).text
       }
@@ -119,10 +119,10 @@ extension Curl {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
       idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))
-      if options.isVerbose { out.complain("* Connection #\(connection) to host \(host) left intact") }
+      if options.isVerbose { out.writeError("* Connection #\(connection) to host \(host) left intact") }
     } else {
       out.post(.close(.own(connection)))
-      if options.isVerbose { out.complain("* shutting down connection #\(connection)") }
+      if options.isVerbose { out.writeError("* shutting down connection #\(connection)") }
     }
     connection = -1
     guard let location else { return finishTransfer(statusError, now, &out) }
@@ -132,7 +132,7 @@ extension Curl {
     url = url.resolvingRedirect(location)
     // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
-    if options.isVerbose { out.complain("* Issue another request to this URL: '\(url.text)'") }
+    if options.isVerbose { out.writeError("* Issue another request to this URL: '\(url.text)'") }
     open(place, now, &out)
   }
 
@@ -144,8 +144,8 @@ extension Curl {
   ) {
     if connection >= 0, !isGone { out.post(.close(.own(connection))) }
     if options.isVerbose {
-      out.complain("* \(fault.text)")
-      if connection >= 0 { out.complain("* closing connection #\(connection)") }
+      out.writeError("* \(fault.text)")
+      if connection >= 0 { out.writeError("* closing connection #\(connection)") }
     }
     connection = -1
     finishTransfer(fault, now, &out)
@@ -154,8 +154,8 @@ extension Curl {
   private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetAction>) {
     (connectDeadline, deadline) = (nil, nil)
     facts.end = now
-    if showsMeter { out.complain(CurlMeter.line(facts, at: now)) }
-    if let fault, options.showsErrors { out.complain("curl: (\(fault.code)) \(fault.text)") }
+    if showsMeter { out.writeError(CurlMeter.line(facts, at: now)) }
+    if let fault, options.showsErrors { out.writeError("curl: (\(fault.code)) \(fault.text)") }
     if retriesLeft > 0, let reason = retryReason(fault) { return scheduleRetry(reason, now, &out) }
     if let path = sink.path, path != "/dev/null", fault == nil || !sink.content.isEmpty {
       out.post(.save(path: path, sink.content))
@@ -185,7 +185,7 @@ extension Curl {
     if !options.isSilent {
       let seconds = pause == .seconds(1) ? "1 second" : "\(pause.seconds) seconds"
       let tries = retriesLeft == 1 ? "1 retry" : "\(retriesLeft) retries"
-      out.complain("Warning: Problem \(reason). Retrying in \(seconds). \(tries) left.")
+      out.writeError("Warning: Problem \(reason). Retrying in \(seconds). \(tries) left.")
     }
     retriesLeft -= 1
     stage = .pausing

@@ -92,7 +92,7 @@ struct Curl: NetProgram {
       if options.isVerbose, let remote = facts.remote {
         let source = "\(place.addresses.first ?? .any) port \(facts.local.port)"
         let reason = ToolErrorMessages.connect(failure, .busybox)
-        out.complain("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
+        out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
     case .received(.own(connection), let bytes): if stage == .answering { handleResponseBytes(bytes, place, now, &out) }
@@ -145,7 +145,7 @@ struct Curl: NetProgram {
         code = 3
         let mark = String(repeating: " ", count: max(0, error.place - 1)) + "^"
         if options.showsErrors {
-          out.complain("curl: (3) \(error.reason) in URL position \(error.place):\n\(text)\n\(mark)")
+          out.writeError("curl: (3) \(error.reason) in URL position \(error.place):\n\(text)\n\(mark)")
         }
         return
       }
@@ -158,7 +158,7 @@ struct Curl: NetProgram {
     retriesLeft = options.retries
     retryPause = .seconds(1)
     sink = CurlSink(options.output(of: urlIndex - 1), url: WebURL(text), words: words)
-    if let warning = sink.warning, !options.isSilent { out.complain("Warning: \(warning)") }
+    if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
     begin(place, now, &out)
   }
 
@@ -200,7 +200,7 @@ struct Curl: NetProgram {
       (connection, facts.remote) = (kept.number, kept.remote)
       isReused = true
       (facts.named, facts.connected) = (now, now)
-      if options.isVerbose { out.complain("* Reusing existing http: connection with host \(peer.host)") }
+      if options.isVerbose { out.writeError("* Reusing existing http: connection with host \(peer.host)") }
       return sendRequest(place, now, &out)
     }
     isReused = false
@@ -219,7 +219,7 @@ struct Curl: NetProgram {
     }
     if options.isVerbose {
       let addresses = all.map(\.description).joined(separator: ", ")
-      out.complain("* Host \(peer.host):\(peer.port ?? 80) was resolved.\n* IPv6: (none)\n* IPv4: \(addresses)")
+      out.writeError("* Host \(peer.host):\(peer.port ?? 80) was resolved.\n* IPv6: (none)\n* IPv4: \(addresses)")
     }
     dial(first, now, &out)
   }
@@ -233,7 +233,7 @@ struct Curl: NetProgram {
     facts.local.port = UInt16(truncatingIfNeeded: 32_768 + 2 * (connection % 14_000))
     stage = .connecting
     connectDeadline = connectDeadline ?? now + options.connectDuration + .milliseconds(1)
-    if options.isVerbose { out.complain("*   Trying \(end)...") }
+    if options.isVerbose { out.writeError("*   Trying \(end)...") }
     out.post(.dial(.own(connection), to: end))
   }
 }

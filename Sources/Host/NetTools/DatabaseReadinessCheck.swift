@@ -59,7 +59,7 @@ struct DatabaseReadinessCheck: NetProgram {
       out.print("mysqld is alive")
     } else {
       let reason = "Can't connect to MySQL server on '\(host):\(port)' (111)"
-      out.complain("mysqladmin: connect to server at '\(host)' failed\nerror: '\(reason)'")
+      out.writeError("mysqladmin: connect to server at '\(host)' failed\nerror: '\(reason)'")
     }
     out.post(.exit(isUp ? 0 : isPostgres ? 2 : 1))
   }

@@ -219,7 +219,7 @@ struct GNUWget: NetProgram {
       if options.isSpider { log("Remote file does not exist -- broken link!!!\n\n", &out) }
       let text = "\(date(now)) ERROR \(status): \(reason)."
       if options.isBrief {
-        out.complain("\(url.text):\n\(text)")
+        out.writeError("\(url.text):\n\(text)")
       } else if !options.isSpider {
         log("\(text)\n\n", &out)
       }
@@ -231,7 +231,7 @@ struct GNUWget: NetProgram {
     log("\n" + GNUWgetMeter.rows(count, of: size, in: time), &out)
     let target = fileName == "-" ? "written to stdout" : "‘\(fileName)’ saved"
     log("\n\(date(now)) (\(GNUWgetMeter.speed(count, in: time))) - \(target) \(sizes)\n\n", &out)
-    if options.isBrief { out.complain("\(date(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]") }
+    if options.isBrief { out.writeError("\(date(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]") }
     if fileName != "-" { out.post(.save(path: fileName, content)) }
     files += 1
     total += count

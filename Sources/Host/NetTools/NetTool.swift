@@ -69,7 +69,7 @@ struct UsageErrorProgram: NetProgram {
 
   mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
     guard event == .started else { return }
-    if !refusal.text.isEmpty { out.complain(refusal.text) }
+    if !refusal.text.isEmpty { out.writeError(refusal.text) }
     out.post(.exit(refusal.code))
   }
 }

@@ -96,7 +96,7 @@ struct Netcat: NetProgram {
         dial(now, &out)
       } else {
         let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookup(answer))"
-        out.complain("nc: " + (flavor == .busybox ? ToolErrorMessages.badHost(host, answer, flavor) : reason))
+        out.writeError("nc: " + (flavor == .busybox ? ToolErrorMessages.badHost(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(place, now, &out) }
@@ -139,10 +139,10 @@ struct Netcat: NetProgram {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
-      case .busybox: out.complain("\(host) (\(address):\(ports[index])) open")
+      case .busybox: out.writeError("\(host) (\(address):\(ports[index])) open")
       case .debian:
         let service = serviceName(ports[index], place)
-        out.complain("Connection to \(hostText) \(ports[index]) port [\(transport.name)/\(service)] succeeded!")
+        out.writeError("Connection to \(hostText) \(ports[index]) port [\(transport.name)/\(service)] succeeded!")
       }
     }
     if isScan {
@@ -161,11 +161,11 @@ struct Netcat: NetProgram {
     switch flavor {
     case .busybox:
       if verbosity > 1 || (verbosity == 1 && !isRefusal), let address {
-        out.complain("nc: \(host) (\(address):\(ports[index])): \(reason)")
+        out.writeError("nc: \(host) (\(address):\(ports[index])): \(reason)")
       }
     case .debian:
       if verbosity > 0 {
-        out.complain("nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) failed: \(reason)")
+        out.writeError("nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) failed: \(reason)")
       }
     }
     tryNextPort(now, &out)
@@ -189,7 +189,7 @@ struct Netcat: NetProgram {
     out.post(.close(.own(index)))
     guard flavor == .debian else { return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out) }
     if verbosity > 0 {
-      out.complain(
+      out.writeError(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")
     }
     tryNextPort(now, &out)

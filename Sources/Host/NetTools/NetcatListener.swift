@@ -50,7 +50,7 @@ struct NetcatListener: NetProgram {
     switch event {
     case .started:
       if isVerbose, let port = openPort?.number {
-        out.complain(flavor == .busybox ? "listening on [::]:\(port) ..." : "Listening on 0.0.0.0 \(port)")
+        out.writeError(flavor == .busybox ? "listening on [::]:\(port) ..." : "Listening on 0.0.0.0 \(port)")
       }
     case .accepted(let socket, _, let address):
       peers.append(Peer(socket: socket, address: address))
@@ -80,7 +80,7 @@ struct NetcatListener: NetProgram {
     guard let peer = peers.first else { return }
     if isVerbose {
       let ip = peer.address.ip
-      out.complain(
+      out.writeError(
         flavor == .busybox
           ? "connect to [::ffff:\(ip)]:\(openPort?.number ?? 0) from [::ffff:\(ip)]:\(peer.address.port)"
           : "Connection received on \(ip) \(peer.address.port)")

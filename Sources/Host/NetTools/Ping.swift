@@ -75,7 +75,7 @@ struct Ping: NetProgram {
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
         begin(first, place, now, &out)
       } else {
-        out.complain("ping: " + ToolErrorMessages.badHost(host, answer, flavor))
+        out.writeError("ping: " + ToolErrorMessages.badHost(host, answer, flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due: goOn(now, &out)

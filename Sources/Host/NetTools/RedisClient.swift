@@ -71,7 +71,7 @@ struct RedisClient: NetProgram {
     switch event {
     case .started:
       if options.has("a"), !options.has("no-auth-warning") {
-        out.complain(
+        out.writeError(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
       queueHandshake(place)
@@ -125,7 +125,7 @@ struct RedisClient: NetProgram {
   }
 
   private mutating func handleConnectFailure(_ reason: String, _ out: inout Outbox<NetAction>) {
-    out.complain("Could not connect to Redis at \(host):\(port): \(reason)")
+    out.writeError("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
     // In interactive mode, the next line triggers a new connection attempt.
     isGone = true
@@ -140,7 +140,7 @@ struct RedisClient: NetProgram {
     connection += 1
     reader = RedisReader()
     if isWaiting || isListening {
-      out.complain("Error: Server closed the connection")
+      out.writeError("Error: Server closed the connection")
       if !isInteractive { return out.post(.exit(1)) }
     }
     (isWaiting, isListening) = (false, false)
@@ -171,7 +171,7 @@ struct RedisClient: NetProgram {
         isWaiting = false
         if greetings > 0 {
           greetings -= 1
-          if case .error(let text) = reply { out.complain("AUTH failed: \(text)") }
+          if case .error(let text) = reply { out.writeError("AUTH failed: \(text)") }
         } else if isShown {
           out.write(reply.formatted())
         } else {
@@ -186,7 +186,7 @@ struct RedisClient: NetProgram {
       }
     } catch {
       let mark = String(UnicodeScalar(error.mark ?? 0))
-      out.complain("Error: Protocol error, got \"\(mark)\" as reply type byte")
+      out.writeError("Error: Protocol error, got \"\(mark)\" as reply type byte")
       out.post(.exit(1))
     }
   }

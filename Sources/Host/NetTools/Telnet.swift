@@ -48,7 +48,7 @@ struct Telnet: NetProgram {
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return dial(first, &out) }
       let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookup(answer))"
-      out.complain(flavor == .busybox ? "telnet: " + ToolErrorMessages.badHost(host, answer, flavor) : reason)
+      out.writeError(flavor == .busybox ? "telnet: " + ToolErrorMessages.badHost(host, answer, flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true
@@ -62,7 +62,7 @@ struct Telnet: NetProgram {
       if isInputOver { end(0, &out) }
     case .failed(_, let failure):
       let reason = ToolErrorMessages.connect(failure, flavor)
-      out.complain(
+      out.writeError(
         flavor == .busybox
           ? "telnet: can't connect to remote host (\(address)): \(reason)"
           : "telnet: Unable to connect to remote host: \(reason)")

@@ -9,7 +9,7 @@ extension Outbox<NetAction> {
   /// Writes a line on standard output.
   mutating func print(_ line: String) { write(line + "\n") }
   /// Writes a line on standard error.
-  mutating func complain(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
+  mutating func writeError(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
   /// Exits with 128 plus the signal number, which is how a shell reports death by signal.
   mutating func exitFromSignal(of signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }

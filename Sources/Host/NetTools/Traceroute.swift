@@ -74,7 +74,7 @@ struct Traceroute: NetProgram {
         begin(first, &out)
       } else {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
-        out.complain(
+        out.writeError(
           flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolErrorMessages.badHost(host, answer, flavor) + hint)
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }

@@ -61,7 +61,7 @@ struct Wget: NetProgram {
   /// Exits with an error, saving any partial download.
   private func fail(_ reason: String, _ out: inout Outbox<NetAction>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
-    out.complain("wget: \(reason)")
+    out.writeError("wget: \(reason)")
     out.post(.exit(1))
   }
 
@@ -92,7 +92,7 @@ struct Wget: NetProgram {
   private mutating func connect(to address: IPv4Address, isNew: Bool, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
-    if isNew && !options.isQuiet { out.complain("Connecting to \(url.authority) (\(end))") }
+    if isNew && !options.isQuiet { out.writeError("Connecting to \(url.authority) (\(end))") }
     // The simulation has no TLS.
     if url.scheme == "https" { return fail("error getting response: Connection reset by peer", &out) }
     connection += 1
@@ -110,7 +110,7 @@ struct Wget: NetProgram {
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       meter.count += bytes.count
-      if !options.isQuiet, let line = meter.update(at: now) { out.complain(line) }
+      if !options.isQuiet, let line = meter.update(at: now) { out.writeError(line) }
       return true
     case .end: finishDownload(place, now, &out)
     case .failure(.notHTTP), .failure(.headTooLarge):
@@ -124,7 +124,7 @@ struct Wget: NetProgram {
     _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     if options.showsAnswer {
-      for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.complain("  \(line)") }
+      for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.writeError("  \(line)") }
     }
     switch head.status ?? 0 {
     case 100..<200: return true
@@ -149,7 +149,7 @@ struct Wget: NetProgram {
       return false
     }
     if options.isSpider {
-      if !options.isQuiet { out.complain("remote file exists") }
+      if !options.isQuiet { out.writeError("remote file exists") }
       out.post(.close(.own(connection)))
       startNextURL(place, now, &out)
       return false
@@ -158,7 +158,7 @@ struct Wget: NetProgram {
       fail("can't open '\(fileName)': File exists", &out)
       return false
     }
-    if !options.isQuiet { out.complain(fileName == "-" ? "writing to stdout" : "saving to '\(fileName)'") }
+    if !options.isQuiet { out.writeError(fileName == "-" ? "writing to stdout" : "saving to '\(fileName)'") }
     let isChunked = head.header("Transfer-Encoding") != nil
     meter = WgetMeter(
       file: fileName, size: isChunked ? nil : head.header("Content-Length").flatMap { Int($0) }, at: now)
@@ -181,8 +181,8 @@ struct Wget: NetProgram {
       content = []
     }
     if !options.isQuiet {
-      if let line = meter.lastLine(at: now) { out.complain(line) }
-      out.complain(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
+      if let line = meter.lastLine(at: now) { out.writeError(line) }
+      out.writeError(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
     }
     meter = WgetMeter()
     startNextURL(place, now, &out)

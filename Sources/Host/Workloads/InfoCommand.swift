@@ -23,7 +23,7 @@ struct InfoCommand {
     let check =
       name == "nginx" && ["-t", "-s"].contains(words[1]) ? [Step.checkProxy(reloads: words.last == "reload")] : []
     return Program(
-      prologue: check + [asked.isComplaint ? .complain(text) : .print(text)], ending: .exit(0), onStop: .none)
+      prologue: check + [asked.isComplaint ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
 
   /// The version and informational commands of one program.

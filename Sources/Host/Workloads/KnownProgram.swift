@@ -97,7 +97,7 @@ enum KnownProgram {
       program.prologue = program.prologue.map { step in
         switch step {
         case .print(let line): .print(line.replacing(String(old), with: String(port)))
-        case .complain(let line): .complain(line.replacing(String(old), with: String(port)))
+        case .writeError(let line): .writeError(line.replacing(String(old), with: String(port)))
         case .pause, .checkProxy: step
         }
       }

@@ -29,7 +29,7 @@ extension Persona {
   public func program(ofScript path: String, isThere: Bool) -> Shared<Program> {
     if isThere { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
-    return Shared(Program(prologue: [.complain(text)], ending: .exit(2), onStop: .none))
+    return Shared(Program(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
   }
 
   /// Returns the simulation of a script that a shell passes to an interpreter. The main command serves; others exit.

@@ -39,14 +39,14 @@ extension PersonaLibrary {
 
   private static let engine = Program(
     prologue: [
-      .complain("Certificate request self-signature ok"), .complain("subject=CN=docker:dind server"),
-      .print("/certs/server/cert.pem: OK"), .complain("Certificate request self-signature ok"),
-      .complain("subject=CN=docker:dind client"), .print("/certs/client/cert.pem: OK"),
-      .print("iptables v1.8.11 (nf_tables)"), .complain("level=info msg=\"Starting up\""),
-      .complain("level=info msg=\"Docker daemon\" containerd-snapshotter=false storage-driver=overlay2 version=28.5.2"),
-      .complain("level=info msg=\"Daemon has completed initialization\""),
-      .complain("level=info msg=\"API listen on /var/run/docker.sock\""),
-      .complain("level=info msg=\"API listen on [::]:2376\""),
+      .writeError("Certificate request self-signature ok"), .writeError("subject=CN=docker:dind server"),
+      .print("/certs/server/cert.pem: OK"), .writeError("Certificate request self-signature ok"),
+      .writeError("subject=CN=docker:dind client"), .print("/certs/client/cert.pem: OK"),
+      .print("iptables v1.8.11 (nf_tables)"), .writeError("level=info msg=\"Starting up\""),
+      .writeError("level=info msg=\"Docker daemon\" containerd-snapshotter=false storage-driver=overlay2 version=28.5.2"),
+      .writeError("level=info msg=\"Daemon has completed initialization\""),
+      .writeError("level=info msg=\"API listen on /var/run/docker.sock\""),
+      .writeError("level=info msg=\"API listen on [::]:2376\""),
     ],
     onStop: .exits(0, after: .milliseconds(250)))
 
@@ -56,9 +56,9 @@ extension PersonaLibrary {
   public static let unprivilegedEngine = Shared(
     Program(
       prologue: [
-        .complain("mount: permission denied (are you root?)"), .complain("Could not mount /sys/kernel/security."),
-        .complain("AppArmor detection and --privileged mode might break."),
-        .complain("mount: permission denied (are you root?)"),
+        .writeError("mount: permission denied (are you root?)"), .writeError("Could not mount /sys/kernel/security."),
+        .writeError("AppArmor detection and --privileged mode might break."),
+        .writeError("mount: permission denied (are you root?)"),
       ], ending: .exit(1), onStop: .none))
 }
 

@@ -14,21 +14,21 @@ extension PersonaLibrary {
     redis(tags: [], [.debian, .init("redis", size: 58_200_000)]),
     server(
       "hashicorp/http-echo", [.init("http-echo", size: 7_840_000)], port: 5678,
-      entry: ["/http-echo"], command: nil, ready: [.complain("[INFO] server is listening on :5678")],
+      entry: ["/http-echo"], command: nil, ready: [.writeError("[INFO] server is listening on :5678")],
       tools: Persona.Toolbox.none),
     server(
       "registry", [.alpine, .init("registry", size: 17_100_000)], port: 5000,
       entry: ["/entrypoint.sh"],
-      command: ["/etc/docker/registry/config.yml"], ready: [.complain("level=info msg=\"listening on [::]:5000\"")],
+      command: ["/etc/docker/registry/config.yml"], ready: [.writeError("level=info msg=\"listening on [::]:5000\"")],
       stop: .exits(2, after: .milliseconds(5)), binary: "config.yml", volumes: ["/var/lib/registry"], tools: .busybox),
     server(
       "traefik/whoami", [.init("whoami", size: 6_380_000)], port: 80, entry: ["/whoami"],
       command: nil,
-      ready: [.complain("Starting up on port 80")], stop: .exits(2, after: .zero), tools: Persona.Toolbox.none),
+      ready: [.writeError("Starting up on port 80")], stop: .exits(2, after: .zero), tools: Persona.Toolbox.none),
     server(
       "portainer/portainer-ce", [.init("portainer", size: 268_000_000)], port: 9000, entry: ["/portainer"],
       command: nil,
-      ready: [.pause(.milliseconds(600)), .complain("starting HTTP server | bind_address=:9000")], more: [8000, 9443],
+      ready: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")], more: [8000, 9443],
       volumes: ["/data"], tools: Persona.Toolbox.none),
     server(
       "dockersamples/visualizer", [.alpine, .init("visualizer", size: 180_000_000)], port: 8080,
@@ -69,7 +69,7 @@ extension PersonaLibrary {
       "httpd", layers, port: 80,
       entry: nil, command: ["httpd-foreground"],
       ready: [
-        .complain(
+        .writeError(
           "AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using {hostname}")
       ],
       binary: "httpd-foreground", tools: layers.first == .alpine ? .busybox : .debian)
@@ -96,7 +96,7 @@ extension PersonaLibrary {
   ) -> Persona {
     var persona = server(
       name, layers, port: port, entry: ["docker-entrypoint.sh"], command: [binary],
-      ready: [.pause(.milliseconds(1_500)), .complain("ready to accept connections")],
+      ready: [.pause(.milliseconds(1_500)), .writeError("ready to accept connections")],
       stop: .exits(0, after: .milliseconds(300)), binary: binary, volumes: ["/var/lib/\(name)"], tools: .debian)
     persona.config.stopSignal = stopSignal
     return persona

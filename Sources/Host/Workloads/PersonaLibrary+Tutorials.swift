@@ -7,19 +7,19 @@ extension PersonaLibrary {
     server(
       "stackdemo", [.alpine, .init("python 3.4 alpine", size: 65_000_000), .init("stackdemo", size: 11_900_000)],
       port: 8000, entry: nil, command: ["python", "app.py"],
-      ready: [.complain(" * Running on http://0.0.0.0:8000/ (Press CTRL+C to quit)")],
+      ready: [.writeError(" * Running on http://0.0.0.0:8000/ (Press CTRL+C to quit)")],
       stop: .none, binary: "python", tools: .busybox),
     server(
       "get-started", [.debian, .init("python 2.7 slim", size: 42_000_000), .init("friendlyhello", size: 10_400_000)],
       port: 80,
       entry: nil, command: ["python", "app.py"],
-      ready: [.complain(" * Running on http://0.0.0.0:80/ (Press CTRL+C to quit)")], stop: .none, binary: "python",
+      ready: [.writeError(" * Running on http://0.0.0.0:80/ (Press CTRL+C to quit)")], stop: .none, binary: "python",
       tools: .debian),
     server(
       "jong1994/accountservice", [.init("accountservice", size: 18_300_000)], port: 6767,
       entry: ["./accountservice-linux-amd64"],
       command: nil,
-      ready: [.print("Starting accountservice"), .complain("Starting HTTP service at 6767")],
+      ready: [.print("Starting accountservice"), .writeError("Starting HTTP service at 6767")],
       stop: .exits(2, after: .zero), binary: "accountservice-linux-amd64", tools: .debian),
     spring("phantasmicmeans/eureka_server", 8761), spring("phantasmicmeans/api-gateway", 4000),
     spring("phantasmicmeans/alarm-service", 8763), spring("phantasmicmeans/board-service", 8764),
@@ -27,13 +27,13 @@ extension PersonaLibrary {
     server(
       "someprefix/vipservice", [.init("vipservice", size: 14_100_000)], port: 6868,
       entry: ["./vipservice-linux-amd64", "-profile=test"], command: nil,
-      ready: [.print("Starting vipservice..."), .complain("Starting HTTP service at 6868")],
+      ready: [.print("Starting vipservice..."), .writeError("Starting HTTP service at 6868")],
       stop: .exits(2, after: .zero), binary: "vipservice-linux-amd64", tools: .debian),
     server(
       "dockersamples/examplevotingapp_vote", [.debian, .init("voting app vote", size: 54_300_000)], port: 80,
       entry: nil,
       command: ["gunicorn", "app:app", "-b", "0.0.0.0:80", "--workers", "4"],
-      ready: [.complain("[INFO] Listening at: http://0.0.0.0:80 (1)")], binary: "gunicorn", tools: .debian),
+      ready: [.writeError("[INFO] Listening at: http://0.0.0.0:80 (1)")], binary: "gunicorn", tools: .debian),
     server(
       "dockersamples/examplevotingapp_result", [.debian, .init("voting app result", size: 171_000_000)], port: 80,
       entry: ["/usr/bin/tini", "--"], command: ["node", "server.js"], ready: [.print("App running on port 80")],

@@ -5,7 +5,7 @@ public enum Step: Hashable, Sendable {
   /// Prints a line. `{n}` is replaced by the round number, from 1, and `{hostname}` by the container's host name.
   case print(String)
   /// Prints a line on standard error.
-  case complain(String)
+  case writeError(String)
   /// Sleeps for a duration.
   case pause(Duration)
   /// Checks and optionally reloads the configuration of the container's reverse proxy.
@@ -167,7 +167,7 @@ public struct ProgramRun: Sendable {
   private mutating func performStep(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
-    case .complain(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
+    case .writeError(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
     case .pause(let duration): nextDeadline = now + duration
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }

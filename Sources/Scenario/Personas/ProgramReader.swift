@@ -33,7 +33,7 @@ struct ProgramReader {
       let rest = String(text.dropFirst(verb.count + 1))
       switch verb {
       case "say": steps.append(.print(rest))
-      case "complain": steps.append(.complain(rest))
+      case "complain": steps.append(.writeError(rest))
       case "wait": steps.append(.pause(try step.duration(rest)))
       default: throw step.validationError("'\(verb)' is no step; write `say TEXT`, `complain TEXT` or `wait 5s`.")
       }

@@ -56,7 +56,7 @@ final class HostedNode {
     let hostname = settings["hostname"] ?? ThisMachine.hostname
     apply(.started(hostname: hostname, try settings.flags(engineID: root.engineID), root.disk))
     plugins.found = { [weak self] in self?.apply(.told(.found($0))) }
-    plugins.complain = { [weak self] in self?.log(.error, $0) }
+    plugins.writeError = { [weak self] in self?.log(.error, $0) }
     plugins.resume(node.engine.volumes)
     acquireResources()
   }

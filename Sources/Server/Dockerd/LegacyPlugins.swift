@@ -26,7 +26,7 @@ final class LegacyPlugins {
   /// Called when a plugin has been activated.
   var found: (LegacyPlugin) -> Void = { _ in }
   /// Called with a plugin's error that no request waits for.
-  var complain: (String) -> Void = { _ in }
+  var writeError: (String) -> Void = { _ in }
 
   private let folders: [String]
   private let loop: any EventLoop
@@ -88,13 +88,13 @@ final class LegacyPlugins {
     let name = JSON.string(claim.volume)
     let body: JSON = claim.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
     call(claim.driver, "VolumeDriver." + verb, body) { [self] _, refusal in
-      if let refusal { complain("volume \(claim.volume) of plugin \(claim.driver): \(refusal)") }
+      if let refusal { writeError("volume \(claim.volume) of plugin \(claim.driver): \(refusal)") }
     }
   }
 
   private func activate(_ name: String, then goOn: @escaping (_ hasVolumes: Bool) -> Void) {
     call(name, "Plugin.Activate") { [self] answer, refusal in
-      if let refusal { complain("plugin \(name): \(refusal)") }
+      if let refusal { writeError("plugin \(name): \(refusal)") }
       let kinds = answer["Implements"].array ?? []
       let hasVolumes = kinds.contains("VolumeDriver")
       if hasVolumes { found(.volumes(name)) }

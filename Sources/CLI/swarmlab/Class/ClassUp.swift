@@ -74,7 +74,7 @@ struct ClassUp: ParsableCommand {
       printNetworkWarnings(on: record)
     }
     do {
-      for remark in try folder.repair(record) { Terminal.complain(remark) }
+      for remark in try folder.repair(record) { Terminal.writeError(remark) }
       if foreground { return try process.run(hold, ready: welcome) }
       try ServerLauncher(folder.server, words: ["class", "serve", "--name", group.name])
         .launchOnce(hold, progress: { _ in }, remark: { _ in })
@@ -108,16 +108,16 @@ struct ClassUp: ParsableCommand {
   private func printNetworkWarnings(on record: ClassRecord) {
     if record.url == nil, ["/.dockerenv", "/run/.containerenv"].contains(where: Files.exists), !record.listen.isLoopback
     {
-      Terminal.complain("\nIn a container, these links may have the container's address: --url gives the right one.")
+      Terminal.writeError("\nIn a container, these links may have the container's address: --url gives the right one.")
     }
     if record.url?.hasPrefix("https") == true { return }
     if record.listen.isLoopback {
       if record.url != nil { return }
-      Terminal.complain(
+      Terminal.writeError(
         "\nOnly this machine can open these links. For a classroom: `\(group.command("stop"))`, then "
           + "`\(group.command("up")) --listen 0.0.0.0`.")
     } else if record.tls == nil {
-      Terminal.complain("\nWithout --tls-cert, anyone who can read this network's traffic can read these links too.")
+      Terminal.writeError("\nWithout --tls-cert, anyone who can read this network's traffic can read these links too.")
     }
   }
 }

@@ -27,7 +27,7 @@ struct ClassVerb: ParsableCommand {
       let record = try ClassRecord(reading: folder)
       let report = ClassReport(record, in: folder)
       if csv {
-        report.problems.forEach(Terminal.complain)
+        report.problems.forEach(Terminal.writeError)
         return Terminal.write(report.csv)
       }
       try group.show(folder, asJSON: json)
@@ -96,7 +96,7 @@ struct ClassOption: ParsableArguments {
   func show(_ folder: ClassFolder, asJSON: Bool) throws {
     let (record, state) = (try ClassRecord(reading: folder), folder.server.status.rawValue)
     let report = ClassReport(record, in: folder)
-    report.problems.forEach(Terminal.complain)
+    report.problems.forEach(Terminal.writeError)
     if asJSON {
       let own: JSON = [
         "name": .string(name), "state": .string(state),

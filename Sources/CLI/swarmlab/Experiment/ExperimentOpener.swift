@@ -47,7 +47,7 @@ struct ExperimentOpener {
     let folder = try lab.folder()
     let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
-      hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.complain($0) })
+      hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
     Terminal.showProgress("")
     withExtendedLifetime(hold) {}
   }
@@ -67,7 +67,7 @@ struct ExperimentOpener {
         "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`.")
     }
     do {
-      try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.complain($0) })
+      try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.writeError($0) })
         .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
     } catch {
       // If this fails too, the folder is an abandoned copy, which a later command removes.

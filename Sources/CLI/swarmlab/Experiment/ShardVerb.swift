@@ -56,7 +56,7 @@ struct ShardVerb: ParsableCommand {
     for round in 1...rounds {
       let missing = seeds.filter { results[$0] == nil }
       if round > 1 {
-        Terminal.complain("swarmlab: the results of \(missing.count) seeds were lost; running them again")
+        Terminal.writeError("swarmlab: the results of \(missing.count) seeds were lost; running them again")
       }
       (order.seeds, order.shards) = (missing, max(1, min(missing.count, shards ?? job.nodeCount)))
       lastError = try job.run(

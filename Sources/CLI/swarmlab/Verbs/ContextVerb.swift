@@ -29,9 +29,9 @@ struct ContextVerb: ParsableCommand {
     }
     Terminal.printLine(name)
     if !use {
-      Terminal.complain("Try `docker --context \(name) info`, or `docker context use \(name)`.")
+      Terminal.writeError("Try `docker --context \(name) info`, or `docker context use \(name)`.")
     } else if Terminal.environment("DOCKER_HOST") != nil {
-      Terminal.complain("DOCKER_HOST is set and overrides the current context: unset it.")
+      Terminal.writeError("DOCKER_HOST is set and overrides the current context: unset it.")
     }
   }
 }

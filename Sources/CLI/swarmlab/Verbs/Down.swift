@@ -19,7 +19,7 @@ struct Down: ParsableCommand {
     let engine = (try? folder.plan())?.realEngine
     let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {
-      Terminal.complain("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
+      Terminal.writeError("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
     }
     do throws(RealEngineError) { try engine?.removeLabResources() } catch {
       throw LabError.refused(
@@ -27,6 +27,6 @@ struct Down: ParsableCommand {
           + "The next lab of this name with real containers removes them.")
     }
     Terminal.printLine("Lab \(folder.name) is gone.")
-    for remainder in remainders { Terminal.complain("\(remainder)") }
+    for remainder in remainders { Terminal.writeError("\(remainder)") }
   }
 }

@@ -25,7 +25,7 @@ struct Exec: ParsableCommand {
     try folder.checkRunning()
     let words = command.first == "--" ? Array(command.dropFirst()) : command
     guard let program = words.first else {
-      Terminal.complain(
+      Terminal.writeError(
         "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
       throw ExitCode(64)
     }

@@ -42,7 +42,7 @@ extension LabVerb {
         defer { withExtendedLifetime(session) {} }
         if let prompter { performance.showNotes = prompter }
         guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
-          Terminal.complain("Enter runs the command that is shown; or type one of your own, or `quit`.")
+          Terminal.writeError("Enter runs the command that is shown; or type one of your own, or `quit`.")
           var player = LabPlayer(performance, show: Terminal.printLine) { readLine() }
           try player.play()
           continue

@@ -50,7 +50,7 @@ extension LabVerb {
       session.observeWaits(with: PausedClockNotice.observer(of: folder))
       guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
       PausedClockNotice.printIfPaused(folder)
-      if let mismatch = session.planMismatch { Terminal.complain(mismatch.printable) }
+      if let mismatch = session.planMismatch { Terminal.writeError(mismatch.printable) }
       throw code
     }
 

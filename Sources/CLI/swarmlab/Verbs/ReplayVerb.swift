@@ -19,7 +19,7 @@ struct ReplayVerb: ParsableCommand {
     let path = try file ?? lab.existing().path
     let history = try History.replay(path) { Terminal.showProgress($0) }
     Terminal.showProgress("")
-    if let shortfall = history.shortfall { Terminal.complain(shortfall) }
+    if let shortfall = history.shortfall { Terminal.writeError(shortfall) }
     Terminal.writeWithReadableTimes("\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
     Terminal.printLine("trace \(TraceText.hex(history.traceHash)) seed \(history.seed)")
   }

@@ -42,7 +42,7 @@ struct Report: ParsableCommand {
     let page = DashboardPage.report(history.json)
     let output = OutputFile(path: file)
     try output.write(page)
-    for remark in history.remarks { Terminal.complain(remark) }
+    for remark in history.remarks { Terminal.writeError(remark) }
     if output.isStream { return }
     Terminal.printLine("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
   }

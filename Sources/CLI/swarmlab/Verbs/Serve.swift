@@ -49,7 +49,7 @@ struct Serve: ParsableCommand {
     } catch {
       // Once the server is ready, the descriptor is closed, and its number may belong to another file.
       if !isReady { Serve.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
-      Terminal.complain("swarmlab: \(error)")
+      Terminal.writeError("swarmlab: \(error)")
       throw ExitCode(1)
     }
   }

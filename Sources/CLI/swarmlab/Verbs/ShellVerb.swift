@@ -56,7 +56,7 @@ private struct ShellEnvironment {
     try ShellPrograms.link(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
     for name in ShellStartup.conflictingVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
-    Terminal.complain("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
+    Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
     var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     words.append(nil)
     execvp(shell, words)

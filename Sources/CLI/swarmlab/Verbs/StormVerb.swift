@@ -28,7 +28,7 @@ struct StormVerb: ParsableCommand {
       let path = "storm-\(report.plan.seed).lab.md"
       if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }
       do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {
-        return Terminal.complain("not written: \(error)")
+        return Terminal.writeError("not written: \(error)")
       }
       Terminal.printLine("written: `\(Terminal.program) lab run \(path)` fails in the same way")
     }

@@ -129,24 +129,24 @@ struct Up: ParsableCommand {
     func opened(_ plan: LabPlan, _ isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveSession(folder, lesson: nil) } } catch {
-        Terminal.complain("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
+        Terminal.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
       }
       ready(folder, plan, isNew)
     }
     let (hold, plan, isNew) = try lockOrCreate(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.complain("seed \(plan.seed)") }
+    if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
     do {
       do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
       try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
-          try folder.enter(), report: { Terminal.complain($0) }, remark: { Terminal.complain($0) })
+          try folder.enter(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) })
         try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
-          hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.complain($0) })
+          hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
         Terminal.showProgress("")
         if isNew, let file { try ComposeSideServices(file: file, services: companions(in: file)).start(beside: folder) }
         opened(plan, isNew)
@@ -239,7 +239,7 @@ struct Up: ParsableCommand {
     do {
       let lock = try folder.folders.lock()
       if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
-    } catch { Terminal.complain("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
+    } catch { Terminal.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
   private func describeSameLab(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
@@ -308,7 +308,7 @@ struct Up: ParsableCommand {
     Terminal.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
     if let real = plan.real { Terminal.printLine("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.plan(), now.block != plan.block {
-      Terminal.complain(
+      Terminal.writeError(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopback(of: 0)):2375 "
           + "is now tcp://\(now.loopback(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
     }

@@ -34,7 +34,7 @@ enum CopyCommand {
       try target.unpack(archive, in: folder)
     } catch {
       // The error is printed as scp's own; docker-machine only adds the exit status.
-      call.session.complain("scp: \(error.message)")
+      call.session.writeError("scp: \(error.message)")
       throw CLIError("exit status 1")
     }
   }

@@ -93,7 +93,7 @@ enum AccountApplets {
     let user = words[words.count - 2]
     let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"
     if letters.contains("n") { return PrintApplets.printConstant(line + "\n", &call) }
-    call.sink.complain("Adding password for user \(user)")
+    call.sink.writeError("Adding password for user \(user)")
     return rewrite(call.absolute(words[0]), &call) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
     }

@@ -33,7 +33,7 @@ enum Applet: String, CaseIterable, Sendable {
 
     /// Writes `name: message` to standard error and returns a result with the exit status.
     mutating func fail(_ message: String, _ status: Int = 1) -> StartResult {
-      sink.complain("\(name): \(message)")
+      sink.writeError("\(name): \(message)")
       return .done(status)
     }
   }

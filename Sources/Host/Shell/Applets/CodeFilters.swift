@@ -95,7 +95,7 @@ struct Base64Filter: Filter {
         continue
       }
       guard let digit = Base64Filter.alphabet.firstIndex(of: byte) else {
-        sink.complain("base64: invalid input")
+        sink.writeError("base64: invalid input")
         hasFailed = true
         return
       }

@@ -101,10 +101,10 @@ struct CopyFilter: Filter {
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if report == .none { return 0 }
     let records = "\(total / blockSize)+\(total % blockSize == 0 ? 0 : 1) records"
-    sink.complain("\(records) in\n\(records) out")
+    sink.writeError("\(records) in\n\(records) out")
     if report == .records { return 0 }
     let seconds = Double(total) / 1_000_000_000
-    sink.complain(
+    sink.writeError(
       "\(total) bytes (\(CopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.fixed(seconds, 6)) seconds, "
         + "\(CopyFilter.humanReadableSize(total == 0 ? 0 : 1_000_000_000))B/s")
     return 0

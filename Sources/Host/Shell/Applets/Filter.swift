@@ -18,7 +18,7 @@ struct AppletOutput: Sendable {
   }
 
   mutating func print(_ text: String) { print(text.utf8) }
-  mutating func complain(_ text: String) { err += Array((text + "\n").utf8) }
+  mutating func writeError(_ text: String) { err += Array((text + "\n").utf8) }
 }
 
 /// Bytes that an applet appends to a file.

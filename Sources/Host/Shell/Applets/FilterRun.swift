@@ -119,7 +119,7 @@ extension ShellProcess {
       wait = .until(hasFiles ? context.now + .seconds(1) : .distantFuture)
     } else if run.filter.needsNoMoreInput || hasReadAll {
       closeDevice(&run)
-      if run.opened == 0, run.name == "tail" { sink.complain("tail: no files") }
+      if run.opened == 0, run.name == "tail" { sink.writeError("tail: no files") }
       status = run.filter.finish(&sink).map { max($0, run.status) }
     } else if let file = read(&run, task, &context, &sink) {
       wait = .readable(file)
@@ -195,7 +195,7 @@ extension ShellProcess {
     } catch {
       let opens = run.name == "cat" || run.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
-      sink.complain("\(run.name): \(error == .isDirectory && opens ? "read error" : what): \(error.sentence)")
+      sink.writeError("\(run.name): \(error == .isDirectory && opens ? "read error" : what): \(error.sentence)")
       run.status = run.name == "grep" || run.name == "sort" ? 2 : 1
       run.next += 1
     }

@@ -28,7 +28,7 @@ enum FindApplet {
     while let (word, depth) = waiting.popLast() {
       let absolute = call.absolute(word)
       guard let entry = call.files.linkEntry(absolute) else {
-        call.sink.complain("find: \(word): No such file or directory")
+        call.sink.writeError("find: \(word): No such file or directory")
         status = 1
         continue
       }

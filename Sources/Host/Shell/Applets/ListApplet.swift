@@ -45,7 +45,7 @@ enum ListApplet {
     var directories: [String] = []
     for word in words {
       guard let entry = call.files.entry(call.absolute(word)) ?? call.files.linkEntry(call.absolute(word)) else {
-        call.sink.complain("ls: \(word): No such file or directory")
+        call.sink.writeError("ls: \(word): No such file or directory")
         status = 1
         continue
       }
@@ -54,7 +54,7 @@ enum ListApplet {
       } else if call.files.allows(.read, call.absolute(word)) {
         directories.append(word)
       } else {
-        call.sink.complain("ls: can't open '\(word)': \(FileError.denied.sentence)")
+        call.sink.writeError("ls: can't open '\(word)': \(FileError.denied.sentence)")
         status = 1
       }
     }

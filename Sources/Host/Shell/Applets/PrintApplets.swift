@@ -146,7 +146,7 @@ enum PathApplets {
       } else if let real = call.files.realPath(path) {
         call.sink.print(real)
       } else {
-        call.sink.complain("\(call.name): \(word): No such file or directory")
+        call.sink.writeError("\(call.name): \(word): No such file or directory")
         status = 1
       }
     }

@@ -6,7 +6,7 @@ enum Printf {
     var words = call.arguments[...]
     if words.first == "--" { words.removeFirst() }
     guard let format = words.popFirst() else {
-      call.sink.complain("usage: printf FORMAT [ARG]...")
+      call.sink.writeError("usage: printf FORMAT [ARG]...")
       return .done(2)
     }
     var status = 0
@@ -46,7 +46,7 @@ enum Printf {
       let word = words.popFirst() ?? "0"
       var value = number(word)
       if value == nil {
-        call.sink.complain("sh: \(word): invalid number")
+        call.sink.writeError("sh: \(word): invalid number")
         status = 1
         value = 0
       }
@@ -54,7 +54,7 @@ enum Printf {
     default:
       let word = words.popFirst() ?? "0"
       if Double(word) == nil && !word.isEmpty {
-        call.sink.complain("sh: \(word): invalid number")
+        call.sink.writeError("sh: \(word): invalid number")
         status = 1
       }
       call.sink.out += spec.formatFloat(Double(word) ?? 0)

@@ -76,7 +76,7 @@ struct SortFilter: LineFilter {
 
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
     if onlyChecks {
-      if let disorder { sink.complain(disorder) }
+      if let disorder { sink.writeError(disorder) }
       return disorder == nil ? 0 : 1
     }
     let isFirst = merge == nil

@@ -20,7 +20,7 @@ enum SystemApplets {
         }
       } catch {
         let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.sentence)"
-        call.sink.complain("sysctl: error" + text)
+        call.sink.writeError("sysctl: error" + text)
         status = 1
       }
     }

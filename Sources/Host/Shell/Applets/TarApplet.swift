@@ -67,7 +67,7 @@ struct TarApplet {
   private func create(_ call: inout Applet.Call) throws(TarCommandError) {
     if names.isEmpty { throw TarCommandError(text: "Cowardly refusing to create an empty archive") }
     if names.contains(where: { $0.hasPrefix("/") }) {
-      call.sink.complain("tar: Removing leading `/' from member names")
+      call.sink.writeError("tar: Removing leading `/' from member names")
     }
     var (archive, open) = (TarArchive(), Array(names.reversed()))
     while let name = open.popLast() {
@@ -82,7 +82,7 @@ struct TarApplet {
         if case .file = entry.content { _ = try call.files.read(path) }
       } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.sentence)") }
       if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
-      if isVerbose { file == "-" ? call.sink.complain(member) : call.sink.print(member) }
+      if isVerbose { file == "-" ? call.sink.writeError(member) : call.sink.print(member) }
     }
     let bytes = gzips ? CompressionFormat.storedGzip(archive.bytes) : archive.bytes
     if file == "-" { return call.sink.out += bytes }

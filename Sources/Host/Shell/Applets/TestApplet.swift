@@ -25,7 +25,7 @@ struct TestApplet {
       if test.at < words.count { throw EvaluationError(message: "\(words[test.at]): unknown operand") }
       return .done(holds ? 0 : 1)
     } catch {
-      call.sink.complain("sh: \(error.message)")
+      call.sink.writeError("sh: \(error.message)")
       return .done(2)
     }
   }

@@ -38,7 +38,7 @@ struct Awk: LineFilter {
     var operands = reader.operands
     if text == nil {
       if operands.isEmpty {
-        call.sink.complain("usage: awk [-F SEP] [-v VAR=VAL] [-f FILE | PROGRAM] [FILE]...")
+        call.sink.writeError("usage: awk [-F SEP] [-v VAR=VAL] [-f FILE | PROGRAM] [FILE]...")
         return .done(1)
       }
       text = operands.removeFirst()
@@ -112,7 +112,7 @@ struct Awk: LineFilter {
       if machine.programCounter != nil { return nil }
     }
     if let complaint = machine.errorMessage {
-      sink.complain("awk: \(complaint)")
+      sink.writeError("awk: \(complaint)")
       return 2
     }
     return machine.status

@@ -13,7 +13,7 @@ extension ShellProcess {
     case .pwd: print(task.directory, &task, &context)
     case .exit:
       if let word = arguments.first, Int(word) == nil {
-        complain("exit: Illegal number: \(word)", task, &context)
+        writeError("exit: Illegal number: \(word)", task, &context)
         task.status = 2
       } else {
         task.status = (arguments.first.flatMap { Int($0) } ?? task.status) & 0xFF
@@ -47,7 +47,7 @@ extension ShellProcess {
         do throws(ArithmeticEvaluator.EvaluationError) {
           status = try ArithmeticEvaluator.evaluate(text, &task.variables) == 0 ? 1 : 0
         } catch {
-          complain("let: \(error.message)", task, &context)
+          writeError("let: \(error.message)", task, &context)
           status = 1
         }
       }
@@ -82,7 +82,7 @@ extension ShellProcess {
     guard context.files.isDirectory(path), context.files.allows(.enter, path) else {
       let errorIfNotDirectory: FileError = context.files.exists(path) ? .notDirectory : .notFound
       let error: FileError = context.files.isDirectory(path) ? .denied : errorIfNotDirectory
-      complain("cd: can't cd to \(target): \(error.sentence)", task, &context)
+      writeError("cd: can't cd to \(target): \(error.sentence)", task, &context)
       return 1
     }
     task.variables.set("OLDPWD", task.directory)

@@ -32,7 +32,7 @@ extension ShellProcess {
     let binaries = ["/bin", "/usr/bin", "/sbin", "/usr/sbin", "/usr/local/bin"]
     if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
-        complain("\(arguments[0]): Permission denied", task, &context)
+        writeError("\(arguments[0]): Permission denied", task, &context)
         return complete(&task, 126, &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
@@ -42,7 +42,7 @@ extension ShellProcess {
       }
     }
     if context.files.isDirectory(path) {
-      complain("\(arguments[0]): Permission denied", task, &context)
+      writeError("\(arguments[0]): Permission denied", task, &context)
       return complete(&task, 126, &context)
     }
     if binaries.contains(String(path[..<slash])) {
@@ -104,7 +104,7 @@ extension ShellProcess {
     var name = arguments[0]
     if takesScript {
       guard let text = rest.popFirst() else {
-        complain("-c requires an argument", task, &context)
+        writeError("-c requires an argument", task, &context)
         return complete(&task, 2, &context)
       }
       script = text
@@ -114,7 +114,7 @@ extension ShellProcess {
       do throws(FileError) {
         script = String(decoding: try context.files.read(task.absolute(path)), as: UTF8.self)
       } catch {
-        complain("can't open '\(path)': \(error.sentence)", task, &context)
+        writeError("can't open '\(path)': \(error.sentence)", task, &context)
         return complete(&task, error == .notFound ? 127 : 126, &context)
       }
     }
@@ -194,7 +194,7 @@ extension ShellProcess {
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
-  mutating func complain(_ message: String, _ task: ShellTask, _ context: inout ShellContext) {
+  mutating func writeError(_ message: String, _ task: ShellTask, _ context: inout ShellContext) {
     guard let file = task.descriptors[2] else { return }
     let name = task.name.split(separator: "/").last.map(String.init) ?? task.name
     let text = Array("\(name): \(message)\n".utf8)
@@ -233,7 +233,7 @@ extension ShellProcess {
         }
       } catch {
         restore(saved, &task)
-        complain(error.message, task, &context)
+        writeError(error.message, task, &context)
         return nil
       }
     }

@@ -10,7 +10,7 @@ extension ShellProcess {
         task.frames.append(.script(commands, next: next + 1, error: error))
         task.frames.append(.begin(commands[next]))
       } else if let error {
-        complain("syntax error: \(error.message)", task, &context)
+        writeError("syntax error: \(error.message)", task, &context)
         task.status = 2
         if !task.frames.contains(where: { if case .interactive = $0 { true } else { false } }) {
           exitTask(&task, &context)
@@ -204,7 +204,7 @@ extension ShellProcess {
       memory.hasKilled = true
       terminate(of: Signal.kill, &task, &context)
     case .failure(let message):
-      complain(message, task, &context)
+      writeError(message, task, &context)
       task.status = message.hasSuffix("syntax error") ? 2 : 1
       abortCommand(&task, &context)
     case .ask(.random, _):
@@ -306,7 +306,7 @@ extension ShellProcess {
   mutating func canFork(_ task: inout ShellTask, _ context: inout ShellContext, count: Int = 1) -> Bool {
     // The calling task is removed from the table while it runs, so add 1.
     if tasks.count + 1 + count <= configuration.processes { return true }
-    complain("can't fork: Resource temporarily unavailable", task, &context)
+    writeError("can't fork: Resource temporarily unavailable", task, &context)
     task.status = 2
     abortCommand(&task, &context)
     return false

@@ -4,12 +4,12 @@ import SimBase
 extension ShellProcess {
   mutating func runSource(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     guard let path = arguments.first else {
-      complain(".: filename argument required", task, &context)
+      writeError(".: filename argument required", task, &context)
       return complete(&task, 2, &context)
     }
     let absolute = task.absolute(path)
     guard let text = absolute == "/dev/null" ? "" : context.files.text(absolute) else {
-      complain(".: can't open '\(path)': No such file or directory", task, &context)
+      writeError(".: can't open '\(path)': No such file or directory", task, &context)
       return complete(&task, 2, &context)
     }
     let script = context.parse(text)
@@ -23,7 +23,7 @@ extension ShellProcess {
     var children: [Int] = []
     for word in arguments {
       guard let child = resolveJob(word, task) else {
-        complain("wait: \(word): no such job", task, &context)
+        writeError("wait: \(word): no such job", task, &context)
         return complete(&task, 127, &context)
       }
       children.append(child)
@@ -55,7 +55,7 @@ extension ShellProcess {
     let command = rest.first == "-" || !isReset ? rest.removeFirst() : "-"
     for word in rest {
       guard let signal = Signal.number(word) else {
-        complain("trap: \(word): invalid signal specification", task, &context)
+        writeError("trap: \(word): invalid signal specification", task, &context)
         return 1
       }
       task.traps[signal] = isReset ? nil : command
@@ -75,13 +75,13 @@ extension ShellProcess {
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
       guard let number = Signal.number(name) else {
-        complain("kill: bad signal name '\(name)'", task, &context)
+        writeError("kill: bad signal name '\(name)'", task, &context)
         return complete(&task, 1, &context)
       }
       signal = number
     }
     if rest.isEmpty {
-      complain("kill: you need to specify whom to kill", task, &context)
+      writeError("kill: you need to specify whom to kill", task, &context)
       return complete(&task, 1, &context)
     }
     var targets: [Int] = []
@@ -185,7 +185,7 @@ extension ShellProcess {
           task.variables.set("OPTARG", words[index - 1])
           index += 1
         } else {
-          if known.first != ":" { complain("option requires an argument -- \(letter)", task, &context) }
+          if known.first != ":" { writeError("option requires an argument -- \(letter)", task, &context) }
           task.variables.set(name, known.first == ":" ? ":" : "?")
           if known.first == ":" { task.variables.set("OPTARG", String(letter)) }
         }
@@ -196,7 +196,7 @@ extension ShellProcess {
       if known.first == ":" {
         task.variables.set("OPTARG", String(letter))
       } else {
-        complain("illegal option -- \(letter)", task, &context)
+        writeError("illegal option -- \(letter)", task, &context)
       }
     }
     task.variables.set("OPTIND", String(index))
@@ -226,7 +226,7 @@ extension ShellProcess {
       if word == "-k" { rest = rest.dropFirst() }
     }
     guard let text = rest.popFirst(), let limit = Applet.duration(text), !rest.isEmpty else {
-      complain("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task, &context)
+      writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task, &context)
       return complete(&task, 1, &context)
     }
     guard canFork(&task, &context) else { return }

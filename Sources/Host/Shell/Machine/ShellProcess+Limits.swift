@@ -51,7 +51,7 @@ extension ShellProcess {
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
     func refuse(_ text: String) -> Int {
-      complain(text, task, &context)
+      writeError(text, task, &context)
       return 1
     }
     guard let first = meant.first else { return refuse("ulimit: unrecognized option: \(letters.last ?? "")") }

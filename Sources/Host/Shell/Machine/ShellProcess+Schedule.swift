@@ -21,7 +21,7 @@ extension ShellProcess {
       externals[id.number] = nil
       task.wait = nil
       let name = String(task.title.prefix { $0 != " " })
-      complain("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), task, &context)
+      writeError("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), task, &context)
       complete(&task, 127, &context)
       storeTask(task)
     }

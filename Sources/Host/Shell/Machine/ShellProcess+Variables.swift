@@ -19,7 +19,7 @@ extension ShellProcess {
         let isKnown =
           letter == "o" ? task.options.set(named: rest.popFirst() ?? "", isOn) : task.options.set(letter, isOn)
         if !isKnown {
-          complain("set: illegal option \(word)", task, &context)
+          writeError("set: illegal option \(word)", task, &context)
           return 2
         }
       }
@@ -45,12 +45,12 @@ extension ShellProcess {
     for word in names {
       let (name, value) = splitAssignment(word)
       guard isVariableName(name) else {
-        complain("\(builtin.rawValue): \(word): bad variable name", task, &context)
+        writeError("\(builtin.rawValue): \(word): bad variable name", task, &context)
         return 2
       }
       if let value {
         if task.variables.isReadOnly(name) {
-          complain("\(builtin.rawValue): \(name): is read only", task, &context)
+          writeError("\(builtin.rawValue): \(name): is read only", task, &context)
           return 2
         }
         task.variables.set(name, value)
