@@ -38,9 +38,9 @@ struct CommandProgram: NetProgram {
     (self.command, self.hasTerminal, self.body) = (command, hasTerminal, body)
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
-    case .started: return advance(in: place, at: now, into: &out)
+    case .started: return advance(in: context, at: now, into: &out)
     case .due:
       guard case .time? = wanted, let due = nextDeadline, due <= now else { return }
       replies.append(.nothing)
@@ -70,24 +70,24 @@ struct CommandProgram: NetProgram {
       guard let more = input.nextReply() else { return }
       replies.append(more)
     }
-    if replies.count > replyCountWhenBlocked { advance(in: place, at: now, into: &out) }
+    if replies.count > replyCountWhenBlocked { advance(in: context, at: now, into: &out) }
   }
 
   /// The number of replies that the command had received when it last blocked.
   private var replyCountWhenBlocked = 0
 
   /// Runs the command with all replies so far, until it exits or blocks on a new request.
-  private mutating func runUntilBlocked(in place: NetPlace, at now: Instant) -> ReplayingCLIHost {
+  private mutating func runUntilBlocked(in context: ProgramContext, at now: Instant) -> ReplayingCLIHost {
     let date = Epoch.fixed.date(now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
       (thread.host.replies, thread.host.streams, thread.host.interruption) = (replies, streams, interruption)
-      (thread.host.place, thread.host.date) = (place, date)
+      (thread.host.place, thread.host.date) = (context, date)
       thread.goOn()
       return thread.host
     }
     let host = ReplayingCLIHost(
-      command, place, replies: replies, interruption: interruption, hasTerminal: hasTerminal, date: date,
+      command, context, replies: replies, interruption: interruption, hasTerminal: hasTerminal, date: date,
       streams: streams)
     let (words, body) = (Array(command.arguments.dropFirst()), body)
     let fresh = CommandThread(host) { [unowned host] in body(words, host) }
@@ -96,10 +96,10 @@ struct CommandProgram: NetProgram {
     return host
   }
 
-  private mutating func advance(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func advance(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     while true {
       nextDeadline = nil
-      let host = runUntilBlocked(in: place, at: now)
+      let host = runUntilBlocked(in: context, at: now)
       (replies, streams) = (host.replies, host.streams)
       for order in host.actions.dropFirst(postedActionCount) { out.post(order) }
       postedActionCount = max(postedActionCount, host.actions.count)

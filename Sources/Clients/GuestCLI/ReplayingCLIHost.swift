@@ -23,7 +23,7 @@ final class ReplayingCLIHost: CLIHost {
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: ReceiveBuffer]
   /// The command's view of its machine, the current time, and the number of replies received before ^C was pressed.
-  var place: NetPlace
+  var place: ProgramContext
   var date: Timestamp
   var interruption: Int?
 
@@ -33,11 +33,11 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ place: NetPlace, replies: [CommandReply], interruption: Int?, hasTerminal: Bool,
+    _ command: ExternalCommand, _ context: ProgramContext, replies: [CommandReply], interruption: Int?, hasTerminal: Bool,
     date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {
     self.streams = streams
-    (self.command, self.place, self.replies, self.interruption) = (command, place, replies, interruption)
+    (self.command, self.place, self.replies, self.interruption) = (command, context, replies, interruption)
     (self.hasTerminal, self.date) = (hasTerminal, date)
   }
 

@@ -292,12 +292,12 @@ extension Engine {
   }
 
   /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
-  func programContext(of number: ContainerNumber) -> NetPlace {
+  func programContext(of number: ContainerNumber) -> ProgramContext {
     programContext(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
   }
 
   /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
-  private mutating func withProgramContext(of number: ContainerNumber, to body: (NetPlace) -> Void) {
+  private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramContext) -> Void) {
     withoutActuallyEscaping({ (path: String) in file(path, in: number) }) { read in
       withoutActuallyEscaping({ (path: String) in names(in: path, of: number) }) { list in
         body(programContext(of: number, read: read, list: list))
@@ -307,10 +307,10 @@ extension Engine {
 
   private func programContext(
     of number: ContainerNumber, read: @escaping (String) -> [UInt8]?, list: @escaping (String) -> [String]?
-  ) -> NetPlace {
+  ) -> ProgramContext {
     let container = disk.containers[existing: number]
     let isNamed = container.endpoints.contains { disk.networks.read($0.network) { !$0.isPredefined } ?? false }
-    return NetPlace(
+    return ProgramContext(
       hostname: container.hostname, addresses: container.endpoints.compactMap(\.address),
       nameserver: isNamed ? IPv4Address(127, 0, 0, 11) : IPv4Address(8, 8, 8, 8),
       arguments: container.config.value.commandLine, environment: container.config.value.env, read: read, list: list)
@@ -328,5 +328,5 @@ extension Engine {
 /// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
 struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {}
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {}
 }

@@ -37,9 +37,9 @@ struct ApacheBench: NetProgram {
     return earliest(lastActivity + options.timeout, options.duration.map { start + $0 })
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
-    case .started: open(place, now, &out)
+    case .started: open(context, now, &out)
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return begin(first, now, &out) }
       out.writeError("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
@@ -77,10 +77,10 @@ struct ApacheBench: NetProgram {
     }
   }
 
-  private mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func open(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var body: [UInt8]?
     if let file = options.postFile {
-      body = place.read(file)
+      body = context.read(file)
       if body == nil {
         out.writeError("ab: Could not open POST data file (\(file)): No such file or directory")
         return out.post(.exit(2))

@@ -4,23 +4,23 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func handleConnected(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
-    facts.local.ip = facts.remote.map { $0.ip.isLoopback ? $0.ip : place.addresses.first ?? $0.ip } ?? .any
+    facts.local.ip = facts.remote.map { $0.ip.isLoopback ? $0.ip : context.addresses.first ?? $0.ip } ?? .any
     if options.isVerbose, let remote = facts.remote {
       let end = "\(peer.host) (\(remote.ip) port \(remote.port))"
       out.writeError("* Established connection to \(end) from \(facts.local.ip) port \(facts.local.port) ")
     }
-    sendRequest(place, now, &out)
+    sendRequest(context, now, &out)
   }
 
-  mutating func sendRequest(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func sendRequest(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     stage = .answering
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
-    let read = { [input] (name: String) in name == "-" ? input : place.read(name) }
+    let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
     let form = isPlain ? nil : options.form(to: url)
     let body = isPlain ? nil : form.map { $0.body(read) } ?? options.data(read)
     if form != nil, body == nil { return fail(.noFile, now, &out) }
@@ -45,7 +45,7 @@ extension Curl {
 }
 
 extension Curl {
-  mutating func handleResponseBytes(_ bytes: [UInt8], _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func handleResponseBytes(_ bytes: [UInt8], _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
       switch part {
@@ -57,7 +57,7 @@ extension Curl {
         facts.downloaded += bytes.count
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.writeError("{ [\(bytes.count) bytes data]") }
         deliver(bytes, &out)
-      case .end: return finishResponse(place, now, &out)
+      case .end: return finishResponse(context, now, &out)
       case .failure(let failure): return fail(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
       }
     }
@@ -101,7 +101,7 @@ extension Curl {
 
   /// Handles the server closing the connection, which either ends the body or is premature.
   mutating func connectionEnded(
-    isReset: Bool, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
+    isReset: Bool, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     isKept = false
     if isReused, reader.isUntouched, let remote = facts.remote {
@@ -109,13 +109,13 @@ extension Curl {
       return dial(remote.ip, now, &out)
     }
     if isReset { return fail(.reset, isGone: true, now, &out) }
-    if reader.mayEnd { return finishResponse(place, now, &out) }
+    if reader.mayEnd { return finishResponse(context, now, &out) }
     if reader.isUntouched || facts.status == 0 { return fail(.empty, now, &out) }
     fail(reader.missing.map { .truncated(by: $0) } ?? .cutChunk, now, &out)
   }
 
   /// Handles a complete response: keeps or closes the connection, and follows a redirect if there is one.
-  private mutating func finishResponse(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishResponse(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
       idle.append(IdleConnection(number: connection, place: host, remote: facts.remote))
@@ -133,7 +133,7 @@ extension Curl {
     // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
     if options.isVerbose { out.writeError("* Issue another request to this URL: '\(url.text)'") }
-    open(place, now, &out)
+    open(context, now, &out)
   }
 
   // MARK: The end of a transfer

@@ -80,24 +80,24 @@ struct Curl: NetProgram {
 
   var nextDeadline: Instant? { earliest(wake, earliest(connectDeadline, deadline)) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
     case .inputEnded: if stage == .readingInput { stage = .between }
-    case .due: handleTimer(place, now, &out)
+    case .due: handleTimer(context, now, &out)
     case .resolved(_, let answer): if stage == .resolving { handleDNSAnswer(answer, now, &out) }
-    case .connected(.own(connection)): handleConnected(place, now, &out)
+    case .connected(.own(connection)): handleConnected(context, now, &out)
     case .failed(.own(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
-        let source = "\(place.addresses.first ?? .any) port \(facts.local.port)"
+        let source = "\(context.addresses.first ?? .any) port \(facts.local.port)"
         let reason = ToolErrorMessages.connect(failure, .busybox)
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
-    case .received(.own(connection), let bytes): if stage == .answering { handleResponseBytes(bytes, place, now, &out) }
-    case .finished(.own(connection)): if stage == .answering { connectionEnded(isReset: false, place, now, &out) }
-    case .reset(.own(connection)): if stage == .answering { connectionEnded(isReset: true, place, now, &out) }
+    case .received(.own(connection), let bytes): if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
+    case .finished(.own(connection)): if stage == .answering { connectionEnded(isReset: false, context, now, &out) }
+    case .reset(.own(connection)): if stage == .answering { connectionEnded(isReset: true, context, now, &out) }
     case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
@@ -105,14 +105,14 @@ struct Curl: NetProgram {
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
     // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.
-    for _ in 0..<100 where stage == .between { beginNext(place, now, &out) }
+    for _ in 0..<100 where stage == .between { beginNext(context, now, &out) }
     if stage == .between { wake = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleTimer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if let wake, wake <= now {
       self.wake = nil
-      if stage == .pausing { begin(place, now, &out) }
+      if stage == .pausing { begin(context, now, &out) }
     } else if [connectDeadline, deadline].contains(where: { $0.map { $0 <= now } ?? false }) {
       let time = now - facts.start
       switch stage {
@@ -126,7 +126,7 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func beginNext(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func beginNext(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
         (options, urlIndex) = (next, 0)
@@ -159,11 +159,11 @@ struct Curl: NetProgram {
     retryPause = .seconds(1)
     sink = CurlSink(options.output(of: urlIndex - 1), url: WebURL(text), words: words)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
-    begin(place, now, &out)
+    begin(context, now, &out)
   }
 
   /// Starts or retries a transfer.
-  private mutating func begin(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func begin(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
     (fresh.url, fresh.number, fresh.start, fresh.file) = (facts.url, facts.number, now, sink.path ?? "")
     fresh.retries = options.retries - retriesLeft
@@ -174,16 +174,16 @@ struct Curl: NetProgram {
     deadline = options.duration.map { now + $0 + .milliseconds(1) }
     if showsMeter { out.post(.write(.error, Array((CurlMeter.head + CurlMeter.line(facts, at: now)).utf8))) }
     url = WebURL(facts.url)
-    if options.putsDataInURL, let data = options.data({ $0 == "-" ? input : place.read($0) }) {
+    if options.putsDataInURL, let data = options.data({ $0 == "-" ? input : context.read($0) }) {
       url.target += (url.target.includes("?") ? "&" : "?") + String(decoding: data, as: UTF8.self)
     }
-    open(place, now, &out)
+    open(context, now, &out)
   }
 
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func open(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func open(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
     (location, statusError) = (nil, nil)
     if !["", "http"].contains(url.scheme) { return fail(.scheme(url.scheme), now, &out) }
@@ -201,7 +201,7 @@ struct Curl: NetProgram {
       isReused = true
       (facts.named, facts.connected) = (now, now)
       if options.isVerbose { out.writeError("* Reusing existing http: connection with host \(peer.host)") }
-      return sendRequest(place, now, &out)
+      return sendRequest(context, now, &out)
     }
     isReused = false
     if let address = IPv4Address(typed: options.fixedAddress(peer.host, port) ?? peer.host) {

@@ -70,12 +70,12 @@ struct Dig: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       start = now
       out.post(.resolve(question))
-    case .resolved(_, let answer): printResponse(answer, server ?? "\(place.nameserver)", now, &out)
+    case .resolved(_, let answer): printResponse(answer, server ?? "\(context.nameserver)", now, &out)
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break

@@ -38,7 +38,7 @@ struct GetEnt: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: if isWhole { list(place, &out) } else { lookUpNextKey(place, &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
@@ -48,7 +48,7 @@ struct GetEnt: NetProgram {
     }
   }
 
-  private mutating func lookUpNextKey(_ place: NetPlace, _ out: inout Outbox<NetAction>) {
+  private mutating func lookUpNextKey(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
@@ -62,7 +62,7 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ question: NameLookup, _ answer: NameAnswer, _ place: NetPlace, _ out: inout Outbox<NetAction>
+    _ question: NameLookup, _ answer: NameAnswer, _ place: ProgramContext, _ out: inout Outbox<NetAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if question.kind == .pointer {
@@ -86,7 +86,7 @@ struct GetEnt: NetProgram {
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func list(_ place: NetPlace, _ out: inout Outbox<NetAction>) {
+  private func list(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
     for line in lines(place) {
       let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {
@@ -98,7 +98,7 @@ struct GetEnt: NetProgram {
     out.post(.exit(0))
   }
 
-  private func lines(_ place: NetPlace) -> [String] {
+  private func lines(_ place: ProgramContext) -> [String] {
     let file = database.includes("hosts") ? "hosts" : database
     return String(decoding: place.read("/etc/\(file)") ?? [], as: UTF8.self).split(separator: "\n").map(String.init)
       .filter { !$0.hasPrefix("#") }

@@ -44,22 +44,22 @@ struct NSLookup: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started: for question in questions { out.post(.resolve(question)) }
     case .resolved(let question, let answer):
       guard let index = questions.firstIndex(of: question) else { return }
       answers[index] = answer
       let all = answers.compactMap { $0 }
-      if all.count == questions.count { printAnswers(all, place, &out) }
+      if all.count == questions.count { printAnswers(all, context, &out) }
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }
   }
 
-  private func printAnswers(_ answers: [NameAnswer], _ place: NetPlace, _ out: inout Outbox<NetAction>) {
-    let server = self.server ?? "\(place.nameserver)"
+  private func printAnswers(_ answers: [NameAnswer], _ context: ProgramContext, _ out: inout Outbox<NetAction>) {
+    let server = self.server ?? "\(context.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
     if answers.allSatisfy({ $0 == .silence }) {
       out.print(";; connection timed out; no servers could be reached\n")

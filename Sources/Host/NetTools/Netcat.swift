@@ -81,7 +81,7 @@ struct Netcat: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -99,8 +99,8 @@ struct Netcat: NetProgram {
         out.writeError("nc: " + (flavor == .busybox ? ToolErrorMessages.badHost(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
-    case .due: if let deadline, deadline <= now { handleTimeout(place, now, &out) }
-    case .connected(.own(index)): handleConnected(place, now, &out)
+    case .due: if let deadline, deadline <= now { handleTimeout(context, now, &out) }
+    case .connected(.own(index)): handleConnected(context, now, &out)
     case .failed(.own(index), let failure): handleConnectFailure(ToolErrorMessages.connect(failure, flavor), now, &out)
     case .received(.own(index), let bytes):
       out.post(.write(.output, bytes))
@@ -125,23 +125,23 @@ struct Netcat: NetProgram {
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func handleConnected(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnected(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.own(index), Array("X".utf8)))
       deadline = now + (timeout ?? .milliseconds(20))
       return
     }
-    succeed(place, now, &out)
+    succeed(context, now, &out)
   }
 
-  private mutating func succeed(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func succeed(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
       case .busybox: out.writeError("\(host) (\(address):\(ports[index])) open")
       case .debian:
-        let service = serviceName(ports[index], place)
+        let service = serviceName(ports[index], context)
         out.writeError("Connection to \(hostText) \(ports[index]) port [\(transport.name)/\(service)] succeeded!")
       }
     }
@@ -178,14 +178,14 @@ struct Netcat: NetProgram {
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func handleTimeout(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleTimeout(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     deadline = nil
     if isUp {
       idleTimeouts += 1
       if flavor == .busybox, idleTimeouts < 2 { return resetIdleTimer(from: now) }
       return out.post(.exit(0))
     }
-    if transport == .udp { return succeed(place, now, &out) }
+    if transport == .udp { return succeed(context, now, &out) }
     out.post(.close(.own(index)))
     guard flavor == .debian else { return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out) }
     if verbosity > 0 {
@@ -224,8 +224,8 @@ struct Netcat: NetProgram {
   }
 
   /// Returns a port's service name from `/etc/services`, or `*` if it has none.
-  private func serviceName(_ port: UInt16, _ place: NetPlace) -> String {
-    let lines = String(decoding: place.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
+  private func serviceName(_ port: UInt16, _ context: ProgramContext) -> String {
+    let lines = String(decoding: context.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
     let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
     return words.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"
   }

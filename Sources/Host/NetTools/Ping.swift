@@ -61,11 +61,11 @@ struct Ping: NetProgram {
 
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        begin(address, place, now, &out)
+        begin(address, context, now, &out)
       } else {
         out.post(.resolve(NameLookup(host)))
       }
@@ -73,7 +73,7 @@ struct Ping: NetProgram {
       if question.kind == .pointer {
         handleReverseLookup(answer, now, &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
-        begin(first, place, now, &out)
+        begin(first, context, now, &out)
       } else {
         out.writeError("ping: " + ToolErrorMessages.badHost(host, answer, flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
@@ -86,7 +86,7 @@ struct Ping: NetProgram {
   }
 
   private mutating func begin(
-    _ address: IPv4Address, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ address: IPv4Address, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     self.address = address
     switch flavor {
@@ -94,7 +94,7 @@ struct Ping: NetProgram {
       let from = source.flatMap { IPv4Address($0) }.map { " from \($0)" } ?? ""
       out.print("PING \(host) (\(address))\(from): \(size) data bytes")
     case .debian:
-      let from = source.map { " from \(place.addresses.first ?? address) \($0):" } ?? ""
+      let from = source.map { " from \(context.addresses.first ?? address) \($0):" } ?? ""
       out.print("PING \(host) (\(address))\(from) \(size)(\(size + 28)) bytes of data.")
     }
     deadline = duration.map { now + $0 }

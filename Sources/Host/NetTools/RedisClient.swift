@@ -67,14 +67,14 @@ struct RedisClient: NetProgram {
 
   var nextDeadline: Instant? { wake }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if options.has("a"), !options.has("no-auth-warning") {
         out.writeError(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
-      queueHandshake(place)
+      queueHandshake(context)
       if !options.has("x") || isInteractive { connect(&out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
@@ -102,9 +102,9 @@ struct RedisClient: NetProgram {
 
   // MARK: The connection
 
-  private mutating func queueHandshake(_ place: NetPlace) {
+  private mutating func queueHandshake(_ context: ProgramContext) {
     var first: [[String]] = []
-    if let password = options["a"] ?? place.variable("REDISCLI_AUTH") {
+    if let password = options["a"] ?? context.variable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])
     }
     if let number = options["n"], number != "0" {

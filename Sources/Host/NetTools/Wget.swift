@@ -28,9 +28,9 @@ struct Wget: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
-    case .started: startNextURL(place, now, &out)
+    case .started: startNextURL(context, now, &out)
     case .due: if let deadline, deadline <= now { fail("download timed out", &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
@@ -45,8 +45,8 @@ struct Wget: NetProgram {
       fail("can't connect to remote host (\(address)): \(ToolErrorMessages.connect(failure, .busybox))", &out)
     case .received(.own(connection), let bytes):
       resetTimeout(from: now)
-      for part in reader.parseParts(bytes) where !handleResponsePart(part, place, now, &out) { return }
-    case .finished(.own(connection)): connectionEnded(place, now, &out)
+      for part in reader.parseParts(bytes) where !handleResponsePart(part, context, now, &out) { return }
+    case .finished(.own(connection)): connectionEnded(context, now, &out)
     case .reset(.own(connection)):
       fail(
         meter.isRunning ? "read error: Connection reset by peer" : "error getting response: Connection reset by peer",
@@ -65,7 +65,7 @@ struct Wget: NetProgram {
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     open(WebURL(text), now, &out)
@@ -103,16 +103,16 @@ struct Wget: NetProgram {
 
   /// Handles the next part of a response. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
-    _ part: WebMessageReader.Part, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ part: WebMessageReader.Part, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     switch part {
-    case .head(let head): return handleResponseHead(head, place, now, &out)
+    case .head(let head): return handleResponseHead(head, context, now, &out)
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       meter.count += bytes.count
       if !options.isQuiet, let line = meter.update(at: now) { out.writeError(line) }
       return true
-    case .end: finishDownload(place, now, &out)
+    case .end: finishDownload(context, now, &out)
     case .failure(.notHTTP), .failure(.headTooLarge):
       fail("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
     case .failure: fail(meter.isRunning ? "bad chunk length" : "bad header line", &out)
@@ -121,7 +121,7 @@ struct Wget: NetProgram {
   }
 
   private mutating func handleResponseHead(
-    _ head: WebMessage, _ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ head: WebMessage, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {
     if options.showsAnswer {
       for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.writeError("  \(line)") }
@@ -151,10 +151,10 @@ struct Wget: NetProgram {
     if options.isSpider {
       if !options.isQuiet { out.writeError("remote file exists") }
       out.post(.close(.own(connection)))
-      startNextURL(place, now, &out)
+      startNextURL(context, now, &out)
       return false
     }
-    if fileName != "-", options.output == nil, place.read(fileName) != nil {
+    if fileName != "-", options.output == nil, context.read(fileName) != nil {
       fail("can't open '\(fileName)': File exists", &out)
       return false
     }
@@ -165,15 +165,15 @@ struct Wget: NetProgram {
     return true
   }
 
-  private mutating func connectionEnded(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func connectionEnded(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if reader.mayEnd {
-      finishDownload(place, now, &out)
+      finishDownload(context, now, &out)
     } else {
       fail(meter.isRunning ? "connection closed prematurely" : "error getting response", &out)
     }
   }
 
-  private mutating func finishDownload(_ place: NetPlace, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishDownload(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     out.post(.close(.own(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {
@@ -185,6 +185,6 @@ struct Wget: NetProgram {
       out.writeError(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
     }
     meter = WgetMeter()
-    startNextURL(place, now, &out)
+    startNextURL(context, now, &out)
   }
 }

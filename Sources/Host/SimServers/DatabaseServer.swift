@@ -21,10 +21,10 @@ struct DatabaseServer: Sendable {
 
   init(file: String) { self.file = file }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     if !hasLoaded {
       hasLoaded = true
-      for line in (place.read(file) ?? []).split(separator: 10) { _ = execute(line) }
+      for line in (context.read(file) ?? []).split(separator: 10) { _ = execute(line) }
     }
     switch event {
     case .accepted(let socket, _, _): clients[socket] = []

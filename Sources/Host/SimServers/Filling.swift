@@ -3,7 +3,7 @@ import SimSockets
 
 /// The values for a template's placeholders: the container, the request and the results of service calls.
 struct Filling {
-  var place: NetPlace
+  var place: ProgramContext
   var now: Instant
   var request: WebMessage?
   var remote: SocketAddress?
@@ -103,9 +103,9 @@ struct NamedBytes: Hashable, Sendable {
   var bytes: [UInt8]
 }
 
-extension NetPlace {
+extension ProgramContext {
   /// Returns the value of `-name=value` or `-name value` in the container's command line, with one or two dashes.
-  func option(_ name: String) -> String? { NetPlace.option(name, in: arguments) }
+  func option(_ name: String) -> String? { ProgramContext.option(name, in: arguments) }
 
   static func option(_ name: String, in words: [String]) -> String? {
     for (index, word) in words.enumerated() where word.utf8.first == UInt8(ascii: "-") {

@@ -8,7 +8,7 @@ import SimSockets
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
 enum ImageCatalog {
-  static func response(method: some StringProtocol, _ path: [UInt8], in place: NetPlace) -> WebReply {
+  static func response(method: some StringProtocol, _ path: [UInt8], in context: ProgramContext) -> WebReply {
     let text = String(decoding: path, as: UTF8.self)
     guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
     guard method == "GET" || method == "HEAD" else {
@@ -16,7 +16,7 @@ enum ImageCatalog {
     }
     if text.utf8.count <= 4 { return json(200, "{}") }
     var images: SortedMap<String, SortedMap<String, Bool>> = [:]
-    for line in String(decoding: place.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n") {
+    for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n") {
       let words = line.split(separator: " ")
       if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
     }

@@ -63,25 +63,25 @@ struct WorkerProgram: Sendable {
 
   var nextDeadline: Instant? { earliest(pausesUntil, caller.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
-    if event == .started { startNextCall(in: place, at: now, into: &out) }
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+    if event == .started { startNextCall(in: context, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil
-      handleResult(outcome.result, in: place, at: now, into: &out)
-      startNextCall(in: place, at: now, into: &out)
+      handleResult(outcome.result, in: context, at: now, into: &out)
+      startNextCall(in: context, at: now, into: &out)
     }
     if event == .due, let until = pausesUntil, until <= now {
       pausesUntil = nil
-      startNextCall(in: place, at: now, into: &out)
+      startNextCall(in: context, at: now, into: &out)
     }
   }
 
-  private func templateContext(_ place: NetPlace, _ now: Instant) -> Filling {
-    Filling(place: place, now: now, number: number, results: results)
+  private func templateContext(_ context: ProgramContext, _ now: Instant) -> Filling {
+    Filling(place: context, now: now, number: number, results: results)
   }
 
   /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
-  private mutating func startNextCall(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startNextCall(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     if call != nil || pausesUntil != nil { return }
     if case .check(let index) = stage, index == worker.checks.count { stage = .job }
     let next: ServiceCall
@@ -90,19 +90,19 @@ struct WorkerProgram: Sendable {
     case .job: next = worker.job
     case .work(let index): next = worker.work[index]
     }
-    call = caller.begin(next, templateContext(place, now), into: &out)
+    call = caller.begin(next, templateContext(context, now), into: &out)
     // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }
 
   private mutating func handleResult(
-    _ result: [UInt8]?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ result: [UInt8]?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if result == nil { pausesUntil = now + worker.pause }
     switch stage {
     case .check(let index):
       let check = worker.checks[index]
-      let line = templateContext(place, now).render(result == nil ? check.failure : check.success)
+      let line = templateContext(context, now).render(result == nil ? check.failure : check.success)
       out.post(.write(result == nil ? .error : .output, line + [10]))
       if result != nil { stage = .check(index + 1) }
     case .job:
@@ -112,7 +112,7 @@ struct WorkerProgram: Sendable {
       }
       number += 1
       results = [NamedBytes(name: worker.job.name, bytes: result)]
-      if let line = worker.line { out.post(.write(.output, templateContext(place, now).render(line) + [10])) }
+      if let line = worker.line { out.post(.write(.output, templateContext(context, now).render(line) + [10])) }
       if !worker.work.isEmpty { stage = .work(0) }
     case .work(let index):
       guard let result else { return }

@@ -9,14 +9,14 @@ struct RedisPersistence: Sendable {
   let folder: String
   let dumpName: String
 
-  init(in place: NetPlace) {
-    appendsOnly = place.redisValues("appendonly").last?.first?.lowercased() == "yes"
-    let lines = place.redisValues("save")
+  init(in context: ProgramContext) {
+    appendsOnly = context.redisValues("appendonly").last?.first?.lowercased() == "yes"
+    let lines = context.redisValues("save")
     // An empty value drops the rules before it.
     let kept = lines.reversed().prefix { $0.first?.isEmpty == false }.reversed()
     saveRules = lines.isEmpty ? [3_600, 1, 300, 100, 60, 10_000] : Self.parseSaveRules(kept.flatMap { $0 }) ?? []
-    folder = place.redisSetting("dir").flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/data"
-    dumpName = place.redisSetting("dbfilename") ?? "dump.rdb"
+    folder = context.redisSetting("dir").flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/data"
+    dumpName = context.redisSetting("dbfilename") ?? "dump.rdb"
   }
 
   var dumpPath: String { folder + "/" + dumpName }

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceived(
-    _ bytes: [UInt8], _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket) else { return }
     var piece = bytes
@@ -20,12 +20,12 @@ extension RedisServer {
         return
       }
       piece = []
-      runQueuedCommands(socket, in: place, at: now, into: &out)
+      runQueuedCommands(socket, in: context, at: now, into: &out)
     }
   }
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
-  mutating func runQueuedCommands(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func runQueuedCommands(_ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
     clients[existing: socket].queuedCommands = []
@@ -45,18 +45,18 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in execute(name, words, socket, in: place, at: now, into: &out) { reply.write(to: &answers) }
+      for reply in execute(name, words, socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
     }
     if !answers.isEmpty { out.post(.send(socket, answers)) }
-    serveBlockedClients(in: place, at: now, into: &out)
+    serveBlockedClients(in: context, at: now, into: &out)
   }
 
   private mutating func execute(
-    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
-      if place.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
+      if context.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
         throw RedisError("NOAUTH Authentication required.")
       }
       guard let command = RedisCommand.all[name] else { throw RedisServer.unknownCommandError(words) }
@@ -65,7 +65,7 @@ extension RedisServer {
         clients[existing: socket].transaction?.append(words)
         return [.status("QUEUED")]
       }
-      if let replies = try runServerCommand(name, words, socket, in: place, at: now, into: &out) { return replies }
+      if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) { return replies }
       return [try runDataCommand(name, words, socket, at: now)]
     } catch {
       if clients[existing: socket].transaction != nil { clients[existing: socket].isTransactionAborted = true }
@@ -120,7 +120,7 @@ extension RedisServer {
   }
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
-  private mutating func serveBlockedClients(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func serveBlockedClients(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     var index = 0
     while index < waiters.count {
       let waiter = waiters[index]
@@ -132,7 +132,7 @@ extension RedisServer {
       waiters.remove(at: index)
       out.post(.send(waiter.socket, RedisReply.list([key.bytes, value]).bytes))
       // The client's queued commands may push entries for others; `runQueuedCommands` then searches again.
-      runQueuedCommands(waiter.socket, in: place, at: now, into: &out)
+      runQueuedCommands(waiter.socket, in: context, at: now, into: &out)
     }
   }
 }

@@ -39,18 +39,18 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in place: NetPlace) throws(RedisError)
+  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramContext) throws(RedisError)
     -> RedisReply
   {
     let word = request.words.count > 1 ? request.option(1) : ""
     switch (request.name, word) {
     case ("config", "GET"):
-      let files = persistence ?? RedisPersistence(in: place)
+      let files = persistence ?? RedisPersistence(in: context)
       let settings = [
         ("appendonly", files.appendsOnly ? "yes" : "no"), ("databases", "16"), ("dbfilename", files.dumpName),
         ("dir", files.folder),
         ("maxmemory", String(RedisStore.limit)), ("maxmemory-policy", "noeviction"), ("port", "6379"),
-        ("requirepass", place.redisSetting("requirepass") ?? ""),
+        ("requirepass", context.redisSetting("requirepass") ?? ""),
         ("save", files.saveRules.map(String.init).joined(separator: " ")), ("timeout", "0"),
       ]
       let found = settings.filter { setting in

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
   mutating func runServerCommand(
-    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace, at now: Instant,
+    _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
     into out: inout Outbox<NetAction>
   ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
@@ -24,7 +24,7 @@ extension RedisServer {
       guard let number = RedisReader.number(words[1]) else { throw .notInteger }
       guard (0..<16).contains(number) else { throw RedisError("ERR DB index is out of range") }
       clients[existing: socket].database = UInt8(number)
-    case "auth": try authenticate(words, socket, in: place)
+    case "auth": try authenticate(words, socket, in: context)
     case "reset":
       clients[socket] = Client(remote: client.remote)
       return [.status("RESET")]
@@ -38,7 +38,7 @@ extension RedisServer {
     case "discard":
       if client.transaction == nil { throw RedisError("ERR DISCARD without MULTI") }
       clients[existing: socket].transaction = nil
-    case "exec": return [try runTransaction(socket, in: place, at: now, into: &out)]
+    case "exec": return [try runTransaction(socket, in: context, at: now, into: &out)]
     case "watch", "unwatch": break
     case "save": save(at: now, into: &out)
     case "bgsave":
@@ -59,7 +59,7 @@ extension RedisServer {
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.list([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
-    case "config", "command", "client", "object", "debug", "memory": return [try runAdminCommand(request, socket, in: place)]
+    case "config", "command", "client", "object", "debug", "memory": return [try runAdminCommand(request, socket, in: context)]
     default: return nil
     }
     return [.ok]
@@ -67,9 +67,9 @@ extension RedisServer {
 
   static let version = "8.2.1"
 
-  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in place: NetPlace) throws(RedisError)
+  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext) throws(RedisError)
   {
-    guard let password = place.redisSetting("requirepass") else {
+    guard let password = context.redisSetting("requirepass") else {
       throw RedisError(
         "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?"
       )
@@ -82,7 +82,7 @@ extension RedisServer {
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) throws(RedisError) -> RedisReply {
     guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
     clients[existing: socket].transaction = nil
@@ -98,7 +98,7 @@ extension RedisServer {
             let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
             return try popOrWait(request, socket, mayWait: false) ?? .nullArray
           }
-          if let replies = try runServerCommand(name, words, socket, in: place, at: now, into: &out) { return replies.first ?? .ok }
+          if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) { return replies.first ?? .ok }
           return try runDataCommand(name, words, socket, at: now)
         } catch {
           return .error(error.sentence)

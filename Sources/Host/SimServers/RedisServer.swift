@@ -57,11 +57,11 @@ struct RedisServer: Sendable {
   private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
-    load(from: place, at: now)
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+    load(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
-    case .received(let socket, let bytes): handleReceived(bytes, socket, in: place, at: now, into: &out)
+    case .received(let socket, let bytes): handleReceived(bytes, socket, in: context, at: now, into: &out)
     case .finished(let socket):
       if removeClient(socket) { out.post(.close(socket)) }
     case .reset(let socket): _ = removeClient(socket)
@@ -69,7 +69,7 @@ struct RedisServer: Sendable {
       for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
         waiters.removeAll { $0.socket == waiter.socket }
         out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
-        runQueuedCommands(waiter.socket, in: place, at: now, into: &out)
+        runQueuedCommands(waiter.socket, in: context, at: now, into: &out)
       }
     case .signal(15), .signal(2): shutDown(saying: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
@@ -85,7 +85,7 @@ struct RedisServer: Sendable {
 
   // MARK: Persistence
 
-  private mutating func load(from place: NetPlace, at now: Instant) {
+  private mutating func load(from place: ProgramContext, at now: Instant) {
     if persistence != nil { return }
     let settings = RedisPersistence(in: place)
     (persistence, lastSave) = (settings, now)

@@ -34,12 +34,12 @@ public struct Server: NetProgram {
   }
 
   /// Returns descriptions of the configured features that are not modelled.
-  public func unmodelledFeatures(in place: NetPlace) -> [String] {
+  public func unmodelledFeatures(in context: ProgramContext) -> [String] {
     switch description {
     case .site: return (web?.proxy?.config.unmodelledFeatures ?? []).map { "the proxy answers 501 for \($0)" }
     case .redis:
       let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
-        .filter { !place.redisValues($0).isEmpty }
+        .filter { !context.redisValues($0).isEmpty }
       return (given + (redis?.ignoredSettings ?? [])).map { "redis's `\($0)` has no effect" }
     case .opaque: return ["the server accepts connections, and does not speak its protocol"]
     case .rows: return ["the database speaks only to the voting app"]
@@ -48,15 +48,15 @@ public struct Server: NetProgram {
   }
 
   /// Handles an event and posts the resulting actions.
-  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  public mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     if web != nil {
-      web?.step(event, in: place, at: now, into: &out)
+      web?.step(event, in: context, at: now, into: &out)
     } else if redis != nil {
-      redis?.step(event, in: place, at: now, into: &out)
+      redis?.step(event, in: context, at: now, into: &out)
     } else if rows != nil {
-      rows?.step(event, in: place, at: now, into: &out)
+      rows?.step(event, in: context, at: now, into: &out)
     } else if worker != nil {
-      worker?.step(event, in: place, at: now, into: &out)
+      worker?.step(event, in: context, at: now, into: &out)
     } else if case .finished(let socket) = event {
       out.post(.close(socket))
     }

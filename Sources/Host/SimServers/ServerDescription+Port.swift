@@ -3,30 +3,30 @@ import SimSockets
 
 extension ServerDescription {
   /// Returns the listening port: the default, unless the command line, configuration or environment overrides it.
-  public func port(_ usual: UInt16, in place: NetPlace) -> UInt16 {
+  public func port(_ usual: UInt16, in context: ProgramContext) -> UInt16 {
     let configured: String?
     switch (self, usual) {
     case (.site(let site), _):
-      let variable = site.portOption == "port" ? place.variable("WHOAMI_PORT_NUMBER") : nil
+      let variable = site.portOption == "port" ? context.variable("WHOAMI_PORT_NUMBER") : nil
       configured =
-        site.portOption.flatMap { place.option($0) } ?? variable
-        ?? (site.isRegistry ? place.variable("REGISTRY_HTTP_ADDR") : nil)
-    case (.redis, _): configured = place.redisSetting("port")
+        site.portOption.flatMap { context.option($0) } ?? variable
+        ?? (site.isRegistry ? context.variable("REGISTRY_HTTP_ADDR") : nil)
+    case (.redis, _): configured = context.redisSetting("port")
     case (.rows, _):
       // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
-      let setting = place.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
-      configured = setting.map(String.init) ?? place.optionValue(["p", "port"]) ?? place.variable("PGPORT")
-    case (.opaque, 3_306): configured = place.optionValue(["port", "P"])
-    case (.opaque, 27_017): configured = place.optionValue(["port"])
-    case (.opaque, 11_211): configured = place.optionValue(["p", "port"])
-    case (.opaque, 5_672): configured = place.variable("RABBITMQ_NODE_PORT")
+      let setting = context.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
+      configured = setting.map(String.init) ?? context.optionValue(["p", "port"]) ?? context.variable("PGPORT")
+    case (.opaque, 3_306): configured = context.optionValue(["port", "P"])
+    case (.opaque, 27_017): configured = context.optionValue(["port"])
+    case (.opaque, 11_211): configured = context.optionValue(["p", "port"])
+    case (.opaque, 5_672): configured = context.variable("RABBITMQ_NODE_PORT")
     case (.worker, _), (.opaque, _): configured = nil
     }
     return configured.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? usual
   }
 }
 
-extension NetPlace {
+extension ProgramContext {
   /// The container's command line, with arguments that contain spaces (such as `sh -c` scripts) split into words.
   fileprivate var commandWords: [String] {
     arguments.flatMap { $0.includes(" ") ? $0.split(separator: " ").map(String.init) : [$0] }
@@ -36,7 +36,7 @@ extension NetPlace {
   fileprivate func optionValue(_ names: [String]) -> String? {
     let words = commandWords
     for name in names {
-      if let value = NetPlace.option(name, in: words) { return value }
+      if let value = ProgramContext.option(name, in: words) { return value }
       guard name.count == 1 else { continue }
       if let word = words.first(where: { $0.hasPrefix("-" + name) && UInt16($0.dropFirst(2)) != nil }) {
         return String(word.dropFirst(2))

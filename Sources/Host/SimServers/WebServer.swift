@@ -42,8 +42,8 @@ struct WebServer: Sendable {
 
   var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
-    if proxy != nil, stepProxy(event, in: place, at: now, into: &out) { return }
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+    if proxy != nil, stepProxy(event, in: context, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
       connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
@@ -56,18 +56,18 @@ struct WebServer: Sendable {
       } else if connections.contains(socket) {
         let waits = connections.update(socket) { $0.receive(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
-        serve(socket, in: place, at: now, into: &out)
+        serve(socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
       if sockets.contains(socket), removeConnection(socket, into: &out) { out.post(.close(socket)) }
-      serve(socket, in: place, at: now, into: &out)
+      serve(socket, in: context, at: now, into: &out)
     case .reset(.accepted(let number)): _ = removeConnection(.accepted(number), into: &out)
     case .due:
-      handleTimers(in: place, at: now, into: &out)
-      handleServiceCallEvent(event, in: place, at: now, into: &out)
-    case .resolved, .connected, .failed, .received, .finished, .reset: handleServiceCallEvent(event, in: place, at: now, into: &out)
+      handleTimers(in: context, at: now, into: &out)
+      handleServiceCallEvent(event, in: context, at: now, into: &out)
+    case .resolved, .connected, .failed, .received, .finished, .reset: handleServiceCallEvent(event, in: context, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .echoed, .answered: break
     }
   }
@@ -89,7 +89,7 @@ struct WebServer: Sendable {
     deadlines.set(socket, to: instant)
   }
 
-  private mutating func handleTimers(in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleTimers(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
       if let wake = exchanges[socket]?.wake {
@@ -97,7 +97,7 @@ struct WebServer: Sendable {
           scheduleTimer(socket, wake)
         } else {
           exchanges[existing: socket].wake = nil
-          resume(socket, in: place, at: now, into: &out)
+          resume(socket, in: context, at: now, into: &out)
         }
       }
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
@@ -112,14 +112,14 @@ struct WebServer: Sendable {
   // MARK: Requests
 
   /// Handles a connection's pending requests until one has to wait.
-  mutating func serve(_ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func serve(_ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
       switch next {
       case .request(let request):
         served += 1
-        handleRequest(request, socket, in: place, at: now, into: &out)
+        handleRequest(request, socket, in: context, at: now, into: &out)
       case .failure(let failure):
-        rejectMalformedRequest(failure, socket, in: place, at: now, into: &out)
+        rejectMalformedRequest(failure, socket, in: context, at: now, into: &out)
         return
       case .end:
         if removeConnection(socket, into: &out) { out.post(.close(socket)) }
@@ -135,10 +135,10 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     var filling = Filling(
-      place: place, now: now, request: request, remote: connections[existing: socket].remote, number: served)
+      place: context, now: now, request: request, remote: connections[existing: socket].remote, number: served)
     if proxy != nil { return route(filling, socket, into: &out) }
     let path = WebServer.path(of: request)
     let method = request.method
@@ -158,11 +158,11 @@ struct WebServer: Sendable {
       }
       exchanges[socket] = Exchange(
         request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
-      if pause > .zero { scheduleTimer(socket, now + pause) } else { advanceExchange(socket, in: place, at: now, into: &out) }
+      if pause > .zero { scheduleTimer(socket, now + pause) } else { advanceExchange(socket, in: context, at: now, into: &out) }
       return
     }
     if site.isRegistry {
-      reply(ImageCatalog.response(method: method, path, in: place), filling, socket, into: &out)
+      reply(ImageCatalog.response(method: method, path, in: context), filling, socket, into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
       serveFile(path, folder, filling, socket, into: &out)
     } else {
@@ -190,12 +190,12 @@ struct WebServer: Sendable {
 
   /// Starts the next service call of an exchange, or sends its response if none is left.
   private mutating func advanceExchange(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
       let filling = Filling(
-        place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+        place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
@@ -213,11 +213,11 @@ struct WebServer: Sendable {
 
   /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
   private mutating func resume(
-    _ socket: SocketNumber, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    advanceExchange(socket, in: place, at: now, into: &out)
+    advanceExchange(socket, in: context, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
-    serve(socket, in: place, at: now, into: &out)
+    serve(socket, in: context, at: now, into: &out)
   }
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
@@ -245,16 +245,16 @@ struct WebServer: Sendable {
     }
   }
 
-  private mutating func handleServiceCallEvent(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleServiceCallEvent(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
       else { continue }
       let filling = Filling(
-        place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+        place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       recordCallResult(outcome.result, socket, filling, into: &out)
-      resume(socket, in: place, at: now, into: &out)
+      resume(socket, in: context, at: now, into: &out)
     }
   }
 }

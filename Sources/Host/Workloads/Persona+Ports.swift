@@ -4,10 +4,10 @@ import SimSockets
 
 extension Persona {
   /// Returns a container's services, each on the port that its arguments, environment or files set, or on its default.
-  public func services(in place: NetPlace) -> [PersonaService] {
+  public func services(in context: ProgramContext) -> [PersonaService] {
     services.map { service in
       guard let port = service.port else { return service }
-      let number = service.server.port(port.number, in: place)
+      let number = service.server.port(port.number, in: context)
       if number == port.number { return service }
       var moved = service
       moved.port?.number = number

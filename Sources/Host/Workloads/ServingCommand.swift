@@ -23,11 +23,11 @@ public struct ServingCommand: NetProgram {
   public var nextDeadline: Instant? { server.nextDeadline }
 
   /// Exits on a signal, and passes every other event to the server.
-  public mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  public mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     if case .signal(let number) = event { return out.post(.exit(Int32(truncatingIfNeeded: 128 + number))) }
     if event == .started, isTerminal, let greeting = command.greeting {
       out.post(.write(.output, Array((greeting + "\n").utf8)))
     }
-    server.step(event, in: place, at: now, into: &out)
+    server.step(event, in: context, at: now, into: &out)
   }
 }

@@ -25,24 +25,24 @@ struct CaddyReader {
   private let redirects: Bool
   private var hasTLSSite: Bool = false
 
-  static func configuration(in place: NetPlace) -> ProxyConfig {
-    var place = place
-    place.arguments = place.arguments(of: "caddy")
+  static func configuration(in context: ProgramContext) -> ProxyConfig {
+    var context = context
+    context.arguments = context.arguments(of: "caddy")
     // `CommandServer` handles `caddy file-server`.
-    if place.arguments.contains("file-server") { return ProxyConfig(.caddy) }
-    if let command = place.arguments.first, command.first?.isLetter == true,
+    if context.arguments.contains("file-server") { return ProxyConfig(.caddy) }
+    if let command = context.arguments.first, command.first?.isLetter == true,
       !["run", "start", "reverse-proxy"].contains(command)
     {
       return ProxyConfig(.caddy, notModelling: "`caddy \(command)`")
     }
-    var text = place.text(place.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
-    if place.arguments.contains("reverse-proxy") {
-      text = "\(place.option("from") ?? "localhost")\nreverse_proxy \(place.option("to") ?? "")"
+    var text = context.text(context.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
+    if context.arguments.contains("reverse-proxy") {
+      text = "\(context.option("from") ?? "localhost")\nreverse_proxy \(context.option("to") ?? "")"
     }
-    if place.option("config")?.hasSuffix(".json") == true {
+    if context.option("config")?.hasSuffix(".json") == true {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
-    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { place.variable(String($0.1)) ?? String($0.2 ?? "") }
+    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { context.variable(String($0.1)) ?? String($0.2 ?? "") }
     var rest = text.split(separator: "\n").map { configurationWords($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
     var sites = parse(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }

@@ -24,17 +24,17 @@ struct HAProxyReader {
   private var config: ProxyConfig = ProxyConfig(.haproxy)
   private var sections: [Section] = []
 
-  static func configuration(in place: NetPlace) -> ProxyConfig {
+  static func configuration(in context: ProgramContext) -> ProxyConfig {
     let path =
-      place.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
+      context.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"
-    guard let text = place.text(path) ?? place.text("/etc/haproxy/haproxy.cfg") else {
+    guard let text = context.text(path) ?? context.text("/etc/haproxy/haproxy.cfg") else {
       return ProxyConfig(
         .haproxy, error: "[ALERT]    (1) : Cannot open configuration file/directory \(path) : No such file or directory"
       )
     }
     var reader = HAProxyReader()
-    let lines = place.substitutingVariables(in: text).split(separator: "\n")
+    let lines = context.substitutingVariables(in: text).split(separator: "\n")
     for words in lines.map({ configurationWords($0, quotingWithinWords: true) }) where !words.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
         words[0])

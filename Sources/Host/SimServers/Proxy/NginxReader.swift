@@ -23,23 +23,23 @@ struct NginxReader {
     "memcached_pass",
   ]
 
-  private let place: NetPlace
+  private let place: ProgramContext
   /// Whether the image's default entrypoint runs, which expands the templates.
   private let fillsTemplates: Bool
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
 
-  static func configuration(in place: NetPlace) -> ProxyConfig? {
-    let given = place.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
+  static func configuration(in context: ProgramContext) -> ProxyConfig? {
+    let given = context.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
-    let start = place.startupScriptsAndArguments
+    let start = context.startupScriptsAndArguments
     let hasOwnEntryPoint =
-      place.text("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
+      context.text("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
-    var reader = NginxReader(place: place, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
+    var reader = NginxReader(place: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
     guard reader.text(path) != nil || given != nil else { return nil }
-    for name in place.list("/docker-entrypoint.d") ?? []
-    where name.hasSuffix(".sh") && place.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
+    for name in context.list("/docker-entrypoint.d") ?? []
+    where name.hasSuffix(".sh") && context.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
     }
     do {

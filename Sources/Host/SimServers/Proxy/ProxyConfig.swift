@@ -9,7 +9,7 @@ public enum ProxyKind: Hashable, Sendable {
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
-  public func configuration(in place: NetPlace) -> ProxyConfig? {
+  public func configuration(in place: ProgramContext) -> ProxyConfig? {
     let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
@@ -187,7 +187,7 @@ extension WebMessage {
   }
 }
 
-extension NetPlace {
+extension ProgramContext {
   /// Returns the text of a configuration file, whatever its encoding and line endings.
   func text(_ path: String) -> String? { read(path).map { SavedText($0).text } }
 
@@ -206,7 +206,7 @@ func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = 
   }
 }
 
-extension NetPlace {
+extension ProgramContext {
   /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
   var startupScriptsAndArguments: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
 

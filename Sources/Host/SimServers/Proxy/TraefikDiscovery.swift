@@ -46,7 +46,7 @@ struct TraefikDiscovery: Hashable, Sendable {
 
   /// Handles a Docker API response. Returns the new configuration once both services and tasks have arrived.
   fileprivate mutating func handleResponse(
-    _ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
@@ -68,13 +68,13 @@ struct TraefikDiscovery: Hashable, Sendable {
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
     var (labels, upstreams) = (TraefikSettings(), [Upstream]())
     for service in (try? JSON.parse(listed))?.array ?? [] {
-      addRoutes(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: place, &labels, &upstreams, into: &out)
+      addRoutes(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, &labels, &upstreams, into: &out)
     }
     return configuration(labels: labels, upstreams: upstreams)
   }
 
   private func addRoutes(
-    _ service: JSON, _ tasks: [JSON], in place: NetPlace, _ labels: inout TraefikSettings,
+    _ service: JSON, _ tasks: [JSON], in context: ProgramContext, _ labels: inout TraefikSettings,
     _ upstreams: inout [Upstream],
     into out: inout Outbox<NetAction>
   ) {
@@ -108,7 +108,7 @@ struct TraefikDiscovery: Hashable, Sendable {
           "Addr"
         ].string
         var server = Upstream.Server((usesVirtual ? virtual : nil) ?? address.description, defaultPort: port)
-        server.isUnreachable = !place.addresses.contains(where: subnet.contains)
+        server.isUnreachable = !context.addresses.contains(where: subnet.contains)
         return server
       }
       if tasks.isEmpty {
@@ -116,7 +116,7 @@ struct TraefikDiscovery: Hashable, Sendable {
         let all = (service["Endpoint"]["VirtualIPs"].array ?? []).compactMap {
           IPv4Subnet.parse($0["Addr"].string ?? "")
         }
-        servers = all.filter { place.addresses.contains(where: $0.1.contains) }.suffix(1)
+        servers = all.filter { context.addresses.contains(where: $0.1.contains) }.suffix(1)
           .map { Upstream.Server($0.0.description, defaultPort: port) }
       }
       upstreams.append(Upstream(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
@@ -133,10 +133,10 @@ struct TraefikDiscovery: Hashable, Sendable {
 
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
-  func applyingDiscovery(_ response: EngineResponse?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>)
+  func applyingDiscovery(_ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
     -> ProxyConfig
   {
     var config = self
-    return config.discovery?.handleResponse(response, in: place, at: now, into: &out) ?? config
+    return config.discovery?.handleResponse(response, in: context, at: now, into: &out) ?? config
   }
 }

@@ -65,10 +65,10 @@ struct TraefikReader {
   private let upstreams: [Upstream]
   private var config: ProxyConfig
 
-  static func configuration(in place: NetPlace, major: Int) -> ProxyConfig {
+  static func configuration(in context: ProgramContext, major: Int) -> ProxyConfig {
     let kind = ProxyKind.traefik(major: major)
     if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
-    let settings = staticSettings(in: place)
+    let settings = staticSettings(in: context)
     if major > 2 && settings.has("providers.docker.swarmmode") || major == 2 && settings.has("providers.swarm") {
       return ProxyConfig(
         kind,
@@ -78,19 +78,19 @@ struct TraefikReader {
     }
     let folder = settings["providers.file.directory"]
     let files =
-      folder.map { folder in (place.list(folder) ?? []).map { folder + "/" + $0 } }
+      folder.map { folder in (context.list(folder) ?? []).map { folder + "/" + $0 } }
       ?? settings.list("providers.file.filename")
     let fromFiles = files.reduce(TraefikSettings()) {
-      $0 + TraefikSettings(file: place.text($1) ?? "", named: $1).section("http")
+      $0 + TraefikSettings(file: context.text($1) ?? "", named: $1).section("http")
     }
     var discovery = TraefikDiscovery(kind: kind, settings: settings, fromFiles: fromFiles)
-    discovery.templateFile = files.first { place.text($0)?.includes("{{") == true }
+    discovery.templateFile = files.first { context.text($0)?.includes("{{") == true }
     return discovery.configuration(labels: TraefikSettings(), upstreams: [])
   }
 
   /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
-  private static func staticSettings(in place: NetPlace) -> TraefikSettings {
-    let words = place.arguments.flatMap { configurationWords($0) }
+  private static func staticSettings(in context: ProgramContext) -> TraefikSettings {
+    let words = context.arguments.flatMap { configurationWords($0) }
     let flags = TraefikSettings(
       words.indices.filter { words[$0].hasPrefix("--") }.map { index in
         let parts = words[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)
@@ -102,11 +102,11 @@ struct TraefikReader {
       })
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
     for path in flags.list("configfile") + usual {
-      if let text = place.text(path) { return TraefikSettings(file: text, named: path) }
+      if let text = context.text(path) { return TraefikSettings(file: text, named: path) }
     }
     if !flags.entries.isEmpty { return flags }
     return TraefikSettings(
-      place.environment.filter { $0.hasPrefix("TRAEFIK_") }.map { variable in
+      context.environment.filter { $0.hasPrefix("TRAEFIK_") }.map { variable in
         let name = variable.prefix { $0 != "=" }
         return (name.dropFirst(8).replacing("_", with: ".").description, String(variable.dropFirst(name.count + 1)))
       })

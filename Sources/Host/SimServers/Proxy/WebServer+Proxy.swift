@@ -33,7 +33,7 @@ struct ProxyState: Sendable {
 
 extension WebServer {
   /// Handles DNS, upstream and timer events. Returns false if the web server must also handle the event.
-  mutating func stepProxy(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>)
+  mutating func stepProxy(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
     -> Bool
   {
     switch event {
@@ -94,7 +94,7 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: NameAnswer, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ name: String, _ answer: NameAnswer, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
     proxy?.addresses[name] = found
@@ -212,7 +212,7 @@ extension WebServer {
   // MARK: Upstreams
 
   private mutating func chooseServers(
-    for number: Int, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    for number: Int, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard let upstream = proxy?.forwards[number]?.upstream, let known = proxy?.addresses else { return }
     func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
@@ -230,7 +230,7 @@ extension WebServer {
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func tryNextServer(
-    _ number: Int, _ failure: ConnectFailure?, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>
+    _ number: Int, _ failure: ConnectFailure?, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
@@ -268,7 +268,7 @@ extension WebServer {
 
   /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
   private mutating func relay(
-    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: NetPlace, at now: Instant,
+    _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramContext, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> Bool {
     guard let forward = proxy?.forwards[number] else { return true }

@@ -42,7 +42,7 @@ struct LoadRun: NetProgram {
     if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }
 
-  mutating func step(_ event: NetEvent, in place: NetPlace, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {

@@ -97,11 +97,11 @@ extension World {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
-  private func place(of origin: Origin) -> NetPlace {
+  private func place(of origin: Origin) -> ProgramContext {
     switch origin {
     case .container(let host, _), .node(let host):
-      NetPlace(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
-    case .outside: NetPlace(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
+      ProgramContext(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
+    case .outside: ProgramContext(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
     }
   }
 
