@@ -76,8 +76,8 @@ struct WorkerProgram: Sendable {
     }
   }
 
-  private func templateContext(_ context: ProgramContext, _ now: Instant) -> Filling {
-    Filling(place: context, now: now, number: number, results: results)
+  private func templateContext(_ context: ProgramContext, _ now: Instant) -> TemplateContext {
+    TemplateContext(place: context, now: now, number: number, results: results)
   }
 
   /// Starts the current stage's call, unless a call is in flight or the worker is pausing.

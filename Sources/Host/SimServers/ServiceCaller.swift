@@ -36,38 +36,38 @@ struct ServiceCaller: Sendable {
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func begin(_ call: ServiceCall, _ filling: Filling, into out: inout Outbox<NetAction>) -> Int? {
+  mutating func begin(_ call: ServiceCall, _ context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
     let host: String
     let question: [UInt8]
     let reader: Reader
     var usualPort: UInt16 = 80
     switch call.question {
     case .web(let method, let url, let body):
-      let text = filling.renderString(url)
+      let text = context.renderString(url)
       guard text.hasPrefix("http://") else { return nil }
       let rest = text.dropFirst(7)
       host = String(rest.prefix { $0 != "/" && $0 != "?" })
       let path = String(rest.dropFirst(host.count))
-      question = ServiceCaller.request(method, path, host, body.map { filling.render($0) })
+      question = ServiceCaller.request(method, path, host, body.map { context.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
     case .redis(let address, let words):
-      host = filling.renderString(address)
+      host = context.renderString(address)
       usualPort = 6379
-      question = RedisReply.array(words.map { .bulk(filling.render($0)) }).bytes
-      let name = words.first.map { filling.renderString($0).uppercased() }
+      question = RedisReply.array(words.map { .bulk(context.render($0)) }).bytes
+      let name = words.first.map { context.renderString($0).uppercased() }
       reader = .redis(RedisReader(), takesLast: name == "BLPOP" || name == "BRPOP")
     case .rows(let address, let line):
-      host = filling.renderString(address)
+      host = context.renderString(address)
       usualPort = 5432
       // Strip control characters, so that a client's value cannot inject another line.
-      question = filling.render(line).filter { $0 >= 32 } + [10]
+      question = context.render(line).filter { $0 >= 32 } + [10]
       reader = .line([])
     }
     let parts = host.split(separator: ":")
     guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
     last += 1
     var began = Call(
-      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: filling.now + call.timeout)
+      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout)
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
     } else {

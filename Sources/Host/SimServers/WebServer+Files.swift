@@ -14,57 +14,57 @@ struct WebFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], _ folder: WebFolder, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ path: [UInt8], _ folder: WebFolder, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
-    let method = filling.request?.method ?? ""
+    let method = context.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {
-      sendErrorPage(site.style == .python ? 501 : 405, filling, socket, into: &out)
+      sendErrorPage(site.style == .python ? 501 : 405, context, socket, into: &out)
       return
     }
     // Comparing an unchanged body is cheap, because both usually share the same storage.
-    if let file = lastFile, file.path == path, let body = filling.place.read(file.name), body == file.body {
-      send(file, filling, socket, into: &out)
+    if let file = lastFile, file.path == path, let body = context.place.read(file.name), body == file.body {
+      send(file, context, socket, into: &out)
       return
     }
     guard let name = WebServer.normalizedPath(path) else {
-      sendErrorPage(400, filling, socket, into: &out)
+      sendErrorPage(400, context, socket, into: &out)
       return
     }
     let isFolder = name.hasSuffix("/")
     let place = folder.path + name + (isFolder ? folder.index : "")
-    if let body = filling.place.read(place) {
+    if let body = context.place.read(place) {
       let date = folder.date + .seconds(Int64(WebServer.contentHash(of: body) % 1_000_000))
       var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, style: site.style))
       head.modified = Array(date.rfc1123("GMT").utf8)
       head.tag = WebServer.entityTag(size: body.count, date: date, style: site.style)
       let file = WebFile(path: path, name: place, body: body, head: head)
       lastFile = file
-      send(file, filling, socket, into: &out)
-    } else if !isFolder, filling.place.read(folder.path + name + "/" + folder.index) != nil {
+      send(file, context, socket, into: &out)
+    } else if !isFolder, context.place.read(folder.path + name + "/" + folder.index) != nil {
       // Redirect a directory to its path with a trailing slash, so that relative links work.
       var page = site.style.errorPage(301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
-      reply(page, filling, socket, into: &out)
+      reply(page, context, socket, into: &out)
     } else {
-      sendErrorPage(name == "/" && site.style == .nginx ? 403 : 404, filling, socket, into: &out)
+      sendErrorPage(name == "/" && site.style == .nginx ? 403 : 404, context, socket, into: &out)
     }
   }
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func send(
-    _ file: WebFile, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ file: WebFile, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = file.head
-    if let known = filling.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
+    if let known = context.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
       head.status = 304
-      send(head, [], filling, socket, into: &out)
-    } else if let range = WebServer.parseRange(filling.request?.header("Range"), of: file.body.count) {
+      send(head, [], context, socket, into: &out)
+    } else if let range = WebServer.parseRange(context.request?.header("Range"), of: file.body.count) {
       head.status = 206
       let duration = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
       head.own.append(("Content-Range", Array(duration.utf8)))
-      send(head, Array(file.body[range]), filling, socket, into: &out)
+      send(head, Array(file.body[range]), context, socket, into: &out)
     } else {
-      send(head, file.body, filling, socket, into: &out)
+      send(head, file.body, context, socket, into: &out)
     }
   }
 

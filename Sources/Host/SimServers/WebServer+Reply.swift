@@ -29,7 +29,7 @@ struct WebResponseHead: Sendable {
 
 extension WebServer {
   /// Renders a reply's templates and sends the response.
-  mutating func reply(_ reply: WebReply, _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func reply(_ reply: WebReply, _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.own.append((header.name, filling.render(header.value))) }
     if let line = reply.line { out.post(.write(.output, filling.render(line) + [10])) }
@@ -38,7 +38,7 @@ extension WebServer {
 
   /// Sends the server's default error page for a status.
   mutating func sendErrorPage(
-    _ status: Int, allowing methods: [String] = [], _ filling: Filling, _ socket: SocketNumber,
+    _ status: Int, allowing methods: [String] = [], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     var page = site.style.errorPage(status, server: site.server ?? site.style.server)
@@ -52,14 +52,14 @@ extension WebServer {
     into out: inout Outbox<NetAction>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
-    let filling = Filling(
+    let filling = TemplateContext(
       place: place, now: now, request: broken, remote: connections[existing: socket].remote, number: served)
     sendErrorPage(failure.status, filling, socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
   mutating func send(
-    _ head: WebResponseHead, _ body: [UInt8], _ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     guard let request = filling.request else { return }
     let isHead = request.start.utf8.starts(with: "HEAD ".utf8)

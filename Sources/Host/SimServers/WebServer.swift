@@ -137,7 +137,7 @@ struct WebServer: Sendable {
   private mutating func handleRequest(
     _ request: WebMessage, _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    var filling = Filling(
+    var filling = TemplateContext(
       place: context, now: now, request: request, remote: connections[existing: socket].remote, number: served)
     if proxy != nil { return route(filling, socket, into: &out) }
     let path = WebServer.path(of: request)
@@ -170,8 +170,8 @@ struct WebServer: Sendable {
     }
   }
 
-  private func delay(of route: WebRoute, _ filling: Filling) -> Duration {
-    guard let name = route.delayedBy, let request = filling.request,
+  private func delay(of route: WebRoute, _ context: TemplateContext) -> Duration {
+    guard let name = route.delayedBy, let request = context.request,
       let text = FormText.value(of: name, in: FormText.query(of: request.target)),
       let asked = Duration(go: String(decoding: text, as: UTF8.self))
     else { return route.delay }
@@ -194,7 +194,7 @@ struct WebServer: Sendable {
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
-      let filling = Filling(
+      let filling = TemplateContext(
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
@@ -222,13 +222,13 @@ struct WebServer: Sendable {
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
   private mutating func recordCallResult(
-    _ result: [UInt8]?, _ socket: SocketNumber, _ filling: Filling, into out: inout Outbox<NetAction>
+    _ result: [UInt8]?, _ socket: SocketNumber, _ context: TemplateContext, into out: inout Outbox<NetAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]
-    if var result = result ?? call.otherwise.map({ filling.render($0) }) {
+    if var result = result ?? call.otherwise.map({ context.render($0) }) {
       if let shape = call.resultTemplate, !result.isEmpty {
-        var inner = filling
+        var inner = context
         inner.results.append(NamedBytes(name: call.name, bytes: result))
         result = inner.render(shape)
       }
@@ -239,9 +239,9 @@ struct WebServer: Sendable {
     }
     exchanges[socket] = nil
     if let failure = exchange.route.failure {
-      reply(failure, filling, socket, into: &out)
+      reply(failure, context, socket, into: &out)
     } else {
-      sendErrorPage(500, filling, socket, into: &out)
+      sendErrorPage(500, context, socket, into: &out)
     }
   }
 
@@ -250,7 +250,7 @@ struct WebServer: Sendable {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
       else { continue }
-      let filling = Filling(
+      let filling = TemplateContext(
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       recordCallResult(outcome.result, socket, filling, into: &out)

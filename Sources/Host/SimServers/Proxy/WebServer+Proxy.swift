@@ -111,7 +111,7 @@ extension WebServer {
 
   // MARK: Requests
 
-  mutating func route(_ filling: Filling, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func route(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let request = filling.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
@@ -163,7 +163,7 @@ extension WebServer {
   }
 
   private mutating func answerFile(
-    _ path: String, _ root: String, index: [String], tries: [String], _ filling: Filling, _ socket: SocketNumber,
+    _ path: String, _ root: String, index: [String], tries: [String], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     func exists(_ name: String) -> Bool {
@@ -186,7 +186,7 @@ extension WebServer {
   }
 
   private mutating func respond(
-    _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: Filling, _ socket: SocketNumber,
+    _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     let reason = WebStyle.reasons[status] ?? ""
@@ -276,7 +276,7 @@ extension WebServer {
     guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
       return true
     }
-    let filling = Filling(
+    let filling = TemplateContext(
       place: place, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
     if let answer, let status = answer.status {
       let own =
@@ -299,7 +299,7 @@ extension WebServer {
   }
 }
 
-extension Filling {
+extension TemplateContext {
   /// Expands the nginx variables in a text.
   fileprivate func expanded(_ text: String, port: UInt16) -> String {
     guard text.utf8.contains(UInt8(ascii: "$")), let request else { return text }

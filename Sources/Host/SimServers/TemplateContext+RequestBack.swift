@@ -3,7 +3,7 @@ import SimSockets
 
 // The responses of traefik/whoami. Source: traefik/whoami `app.go`; Go `net/http/request.go` (`Request.Write`).
 
-extension Filling {
+extension TemplateContext {
   /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
   func writeWhoami(to bytes: inout [UInt8]) {
     if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
@@ -57,7 +57,7 @@ extension Filling {
 
   /// The request's headers with Go's canonical names, such as `X-Real-Ip`, sorted by name.
   private var goHeaders: [WebMessage.Header] {
-    let named = (request?.headers ?? []).map { WebMessage.Header(Filling.canonicalHeaderName($0.name), $0.value) }
+    let named = (request?.headers ?? []).map { WebMessage.Header(TemplateContext.canonicalHeaderName($0.name), $0.value) }
     return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)
   }
 

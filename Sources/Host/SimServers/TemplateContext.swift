@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// The values for a template's placeholders: the container, the request and the results of service calls.
-struct Filling {
+struct TemplateContext {
   var place: ProgramContext
   var now: Instant
   var request: WebMessage?
