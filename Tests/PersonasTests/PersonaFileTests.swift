@@ -90,9 +90,9 @@ struct PersonaFileTests {
   func atHand() throws {
     #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").atHand.map(\.familiar) == ["a/b:1", "a/b:2"])
     #expect(try entry("image: a\nat-hand: true\n").atHand.map(\.familiar) == ["a:latest"])
-    let shelf = try PersonaShelf([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
-    #expect(shelf.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
-    #expect(throws: PersonaLibrary.LookupError.self) { try shelf.engine.library.value.persona(for: ImageReference("b")) }
+    let catalog = try PersonaCatalog([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
+    #expect(catalog.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
+    #expect(throws: PersonaLibrary.LookupError.self) { try catalog.engine.library.value.persona(for: ImageReference("b")) }
   }
 
   @Test(

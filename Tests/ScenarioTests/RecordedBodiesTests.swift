@@ -29,8 +29,8 @@ struct RecordedBodiesTests {
   @Test("every response body matches the recording in structure, and in values except the random ones")
   func agree() throws {
     let document = try LabDocument(Self.file("scenario.md"))
-    let shelf = try PersonaShelf([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])
-    let lab = try InProcessBackend(document, seed: 7, shelf: shelf)
+    let catalog = try PersonaCatalog([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])
+    let lab = try InProcessBackend(document, seed: 7, catalog: catalog)
     let report = LabRunner(document, file: "scenario.md", on: lab).run()
     #expect(report.isPassed, "\(report.text)")
     var asked = 0

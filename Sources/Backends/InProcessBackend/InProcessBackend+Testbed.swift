@@ -14,7 +14,7 @@ extension InProcessBackend: Testbed {
   /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
   package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError) {
     try self.init(
-      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, shelf: plan.images.shelf, recorder: recorder)
+      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog, recorder: recorder)
   }
 
   package var faultContext: any FaultContext { simulation.world }

@@ -27,22 +27,22 @@ package final class InProcessBackend: ClusterBackend {
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
-  package convenience init(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf? = nil) throws(SwarmSetupError) {
+  package convenience init(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog? = nil) throws(SwarmSetupError) {
     let nodes = document.nodes.all.map {
       WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
     try self.init(
       nodes, managers: document.nodes.managers, seed: seed,
-      shelf: shelf ?? PersonaShelf(isStrict: document.hasStrictImages),
+      catalog: catalog ?? PersonaCatalog(isStrict: document.hasStrictImages),
       checker: Simulation.collectingChecker)
   }
 
   package init(
-    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, shelf: PersonaShelf, checker: InvariantChecker? = nil,
+    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, catalog: PersonaCatalog, checker: InvariantChecker? = nil,
     recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) {
     var plan = WorldPlan(seed: seed, nodes: nodes)
-    plan.engine = shelf.engine
+    plan.engine = catalog.engine
     plan.engine.commands = .docker
     (simulation, firstNodeNames) = (Simulation(plan, checker: checker), nodes.map(\.name))
     simulation.recorder = recorder

@@ -31,19 +31,19 @@ struct ImageOptions: ParsableArguments {
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// Returns the personas of a new lab.
-  func shelf() throws -> PersonaShelf { try shelf(strict: strictImages, besides: nil) }
+  func catalog() throws -> PersonaCatalog { try catalog(strict: strictImages, besides: nil) }
 
   /// Returns the personas of these options, plus those at the path that a lab file names.
-  func shelf(strict: Bool, besides own: String?) throws -> PersonaShelf {
+  func catalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
     let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []
     for path in paths { files += try ImageOptions.files(at: path) }
-    var shelf: PersonaShelf
-    do throws(YAMLFileError) { shelf = try PersonaShelf(files, isStrict: strict || strictImages) } catch {
+    var catalog: PersonaCatalog
+    do throws(YAMLFileError) { catalog = try PersonaCatalog(files, isStrict: strict || strictImages) } catch {
       throw LabError.refused(error.description)
     }
-    shelf.outsideServers = outsideServer
-    return shelf
+    catalog.outsideServers = outsideServer
+    return catalog
   }
 
   private static func files(at path: String) throws -> [PersonaFile] {

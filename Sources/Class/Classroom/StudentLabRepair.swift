@@ -84,6 +84,6 @@ struct StudentLabRepair {
   private func fitsLesson(_ plan: LabPlan) -> Bool {
     let wanted = lesson.plan
     return plan.seed == wanted.seed && plan.nodes == wanted.nodes && plan.managers == wanted.managers
-      && plan.speed == wanted.speed && plan.shelf == wanted.shelf
+      && plan.speed == wanted.speed && plan.catalog == wanted.catalog
   }
 }

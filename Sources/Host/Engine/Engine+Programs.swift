@@ -318,8 +318,8 @@ extension Engine {
 
   private func file(_ path: String, in number: ContainerNumber) -> [UInt8]? {
     // A registry's catalog is a virtual file, generated from the images pushed to it.
-    if path == "/var/lib/registry/catalog", let shelf = disk.registries[disk.containers[existing: number].id] {
-      return Array(shelf.catalog.utf8)
+    if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: number].id] {
+      return Array(catalog.catalog.utf8)
     }
     return contents(of: path, in: number)
   }

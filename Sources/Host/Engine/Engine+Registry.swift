@@ -52,7 +52,7 @@ public enum RegistryReply: Sendable, Equatable {
 }
 
 /// The images that have been pushed to one registry.
-public struct RegistryShelf: Equatable, Sendable {
+public struct RegistryCatalog: Equatable, Sendable {
   /// Images keyed by `path:tag` and by `path@digest`.
   private var images: SortedMap<String, Image> = [:]
 
@@ -90,9 +90,9 @@ public struct RegistryShelf: Equatable, Sendable {
   }
 }
 
-extension RegistryShelf {
+extension RegistryCatalog {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
-  public mutating func archiveChanges(_ a: inout Archive, since old: RegistryShelf) {
+  public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
     a.changes(of: &images, since: old.images, "", Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 }
@@ -175,7 +175,7 @@ extension Engine {
   public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
     if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) { return .unauthorized }
-    return disk.registries[id, default: RegistryShelf()].handle(call)
+    return disk.registries[id, default: RegistryCatalog()].handle(call)
   }
 
   /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login

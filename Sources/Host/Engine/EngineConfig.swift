@@ -33,7 +33,7 @@ public struct EngineConfig: Sendable {
   /// The key source for the client certificates that node containers generate; nil if they generate none.
   public var machineAuthority: DockerAuthority.KeySource?
   /// Extra commands available in containers, such as `docker`.
-  public var commands = CommandShelf()
+  public var commands = CommandCatalog()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
@@ -61,7 +61,7 @@ public struct EngineConfig: Sendable {
 }
 
 /// Extra command-line programs, such as `docker`, that the creator of a lab makes available in containers.
-public struct CommandShelf: Sendable {
+public struct CommandCatalog: Sendable {
   /// Returns the program that a command line invokes, or nil if it is not in the catalog.
   public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)?
 

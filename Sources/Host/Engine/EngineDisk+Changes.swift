@@ -51,7 +51,7 @@ extension EngineDisk: Archivable {
     a.field(&nextHostPort)
     a.changes(of: &links, since: old.links, "", ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.changes(
-      of: &registries, since: old.registries, ContainerID(), RegistryShelf(), isSame: ==, key: { $0.field(&$1) },
+      of: &registries, since: old.registries, ContainerID(), RegistryCatalog(), isSame: ==, key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
     let containers = containers

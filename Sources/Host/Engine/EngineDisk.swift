@@ -19,7 +19,7 @@ public struct EngineDisk: Sendable {
   var links: SortedMap<String, ContainerID> = [:]
   var nextContainer = 0
   /// The images pushed to each registry container.
-  var registries: SortedMap<ContainerID, RegistryShelf> = [:]
+  var registries: SortedMap<ContainerID, RegistryCatalog> = [:]
   var volumes: SortedMap<String, Volume> = [:]
   var networks: SortedMap<EngineNetworkID, NetworkRecord> = [:]
   /// The host's file system, which is the source of bind mounts.

@@ -15,7 +15,7 @@ public struct PersistedWorld: Sendable {
   /// The virtual time.
   public private(set) var now = Instant.zero
   private(set) var faults = FaultTable()
-  private(set) var outside = RegistryShelf()
+  private(set) var outside = RegistryCatalog()
   private(set) var fleet = Fleet()
   private(set) var outsideFiles: FileTree = FileTree()
   private var nodes: [PersistedNode]
@@ -56,7 +56,7 @@ public struct PersistedWorld: Sendable {
   }
 
   private mutating func update(
-    to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryShelf, _ newFleet: Fleet, _ newFiles: FileTree,
+    to time: Instant, _ newFaults: FaultTable, _ newOutside: RegistryCatalog, _ newFleet: Fleet, _ newFiles: FileTree,
     _ disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {
     var a = Archive()
@@ -88,7 +88,7 @@ public struct PersistedWorld: Sendable {
     var hasOtherFaults = false
     a.field(&hasOtherFaults)
     if hasOtherFaults { faults.archive(&a) }
-    outside.archiveChanges(&a, since: RegistryShelf())
+    outside.archiveChanges(&a, since: RegistryCatalog())
     var touched: [HostID] = []
     a.list(&touched, HostID(0)) { a, host in
       a.field(&host.number)

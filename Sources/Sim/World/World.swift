@@ -140,7 +140,7 @@ public struct World: Sendable {
   var traffic: Traffic
   var sites = NodeSlots()
   /// The images that were pushed to external registries.
-  var outside = RegistryShelf()
+  var outside = RegistryCatalog()
   /// The files written to external file servers, in one folder per server.
   var outsideFiles: FileTree = FileTree()
   /// The last time that a container failed to start because a server was unreachable, by server address.

@@ -139,7 +139,7 @@ package struct Lesson: Equatable, Sendable {
       }
     }
     let lacksImages =
-      document.hasStrictImages && !plan.shelf.isStrict || document.personas != nil && plan.shelf.files.isEmpty
+      document.hasStrictImages && !plan.catalog.isStrict || document.personas != nil && plan.catalog.files.isEmpty
     return lacksImages ? "This file says which images there are, but lab \(plan.name) was made without that." : nil
   }
 }

@@ -91,8 +91,8 @@ struct Fuzzer {
   }
 
   private func runPersona(_ text: String) throws -> String? {
-    let shelf = try PersonaShelf([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
-    let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, shelf: shelf)
+    let catalog = try PersonaCatalog([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
+    let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
     return try runScript("docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
   }
 }

@@ -61,7 +61,7 @@ struct ExperimentOpener {
     let plan = LabPlan(
       name: folder.name, seed: seed,
       nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
-      managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), shelf: experiment.images.shelf)
+      managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), catalog: experiment.images.catalog)
     guard let hold = try folder.beginCopy(plan, under: lock) else {
       throw LabError.refused(
         "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`.")

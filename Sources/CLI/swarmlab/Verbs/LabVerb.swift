@@ -70,12 +70,12 @@ struct LabVerb: ParsableCommand {
       for file in options.files {
         let document = try LabSources.read(file)
         let own = options.seed ?? LabSources.seed(of: document)
-        let shelf = try options.images.shelf(of: document, in: file)
+        let catalog = try options.images.catalog(of: document, in: file)
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
         let trial = try LabTrial.run(
           document, file: file, seeds: [own] + others, options: try options.settings
         ) { seed in
-          try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, shelf: shelf)
+          try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, catalog: catalog)
         }
         if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
         if !Interrupt.isRaised { Terminal.write(trial.text) }
@@ -154,7 +154,7 @@ struct LabRunOptions: ParsableArguments {
     let (seed, settings) = (seed ?? LabSources.seed(of: document), try settings)
     let backend =
       try real?.prepare(for: document, seed: seed)
-      ?? LabSources.simulation(document, seed: seed, shelf: images.shelf(of: document, in: file))
+      ?? LabSources.simulation(document, seed: seed, catalog: images.catalog(of: document, in: file))
     return LabRunner(document, file: file, on: backend, options: settings)
   }
 
@@ -203,9 +203,9 @@ enum LabSources {
   static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// Creates a simulated cluster for a lab file.
-  static func simulation(_ document: LabDocument, seed: UInt64, shelf: PersonaShelf) throws -> any ClusterBackend {
+  static func simulation(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws -> any ClusterBackend {
     do throws(SwarmSetupError) {
-      return try InProcessBackend(document, seed: seed, shelf: shelf)
+      return try InProcessBackend(document, seed: seed, catalog: catalog)
     } catch {
       throw LabError.refused("the lab's swarm could not be formed: \(error.reason)")
     }
@@ -214,10 +214,10 @@ enum LabSources {
 
 extension ImageOptions {
   /// Returns the personas for a lab file. A relative path in the file is relative to the file's folder.
-  func shelf(of document: LabDocument, in file: String) throws -> PersonaShelf {
+  func catalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
-    return try shelf(strict: document.hasStrictImages, besides: own)
+    return try catalog(strict: document.hasStrictImages, besides: own)
   }
 }
 

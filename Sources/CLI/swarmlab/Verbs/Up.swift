@@ -243,7 +243,7 @@ struct Up: ParsableCommand {
   }
 
   private func describeSameLab(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
-    existing.nodes == asked.nodes && existing.managers == asked.managers && existing.shelf == asked.shelf
+    existing.nodes == asked.nodes && existing.managers == asked.managers && existing.catalog == asked.catalog
       && existing.real == asked.real
   }
 
@@ -268,7 +268,7 @@ struct Up: ParsableCommand {
     }
     return LabPlan(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
-      shelf: try lessonFile.map { try images.shelf(of: $0.document, in: $0.path) } ?? images.shelf(),
+      catalog: try lessonFile.map { try images.catalog(of: $0.document, in: $0.path) } ?? images.catalog(),
       real: try real.settings(for: folder))
   }
 

@@ -22,7 +22,7 @@ package struct ImagePlan: Sendable {
   /// How long a generic stand-in takes to start listening. It is long enough to reveal a missing health check.
   static let genericStartup: Duration = .seconds(2)
 
-  package private(set) var shelf: PersonaShelf
+  package private(set) var catalog: PersonaCatalog
   private(set) var standIns: [StandIn] = []
   private(set) var assumptions: [String] = []
 
@@ -35,9 +35,9 @@ package struct ImagePlan: Sendable {
       }
       for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.text(name))) }
     }
-    do { shelf = try PersonaShelf(files) } catch { throw .badInput(error.description) }
-    shelf.outsideServers = outsideServers
-    let library = shelf.engine.library.value
+    do { catalog = try PersonaCatalog(files) } catch { throw .badInput(error.description) }
+    catalog.outsideServers = outsideServers
+    let library = catalog.engine.library.value
     var unused = Set(design.startups.keys).subtracting([""])
     for image in Set(images).sorted() {
       guard let reference = try? ImageReference(image), let persona = try? library.persona(for: reference) else {
@@ -51,11 +51,11 @@ package struct ImagePlan: Sendable {
       let startup =
         names.lazy.compactMap { design.startups[$0] }.first
         ?? (kind == .generic ? design.startups[""] ?? Self.genericStartup : nil)
-      if let startup { shelf.startups[persona.name] = startup }
+      if let startup { catalog.startups[persona.name] = startup }
       standIns.append(StandIn(image: image, kind: kind, startup: startup ?? persona.startup))
       let host = String(reference.domain.prefix { $0 != ":" })
       if !host.contains(".") || IPv4Address(host) != nil {
-        shelf.preloaded.append(image)
+        catalog.preloaded.append(image)
         assumptions.append("image \(image) is on every node, as its registry is not in the lab")
       }
     }

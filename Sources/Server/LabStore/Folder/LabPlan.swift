@@ -36,7 +36,7 @@ public struct LabPlan: Sendable, Equatable {
   /// The second byte of the loopback addresses that lead to the nodes: 127.k.0.0/16.
   public var block: Int
   /// The images that are available in the lab.
-  public var shelf: PersonaShelf
+  public var catalog: PersonaCatalog
   /// The settings for real containers, or nil if all containers are simulated.
   public var real: RealSettings?
   /// Whether the lab is for an untrusted user: it opens no host ports, reads no host files and has `StudentLimits`.
@@ -54,7 +54,7 @@ public struct LabPlan: Sendable, Equatable {
 
   public init(
     name: String, seed: UInt64, nodes: [Node], managers: Int, speed: Double = 1, block: Int = 99,
-    shelf: PersonaShelf = PersonaShelf(), real: RealSettings? = nil
+    catalog: PersonaCatalog = PersonaCatalog(), real: RealSettings? = nil
   ) {
     self.name = name
     self.seed = seed
@@ -62,7 +62,7 @@ public struct LabPlan: Sendable, Equatable {
     self.managers = managers
     self.speed = speed
     self.block = block
-    self.shelf = shelf
+    self.catalog = catalog
     self.real = real
   }
 
@@ -106,12 +106,12 @@ extension LabPlan {
       if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
       if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
-      if shelf.isStrict { $0.field("strictImages", true) }
-      if !shelf.preloaded.isEmpty { $0.field("preloadedImages", shelf.preloaded) }
-      if !shelf.outsideServers.isEmpty { $0.field("outsideServers", shelf.outsideServers) }
-      if !shelf.startups.isEmpty {
+      if catalog.isStrict { $0.field("strictImages", true) }
+      if !catalog.preloaded.isEmpty { $0.field("preloadedImages", catalog.preloaded) }
+      if !catalog.outsideServers.isEmpty { $0.field("outsideServers", catalog.outsideServers) }
+      if !catalog.startups.isEmpty {
         $0.field("startups") {
-          $0.array(Array(shelf.startups)) { writer, startup in
+          $0.array(Array(catalog.startups)) { writer, startup in
             writer.object {
               $0.field("persona", startup.key)
               $0.field("span", startup.value.description)
@@ -119,9 +119,9 @@ extension LabPlan {
           }
         }
       }
-      if !shelf.files.isEmpty {
+      if !catalog.files.isEmpty {
         $0.field("personas") {
-          $0.array(shelf.files) { writer, file in
+          $0.array(catalog.files) { writer, file in
             writer.object {
               $0.field("file", file.name)
               $0.field("text", file.text)
@@ -171,14 +171,14 @@ extension LabPlan {
       guard let name = file["file"].string, let text = file["text"].string else { return nil }
       files.append(PersonaFile(name: name, text: text))
     }
-    guard var shelf = try? PersonaShelf(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
-    shelf.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
-    shelf.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
+    guard var catalog = try? PersonaCatalog(files, isStrict: document["strictImages"].bool ?? false) else { return nil }
+    catalog.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
+    catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {
-      shelf.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(parsing: $0) }
+      catalog.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(parsing: $0) }
     }
     self.init(
-      name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), shelf: shelf)
+      name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), catalog: catalog)
     tlsSecret = document["tlsSecret"].string
     isConfined = document["confined"].bool ?? false
     format = Int(document["format"].int ?? 1)

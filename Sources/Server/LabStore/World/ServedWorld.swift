@@ -55,7 +55,7 @@ package class ServedWorld {
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldPlan(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
     whole.authority = plan.authority
-    whole.engine = plan.shelf.engine
+    whole.engine = plan.catalog.engine
     whole.engine.behavesAsInFormat1 = isFormat1
     if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
     if plan.isConfined { StudentLimits.limit(&whole.engine) }

@@ -3,9 +3,9 @@ import DockerCLI
 import Engine
 import Shell
 
-extension CommandShelf {
+extension CommandCatalog {
   /// The `docker` and `docker-compose` commands that simulated machines provide.
-  public static let docker = CommandShelf { command, hasTerminal in
+  public static let docker = CommandCatalog { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":
       CommandProgram(command, hasTerminal: hasTerminal) {

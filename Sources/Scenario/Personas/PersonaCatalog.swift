@@ -5,7 +5,7 @@ import Workloads
 import YAML
 
 /// The images available in a lab: the built-in personas, the user's personas, and the policy for unknown images.
-public struct PersonaShelf: Sendable, Equatable {
+public struct PersonaCatalog: Sendable, Equatable {
   /// The user's persona files, in order.
   public let files: [PersonaFile]
   /// Whether pulling an image that no persona describes fails, as it would on Docker Hub.
