@@ -125,7 +125,7 @@ struct Flow: Sendable {
   var answerer: FlowEnd?
   /// The listener that the last connection attempt was routed to; `way` is the path to it.
   var listener: Listener?
-  var way = Way()
+  var way = NetworkPath()
   var isOpen = false
   /// Whether the connection was offered to a real container, which has not yet accepted or refused it.
   var isOffered = false
@@ -168,7 +168,7 @@ enum Segment: Sendable {
 }
 
 /// The links that a connection crosses, each with the port that the connection uses on it.
-struct Way: Sendable, Equatable {
+struct NetworkPath: Sendable, Equatable {
   struct Leg: Sendable, Equatable {
     var from: HostID
     var to: HostID
@@ -184,15 +184,15 @@ struct Way: Sendable, Equatable {
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
 
-  var balanced: Way { Way(legs: legs, entrance: entrance, isBalanced: true) }
+  var balanced: NetworkPath { NetworkPath(legs: legs, entrance: entrance, isBalanced: true) }
 
-  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> Way {
+  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> NetworkPath {
     var way = self
     if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
     return way
   }
 
-  func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> Way {
+  func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> NetworkPath {
     var way = self
     if from != to {
       way.legs.append(Leg(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))

@@ -79,7 +79,7 @@ extension World {
     }
   }
 
-  private mutating func handleBlockedSYN(_ id: FlowID, on way: Way) {
+  private mutating func handleBlockedSYN(_ id: FlowID, on way: NetworkPath) {
     if isRejected(way) { fail(id, .noRoute, at: now + travelTime(way) + travelTime(way)) } else { scheduleSYNRetry(id) }
   }
 

@@ -111,40 +111,40 @@ extension World {
       at: now + time)
   }
 
-  private mutating func pingPath(_ origin: Origin, to address: IPv4Address) -> (Way, extra: Duration)? {
-    if address.isLoopback { return (Way(), .zero) }
+  private mutating func pingPath(_ origin: Origin, to address: IPv4Address) -> (NetworkPath, extra: Duration)? {
+    if address.isLoopback { return (NetworkPath(), .zero) }
     let origin = effectiveOrigin(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
-      if container.endpoints.contains(where: { $0.address == address }) { return (Way(), .zero) }
+      if container.endpoints.contains(where: { $0.address == address }) { return (NetworkPath(), .zero) }
       for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? []) where endpoint.isUp {
         guard let record = self[host].engine.network(endpoint.network), record.subnet?.contains(address) ?? false else {
           continue
         }
-        if address == record.gateway && !record.hasSwarmAddresses { return (Way(), .zero) }
+        if address == record.gateway && !record.hasSwarmAddresses { return (NetworkPath(), .zero) }
         guard record.hasSwarmAddresses else {
-          return self[host].engine.container(at: address, on: record.id).map { _ in (Way(), .zero) }
+          return self[host].engine.container(at: address, on: record.id).map { _ in (NetworkPath(), .zero) }
         }
         // The node's own load balancer answers pings to a virtual IP, without any task.
         let picture = networkView(of: record.id, at: host)
         if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
-          return (Way(), .zero)
+          return (NetworkPath(), .zero)
         }
         guard let place = picture.endpoint(at: address), self[place.owner].isUp else { return nil }
-        return (Way().addingTunnel(from: host, to: place.owner, on: record.id), .zero)
+        return (NetworkPath().addingTunnel(from: host, to: place.owner, on: record.id), .zero)
       }
       if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }
     if let other = self.host(at: address) {
       if !isOn(other) { return nil }
-      return (origin.host.map { Way().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? Way(), .zero)
+      return (origin.host.map { NetworkPath().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? NetworkPath(), .zero)
     }
-    if address == World.outsideAddress { return (Way(), .zero) }
-    if let host = origin.host, isOnSharedNetwork(host, address) { return (Way(), .zero) }
+    if address == World.outsideAddress { return (NetworkPath(), .zero) }
+    if let host = origin.host, isOnSharedNetwork(host, address) { return (NetworkPath(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
-    return (Way(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
+    return (NetworkPath(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
   }
 }
 

@@ -10,9 +10,9 @@ import Workloads
 /// The result of routing a connection.
 enum RouteResult: Sendable {
   /// The connection reaches a listener.
-  case reached(Listener, Way)
+  case reached(Listener, NetworkPath)
   /// The address exists, but nothing listens on the port.
-  case refused(Way)
+  case refused(NetworkPath)
   /// The packets are dropped without a reply.
   case silence
   /// No host has the address.
@@ -47,12 +47,12 @@ extension World {
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
-        let way = Way(entrance: Way.Leg(from: host, to: host, port: target.port, transport: transport))
+        let way = NetworkPath(entrance: NetworkPath.Leg(from: host, to: host, port: target.port, transport: transport))
         return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, way)
       }
       // An external caller is on the laptop, if the lab has one.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
-      return target.ip.isLoopback ? .refused(Way()) : .outside
+      return target.ip.isLoopback ? .refused(NetworkPath()) : .outside
     }
   }
 
@@ -66,11 +66,11 @@ extension World {
 
   private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport) -> RouteResult {
     if target.ip.isLoopback || target.ip == address(of: host) {
-      return routeToHostPort(host, at: target, over: transport, from: target.ip, Way())
+      return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
     }
     for record in self[host].engine.networks
     where record.driver == "bridge" && record.subnet?.contains(target.ip) ?? false {
-      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: target.ip, Way()) }
+      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath()) }
       return routeToLocalContainer(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
     }
     guard let other = self.host(at: target.ip) else {
@@ -78,7 +78,7 @@ extension World {
     }
     return routeToHostPort(
       other, at: target, over: transport, from: address(of: host),
-      Way().addingLink(from: host, to: other, port: target.port, over: transport)
+      NetworkPath().addingLink(from: host, to: other, port: target.port, over: transport)
     )
   }
 
@@ -88,7 +88,7 @@ extension World {
   ) -> RouteResult? {
     for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
-        return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), Way())
+        return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), NetworkPath())
       }
       return routeToLocalContainer(target, of: record, on: laptop, over: transport, from: address(of: host))
     }
@@ -112,7 +112,7 @@ extension World {
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
     if target.ip.isLoopback || own.contains(target.ip) {
-      return listener(on: container.id, target.port, over: transport, at: host, from: target.ip, Way())
+      return listener(on: container.id, target.port, over: transport, at: host, from: target.ip, NetworkPath())
     }
     let gateways = container.gatewayEndpoint.map { [$0] } ?? []
     for endpoint in container.endpoints + gateways where endpoint.isUp {
@@ -122,15 +122,15 @@ extension World {
       if record.hasSwarmAddresses {
         return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
       }
-      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: address, Way()) }
+      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: address, NetworkPath()) }
       // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
       return routeToLocalContainer(target, of: record, on: host, over: transport, from: address)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
-    if target.ip == address(of: host) { return routeToHostPort(host, at: target, over: transport, from: target.ip, Way()) }
+    if target.ip == address(of: host) { return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath()) }
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
-      return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, Way())
+      return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, NetworkPath())
     }
     // A machine's bridge networks are isolated from each other.
     if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
@@ -146,13 +146,13 @@ extension World {
   ) -> RouteResult {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
-      guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(Way()) }
+      guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(NetworkPath()) }
       let source = self[host].balancerAddress(on: network) ?? address
-      return routeToOverlayEndpoint(to: place, target.port, over: transport, from: source, on: host, Way().balanced)
+      return routeToOverlayEndpoint(to: place, target.port, over: transport, from: source, on: host, NetworkPath().balanced)
     }
-    if target.ip == self[host].balancerAddress(on: network) { return .refused(Way()) }
+    if target.ip == self[host].balancerAddress(on: network) { return .refused(NetworkPath()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
-    return routeToOverlayEndpoint(to: place, target.port, over: transport, from: address, on: host, Way())
+    return routeToOverlayEndpoint(to: place, target.port, over: transport, from: address, on: host, NetworkPath())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
@@ -170,7 +170,7 @@ extension World {
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
     to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
-    _ way: Way
+    _ way: NetworkPath
   ) -> RouteResult {
     let way = way.addingTunnel(from: host, to: place.owner, on: place.record.network)
     guard self[place.owner].isUp, let container = self[place.owner].engine.container(place.record.container),
@@ -185,12 +185,12 @@ extension World {
     from source: IPv4Address
   ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
-    return listener(on: container, target.port, over: transport, at: host, from: source, Way())
+    return listener(on: container, target.port, over: transport, at: host, from: source, NetworkPath())
   }
 
   private mutating func listener(
     on container: ContainerID, _ number: UInt16, over transport: Transport, at host: HostID, from source: IPv4Address,
-    _ way: Way
+    _ way: NetworkPath
   ) -> RouteResult {
     if let machine = machine(container, on: host) {
       return routeToHostPort(machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
@@ -204,7 +204,7 @@ extension World {
 
   /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
   private mutating func routeToHostPort(
-    _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: Way
+    _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: NetworkPath
   ) -> RouteResult {
     if !isOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
@@ -223,7 +223,7 @@ extension World {
       return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
     }
     // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
-    if way != Way() {
+    if way != NetworkPath() {
       switch network.firewallAction(on: target.port, at: host, datagrams: transport == .udp, from: source) {
       case .allow: break
       case .drop: return .silence
