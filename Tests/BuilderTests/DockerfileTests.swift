@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct DockerfileTests {
   /// Invalid Dockerfiles, with the error messages of a real 28.5.2 engine.
-  static let refused: [(file: String, sentence: String)] = [
+  static let refused: [(file: String, message: String)] = [
     ("", "the Dockerfile (DX) cannot be empty"),
     ("# only\n", "failed to parse DX: file with no instructions"),
     ("RUN ls\n", "no build stage in current context"),
@@ -72,8 +72,8 @@ import Testing
   ]
 
   @Test("an invalid Dockerfile is rejected with Docker's error message", arguments: refused)
-  func refusals(_ one: (file: String, sentence: String)) {
-    #expect(throws: BuildPlan.PlanError(sentence: one.sentence)) {
+  func refusals(_ one: (file: String, message: String)) {
+    #expect(throws: BuildPlan.PlanError(message: one.message)) {
       try BuildPlan(one.file, named: "DX", target: "", labels: [])
     }
   }
@@ -82,7 +82,7 @@ import Testing
     let file = "ARG v=1\nFROM b:$v AS one\nRUN a\nFROM one\nRUN b\n"
     let plan = try BuildPlan(file, named: "D", target: "ONE", labels: [("z", "1"), ("a", "2")])
     #expect(plan.steps.map(\.text) == ["ARG v=1", "FROM b:$v AS one", "RUN a", "LABEL a=2", "LABEL z=1"])
-    #expect(throws: BuildPlan.PlanError(sentence: "target stage \"foo\" could not be found")) {
+    #expect(throws: BuildPlan.PlanError(message: "target stage \"foo\" could not be found")) {
       try BuildPlan(file, named: "D", target: "foo", labels: [])
     }
   }
@@ -155,7 +155,7 @@ import Testing
     let fault = #expect(throws: WordExpansion.ExpansionError.self) {
       try WordExpansion.text(word, ["a": "1", "empty": ""], escape: "\\")
     }
-    #expect(fault?.sentence == "failed to process \(word.goQuoted): \(reason)")
+    #expect(fault?.message == "failed to process \(word.goQuoted): \(reason)")
   }
 
   @Test("a glob pattern with many wildcards is matched quickly") func stars() throws {

@@ -43,12 +43,12 @@ import Testing
     ])
   func refusals(_ patterns: [String], _ target: String, _ reason: String) {
     let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(patterns, to: target) }
-    #expect(fault?.sentence == "COPY failed: \(reason)")
+    #expect(fault?.message == "COPY failed: \(reason)")
   }
 
   @Test("copying several files requires a directory as the destination") func several() {
     let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
-    #expect(fault?.sentence.hasSuffix("the destination must be a directory and end with a /") == true)
+    #expect(fault?.message.hasSuffix("the destination must be a directory and end with a /") == true)
   }
 
   @Test("the digest of copied files depends on their content, not their timestamps") func digests() throws {

@@ -161,14 +161,14 @@ import Testing
         "Behaves like stackdemo: its program app.py is modelled, not run"
       ),
       ("FROM python\nCMD python main.py\n", "Behaves like get-started: its name is known. It is modelled, not run"),
-    ]) func behaviour(file: String, sentence: String) throws
+    ]) func behaviour(file: String, message: String) throws
   {
     var bench = EngineAPIFixture.plain()
     let app = "from redis import Redis\n'Hello World! I have been seen {} times.'\n"
     let context = Self.archive([("Dockerfile", file), ("app.py", app)])
     let told = try Self.send(&bench, "/build?t=friendlyhello", context).compactMap { $0["stream"].string }
     #expect(told.count { $0.includes("Behaves") } == 1)
-    #expect(told.suffix(4).first == " ---> \(sentence)\n")
+    #expect(told.suffix(4).first == " ---> \(message)\n")
     #expect(told.last == "Successfully tagged friendlyhello:latest\n")
   }
 

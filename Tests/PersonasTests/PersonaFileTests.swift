@@ -125,7 +125,7 @@ struct PersonaFileTests {
       ("image: a\nfiles: {etc: x}", "web.yml:2: `files.etc`: a file's path begins with '/'."),
       ("image: a\nimage: b", "web.yml:2: not YAML: the key `image` stands there twice."),
     ])
-  func failures(text: String, sentence: String) { #expect(failure(text) == sentence) }
+  func failures(text: String, message: String) { #expect(failure(text) == message) }
 
   @Test("an unknown key is reported with the list of valid keys")
   func unknownKey() {

@@ -215,7 +215,7 @@ struct ServiceFileTests {
       ("80: {page: x, crash: {exit: 1}}", "`serves.80.crash`: `after` is missing: the number of the last answer."),
       ("80: {folder: www}", "`serves.80.folder`: a folder's path begins with '/'."),
     ])
-  func failures(text: String, sentence: String) { #expect(failure("serves:\n  \(text)") == "web.yml:3: " + sentence) }
+  func failures(text: String, message: String) { #expect(failure("serves:\n  \(text)") == "web.yml:3: " + message) }
 
   @Test(
     "a queue worker's templates cannot refer to an HTTP request",
@@ -227,7 +227,7 @@ struct ServiceFileTests {
         "`works.says`: there is no {form:x} here; known here are {job}; braces that are to stay need a blank: { form:x }."
       ),
     ])
-  func workerFailures(text: String, sentence: String) {
-    #expect(failure("works:\n  \(text)") == "web.yml:3: " + sentence)
+  func workerFailures(text: String, message: String) {
+    #expect(failure("works:\n  \(text)") == "web.yml:3: " + message)
   }
 }

@@ -144,7 +144,7 @@ import Testing
     #expect(lab.items[1] == .file(LabFile(line: 4, place: .node("node1"), path: "/etc/c", text: "")))
     let check = try #require(lab.checks.first)
     #expect(check.line == 6)
-    #expect(check.goals.map(\.sentence) == ["Get up."])
+    #expect(check.goals.map(\.message) == ["Get up."])
     #expect(check.goals.map(\.command.expected) == [["up"]])
     #expect(lab.solution(of: check)?.commands.map(\.script) == ["a"])
     #expect(lab.wrongSolutions(of: check).map(\.line) == [14])

@@ -35,11 +35,11 @@ import Testing
   @Test("the recorded shell test cases are found") func present() { #expect(RecordedShellTests.all.count > 200) }
 
   @Test("each recorded shell command prints what a real shell prints")
-  func sentences() {
-    for sentence in RecordedShellTests.all {
-      let run = ShellRunner.run(sentence.script)
-      #expect(run.out == sentence.output, "\(sentence.script)\n\(run.err)")
-      #expect(run.status == sentence.status, "\(sentence.script)\n\(run.err)")
+  func messages() {
+    for message in RecordedShellTests.all {
+      let run = ShellRunner.run(message.script)
+      #expect(run.out == message.output, "\(message.script)\n\(run.err)")
+      #expect(run.status == message.status, "\(message.script)\n\(run.err)")
     }
   }
 }

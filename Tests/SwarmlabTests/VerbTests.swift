@@ -313,8 +313,8 @@ import Testing
   func undefinedService() throws {
     let result = try up("services:\n  manager:\n    image: docker:dind\n    depends_on:\n      - registry\n")
     #expect(result.code == 1)
-    let sentence = "service \"manager\" depends on undefined service \"registry\": invalid compose project"
-    #expect(result.error.contains(sentence) && result.error.contains("docker compose says the same"))
+    let message = "service \"manager\" depends on undefined service \"registry\": invalid compose project"
+    #expect(result.error.contains(message) && result.error.contains("docker compose says the same"))
   }
 
   @Test("the repository's compose file creates a manager and three workers, not yet in a swarm")

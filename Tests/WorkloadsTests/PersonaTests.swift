@@ -79,7 +79,7 @@ import Workloads
     #expect(throws: LaunchError.notOnPath("foo")) { try alpine.resolveCommand(["foo"]) }
     #expect(throws: LaunchError.noSuchFile("/foo")) { try alpine.resolveCommand(["/foo"]) }
     #expect(throws: LaunchError.notOnPath("sh")) { try persona("hashicorp/http-echo").resolveCommand(["sh"]) }
-    #expect(LaunchError.notOnPath("foo").sentence == "exec: \"foo\": executable file not found in $PATH")
+    #expect(LaunchError.notOnPath("foo").message == "exec: \"foo\": executable file not found in $PATH")
   }
 
   private func process(_ launch: ResolvedCommand, isInit: Bool = true, in name: String = "alpine") throws -> Stepper {

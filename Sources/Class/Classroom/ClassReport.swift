@@ -66,8 +66,8 @@ package struct ClassReport: Sendable {
 extension StudentResults {
   /// The field `problem` of the student's page and of the roster.
   func problem(after startFailure: String?) -> JSON {
-    let sentences = (startFailure.map { [$0] } ?? []) + problems
-    return sentences.isEmpty ? .null : .string(sentences.joined(separator: " "))
+    let messages = (startFailure.map { [$0] } ?? []) + problems
+    return messages.isEmpty ? .null : .string(messages.joined(separator: " "))
   }
 }
 

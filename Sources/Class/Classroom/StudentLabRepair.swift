@@ -47,9 +47,9 @@ struct StudentLabRepair {
   }
 
   /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
-  func notify(_ sentence: String) {
-    CurrentProcess.log("\(folder.name): \(sentence)")
-    var text = sentence
+  func notify(_ message: String) {
+    CurrentProcess.log("\(folder.name): \(message)")
+    var text = message
     if let resolved = realpath(folder.absolutePath, nil) {
       text = text.replacing(String(cString: resolved) + "/", with: "")
       free(resolved)

@@ -23,7 +23,7 @@ public struct ImageReference: Hashable, Sendable {
     case identifier(String)
 
     /// Docker's error message.
-    public var sentence: String {
+    public var message: String {
       switch self {
       case .malformed: "invalid reference format"
       case .upperCase(let name): "invalid reference format: repository name (\(name)) must be lowercase"

@@ -128,7 +128,7 @@ extension Engine {
         requestRealExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
-        var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)\r\n"
+        var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)\r\n"
         if case .notOnPath(let name) = error, machineFlags(of: exec.host) != nil {
           text += NodeTools.advice(for: name) + "\r\n"
         }

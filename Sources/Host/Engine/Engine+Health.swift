@@ -88,7 +88,7 @@ extension Engine {
       requestRealExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
       step(.probe(number), .endOfInput, at: now, into: &out)
     } catch {
-      let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.sentence)"
+      let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
       endProbe(number, code: -1, note: text, at: now, into: &out)
     }
   }

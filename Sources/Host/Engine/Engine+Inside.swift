@@ -121,7 +121,7 @@ extension Engine {
       var files = checkOutFiles(number, at: now)
       defer { checkInFiles(files, number, at: now) }
       do throws(FileError) { return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now)) } catch {
-        return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.sentence)\n")
+        return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
       if let refusal = networkCommandError(words, of: number) ?? missingDeviceError(words, of: number) {

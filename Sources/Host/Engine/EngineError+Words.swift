@@ -57,8 +57,8 @@ extension EngineError {
       "failed to join \(namespace) namespace: container \(id) is not running"
     case .defaultLink: "Conflict, cannot remove the default link name of the container"
     case .noCommand: "no command specified"
-    case .invalidReference(let refusal): refusal.sentence
-    case .invalidConfig(let error): error.sentence
+    case .invalidReference(let refusal): refusal.message
+    case .invalidConfig(let error): error.message
     case .duplicateMountPoint(let target): "Duplicate mount point: \(target)"
     case .alreadyStarted: "container is already running"
     case .alreadyStopped: "container is already stopped"
@@ -85,7 +85,7 @@ extension EngineError {
     case .sameName: "Renaming a container with the same name as its current name"
     case .rename(let cause): "Error when allocating new name: \(cause.message)"
     case .launch(let refusal):
-      EngineError.runc + "unable to start container process: error during container init: \(refusal.sentence)"
+      EngineError.runc + "unable to start container process: error during container init: \(refusal.message)"
     case .unknownUser(let name): "unable to find user \(name): no matching entries in passwd file"
     case .unknownGroup(let name): "unable to find group \(name): no matching entries in group file"
     case .real(let why), .system(let why): why
@@ -118,7 +118,7 @@ extension EngineError {
       "conflict: unable to remove repository reference \"\(name)\" (must force) - container \(holder.short) "
         + "is using its referenced image \(image.short)"
     case .imageInUse(let image, let canBeForced, let use):
-      "conflict: unable to delete \(image.short) (\(canBeForced ? "must" : "cannot") be forced) - \(use.sentence)"
+      "conflict: unable to delete \(image.short) (\(canBeForced ? "must" : "cannot") be forced) - \(use.message)"
     case .volumeInUse(let name, let holders):
       "remove \(name): volume is in use - [\(holders.map(\.description).joined(separator: ", "))]"
     case .longVolumeName(let name):
@@ -144,7 +144,7 @@ extension EngineError {
 }
 
 extension EngineError.ImageUse {
-  var sentence: String {
+  var message: String {
     switch self {
     case .running(let id): "image is being used by running container \(id.short)"
     case .stopped(let id): "image is being used by stopped container \(id.short)"
@@ -157,7 +157,7 @@ extension EngineError.ImageUse {
 extension EngineError.ConfigError {
   /// Source: moby/moby `daemon/container.go` (`validateContainerConfig`, `validateHostConfig`),
   /// `api/types/container/hostconfig.go`.
-  var sentence: String {
+  var message: String {
     switch self {
     case .shortHealthDuration(let field): "\(field) in Healthcheck cannot be less than 1ms"
     case .negativeRetries: "Retries in Healthcheck cannot be negative"
@@ -169,7 +169,7 @@ extension EngineError.ConfigError {
     case .autoRemoveWithPolicy: "can't create 'AutoRemove' container with restart policy"
     case .signal(let name): "invalid signal: \(name)"
     case .port(let text): "invalid port specification: \"\(text)\""
-    case .limits(let sentence): sentence
+    case .limits(let message): message
     case .lowMemory: "Minimum memory limit allowed is 6MB"
     case .relativeTarget(let path):
       "invalid mount config for type \"volume\": invalid mount path: '\(path)' mount path must be absolute"

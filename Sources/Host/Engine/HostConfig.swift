@@ -218,7 +218,7 @@ extension HostConfig {
     if nanoCPUs < 0 || nanoCPUs > Int64(cpus) * 1_000_000_000 { return .tooManyCPUs(cpus) }
     if shmSize < 0 { return .negativeSharedMemory }
     if memory > 0 && memorySwap > 0 && memorySwap < memory { return .lowSwap }
-    if let sentence = limitError { return .limits(sentence) }
+    if let message = limitError { return .limits(message) }
     if !(-1000...1000 ~= oomScoreAdjustment) { return .oomScore(oomScoreAdjustment) }
     if let last = lastProcessor, last >= cpus {
       return .processors(asked: cpusetCpus, available: cpus)

@@ -14,7 +14,7 @@ extension RedisServer {
         if commands.isEmpty { return }
         clients[existing: socket].queuedCommands += commands
       } catch {
-        out.post(.send(socket, RedisReply.error(error.sentence).bytes))
+        out.post(.send(socket, RedisReply.error(error.message).bytes))
         out.post(.close(socket))
         clients[socket] = nil
         return
@@ -69,7 +69,7 @@ extension RedisServer {
       return [try runDataCommand(name, words, socket, at: now)]
     } catch {
       if clients[existing: socket].transaction != nil { clients[existing: socket].isTransactionAborted = true }
-      return [.error(error.sentence)]
+      return [.error(error.message)]
     }
   }
 

@@ -101,7 +101,7 @@ extension RedisServer {
           if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) { return replies.first ?? .ok }
           return try runDataCommand(name, words, socket, at: now)
         } catch {
-          return .error(error.sentence)
+          return .error(error.message)
         }
       })
   }

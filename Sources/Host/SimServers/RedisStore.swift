@@ -2,9 +2,9 @@ import SimBase
 
 /// The error reply of a failed Redis command.
 struct RedisError: Error, Hashable {
-  var sentence: String
+  var message: String
 
-  init(_ sentence: String) { self.sentence = sentence }
+  init(_ message: String) { self.message = message }
 
   static let wrongType = RedisError("WRONGTYPE Operation against a key holding the wrong kind of value")
   static let syntax = RedisError("ERR syntax error")

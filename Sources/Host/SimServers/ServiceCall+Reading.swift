@@ -18,7 +18,7 @@ extension ServiceCall {
     case address(String)
 
     /// The error message for the user.
-    public var sentence: String {
+    public var message: String {
       switch self {
       case .empty: "expected a call, such as `GET http://quotes:8080/`, `INCR hits` or `COUNT votes`."
       case .openQuote: "a quote is not closed."

@@ -26,7 +26,7 @@ public struct LocalImage: Sendable {
     case generic
 
     /// An explanation for the user.
-    public var sentence: String {
+    public var message: String {
       switch self {
       case .command(let name): "Behaves as its command says: \(name)"
       case .program(let name, let like): "Behaves like \(like): its program \(name) is modelled, not run"

@@ -146,7 +146,7 @@ public enum LaunchError: Error, Hashable, Sendable {
   case noWorkingDirectory(String)
 
   /// runc's exact error message.
-  public var sentence: String {
+  public var message: String {
     switch self {
     case .notOnPath(let name): "exec: \"\(name)\": executable file not found in $PATH"
     case .noSuchFile(let path): "exec: \"\(path)\": stat \(path): no such file or directory"

@@ -54,7 +54,7 @@ struct CallReader {
       if let timeout { call.timeout = timeout }
       return call
     } catch {
-      throw line.validationError(error.sentence)
+      throw line.validationError(error.message)
     }
   }
 

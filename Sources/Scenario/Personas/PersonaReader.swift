@@ -70,7 +70,7 @@ struct PersonaReader {
 
   private func reference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
     let text = try field.text()
-    do { return try ImageReference(text) } catch { throw field.validationError("'\(text)': \(error.sentence).") }
+    do { return try ImageReference(text) } catch { throw field.validationError("'\(text)': \(error.message).") }
   }
 
   // MARK: Image configuration

@@ -171,7 +171,7 @@ public struct LabGoal: Sendable, Equatable {
   /// A read-only command, with the output that it must print.
   public var command: LabCommand
   /// The hint that a student sees while the goal is not met: the text after `else:`.
-  public var sentence: String
+  public var message: String
 }
 
 /// The commands of a correct or wrong solution. Their output is not compared.

@@ -257,9 +257,9 @@ struct LabParser {
       guard found.count == 1, let command = found.first else {
         throw LabFileError(line: index + 1, "an else: belongs to one command, but there are \(found.count) before it")
       }
-      let sentence = lines[index].dropFirst(5).trimmed()
-      if sentence.isEmpty { throw LabFileError(line: index + 1, "the sentence after else: is empty") }
-      goals.append(LabGoal(command: command, sentence: sentence))
+      let message = lines[index].dropFirst(5).trimmed()
+      if message.isEmpty { throw LabFileError(line: index + 1, "the sentence after else: is empty") }
+      goals.append(LabGoal(command: command, message: message))
       start = index + 1
     }
     if let rest = commands(in: start..<range.upperBound).first {

@@ -159,7 +159,7 @@ package final class LabRunner {
       let step = backend.fastForwarding(after: delay) {
         run(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
       }
-      if step.verdict == .failed { finding.failures.append(CheckResult.Failure(sentence: goal.sentence, step: step)) }
+      if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
     }
     for place in copies.keys.sorted() { copies[place]?.close() }

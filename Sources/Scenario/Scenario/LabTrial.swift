@@ -6,7 +6,7 @@ public struct CheckResult: Sendable, Equatable {
   /// A goal that is not met.
   public struct Failure: Sendable, Equatable {
     /// The hint shown to the student.
-    public var sentence: String
+    public var message: String
     /// The goal's command and its actual output.
     public var step: LabStep
   }
@@ -28,8 +28,8 @@ public struct CheckResult: Sendable, Equatable {
 
   /// The result as text: one line for a passed check, otherwise a hint for each goal that is not met.
   public var text: String {
-    let sentences = isPassed ? ["done"] : failures.map(\.sentence) + (skipReason.map { ["skipped: " + $0] } ?? [])
-    return sentences.map { "\(name): \($0)" }.joined(separator: "\n")
+    let messages = isPassed ? ["done"] : failures.map(\.message) + (skipReason.map { ["skipped: " + $0] } ?? [])
+    return messages.map { "\(name): \($0)" }.joined(separator: "\n")
   }
 }
 
@@ -146,7 +146,7 @@ public struct LabTrial: Sendable, Equatable {
   static func unmetGoals(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
     let (file, seed) = (runner.report.file, runner.report.summary.seed)
     return runner.evaluate(check).failures.map {
-      "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.sentence)\n\($0.step.text)"
+      "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.message)\n\($0.step.text)"
     }
   }
 

@@ -142,7 +142,7 @@ extension GRPCError {
   ///
   /// Source: moby/buildkit `solver/errdefs/source.go`.
   fileprivate init(_ failure: SolveError, in filename: String, _ text: String) {
-    self.init(failure.sentence)
+    self.init(failure.message)
     if failure.lines.isEmpty { return }
     let ranges = failure.lines.map { number -> JSON in
       let position: JSON = ["line": .int(Int64(number))]

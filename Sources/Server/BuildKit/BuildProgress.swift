@@ -57,7 +57,7 @@ final class BuildProgress {
         if isDone { $0.part.completed = now }
       }
     case .done(let isCached): sendStep(completed: now, isCached: isCached)
-    case .failed(let failure): sendStep(completed: now, error: failure.sentence)
+    case .failed(let failure): sendStep(completed: now, error: failure.message)
     case .built, .needsWholeContext: break
     }
   }

@@ -12,7 +12,7 @@ extension LabServer {
   func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
     switch BuildKitServer.verdict(on: request) {
     case nil: return false
-    case .refuse(let sentence): connection.refuse(501, sentence)
+    case .refuse(let message): connection.refuse(501, message)
     case .upgrade:
       let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
       buildKits[node] = endpoint

@@ -50,7 +50,7 @@ extension LabServer {
   ) {
     guard connection.isWaiting else { return }
     switch verdict {
-    case .refuse(let sentence): connection.refuse(501, sentence)
+    case .refuse(let message): connection.refuse(501, message)
     case .simulate: goOn()
     case .hold(let image):
       let goOn = NIOLoopBound(goOn, eventLoop: loop)

@@ -28,32 +28,32 @@ public struct BuildPlan: Sendable {
   /// A Dockerfile that cannot be turned into a build plan.
   public struct PlanError: Error, Hashable, Sendable {
     /// The error message.
-    public var sentence: String
+    public var message: String
   }
 
   /// Parses a Dockerfile into a plan. `labels` are added to the last stage.
   public init(
     _ text: String, named file: String, target: String, labels: [(key: String, value: String)]
   ) throws(PlanError) {
-    if text.isEmpty { throw PlanError(sentence: "the Dockerfile (\(file)) cannot be empty") }
+    if text.isEmpty { throw PlanError(message: "the Dockerfile (\(file)) cannot be empty") }
     let dockerfile: Dockerfile
     do throws(DockerfileError) { dockerfile = try Dockerfile(text) } catch {
-      throw PlanError(sentence: error.sentence(of: file))
+      throw PlanError(message: error.message(of: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
     if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
       let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[place].number)
-      throw PlanError(sentence: parseError.sentence(of: file))
+      throw PlanError(message: parseError.message(of: file))
     }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
     guard let first = steps.firstIndex(where: \.isStage), steps[..<first].allSatisfy(\.isArgument) else {
-      throw PlanError(sentence: "no build stage in current context")
+      throw PlanError(message: "no build stage in current context")
     }
     if !target.isEmpty {
       let stages = steps.indices.filter { steps[$0].isStage }
       guard let wanted = stages.firstIndex(where: { steps[$0].stage == target.lowercased() }) else {
-        throw PlanError(sentence: "target stage \(target.goQuoted) could not be found")
+        throw PlanError(message: "target stage \(target.goQuoted) could not be found")
       }
       if wanted + 1 < stages.count { steps.removeSubrange(stages[wanted + 1]...) }
     }

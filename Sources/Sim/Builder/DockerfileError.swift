@@ -15,7 +15,7 @@ public struct DockerfileError: Error, Hashable, Sendable {
   }
 
   /// Returns the full error message for a Dockerfile with this name.
-  public func sentence(of file: String) -> String {
+  public func message(of file: String) -> String {
     if let line { return "dockerfile parse error on line \(line): \(reason)" }
     return "failed to parse \(file): \(reason)"
   }

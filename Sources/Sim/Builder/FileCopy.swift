@@ -10,9 +10,9 @@ public struct FileCopy: Sendable {
   /// A failed `COPY` or `ADD` in the classic builder.
   public struct CopyError: Error, Hashable, Sendable {
     /// The error message.
-    public var sentence: String
+    public var message: String
 
-    init(_ sentence: String) { self.sentence = sentence }
+    init(_ message: String) { self.message = message }
   }
 
   /// The file tree to copy from.
@@ -60,7 +60,7 @@ public struct FileCopy: Sendable {
         try copyEntry(
           path, unpacking: archive, at: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, now)
       } catch {
-        throw CopyError("\(name) failed: \(error.sentence.lowercased())")
+        throw CopyError("\(name) failed: \(error.message.lowercased())")
       }
     }
     return digests.count == 1 ? digests[0] : "multi:" + SHA256.hex(digests.joined(separator: ","))
@@ -81,7 +81,7 @@ public struct FileCopy: Sendable {
         path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
         now)
     } catch {
-      throw SolveError("cannot write \(place): \(error.sentence.lowercased())")
+      throw SolveError("cannot write \(place): \(error.message.lowercased())")
     }
     return digest(of: path)
   }

@@ -11,7 +11,7 @@ public struct ImageConfigEditor: Sendable {
   /// An instruction that cannot be applied to the config.
   public struct InstructionError: Error, Hashable, Sendable {
     /// The error message.
-    public var sentence: String
+    public var message: String
   }
 
   /// The image config so far.
@@ -85,7 +85,7 @@ public struct ImageConfigEditor: Sendable {
         return "MAINTAINER \(name)"
       }
     } catch {
-      throw InstructionError(sentence: error.sentence)
+      throw InstructionError(message: error.message)
     }
   }
 
@@ -118,7 +118,7 @@ public struct ImageConfigEditor: Sendable {
   /// Expands the variables in a word of an instruction.
   public func expansion(of word: String, _ instruction: Instruction) throws(InstructionError) -> String {
     do throws(WordExpansion.ExpansionError) { return try expandWord(word, instruction) } catch {
-      throw InstructionError(sentence: error.sentence)
+      throw InstructionError(message: error.message)
     }
   }
 

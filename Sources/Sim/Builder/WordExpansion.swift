@@ -12,7 +12,7 @@ struct WordExpansion {
     var word = ""
 
     /// The full error message.
-    var sentence: String { word.isEmpty ? reason : "failed to process \(word.goQuoted): \(reason)" }
+    var message: String { word.isEmpty ? reason : "failed to process \(word.goQuoted): \(reason)" }
   }
 
   /// Options that leave parts of the input unexpanded, for callers that only need word boundaries.

@@ -17,7 +17,7 @@ extension Diagnosis {
     }
     guard let stuck else { return }
     let obstacles = swarm.obstacles(to: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
-    for obstacle in obstacles { addCause(obstacle.sentence) }
+    for obstacle in obstacles { addCause(obstacle.message) }
     let placement = stuck.spec.placement
     for obstacle in obstacles {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }

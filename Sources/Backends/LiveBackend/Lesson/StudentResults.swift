@@ -154,7 +154,7 @@ package struct StudentResults: Equatable, Sendable {
     change(exercise: finding.name) {
       $0.checkCount += 1
       $0.isPassed = $0.isPassed || finding.isPassed
-      $0.failure = finding.failures.map(\.sentence).joined(separator: " ")
+      $0.failure = finding.failures.map(\.message).joined(separator: " ")
     }
   }
 

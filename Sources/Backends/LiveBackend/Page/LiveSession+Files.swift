@@ -21,7 +21,7 @@ extension LiveSession {
       let bytes = tree.exists(path) ? try tree.read(path) : []
       if bytes.count > Self.largestFile { return Self.tooLarge(path) }
       return ["path": .string(path), "bytes": .string(Base64.text(bytes)), "version": Self.version(of: path, in: tree)]
-    } catch { return ["error": .string("\(path): \(error.sentence)")] }
+    } catch { return ["error": .string("\(path): \(error.message)")] }
   }
 
   /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.

@@ -169,30 +169,30 @@ package final class TerminalServer {
     scheduler.start { [self] in
       var goesOn = true
       while let line = clicks.first {
-        var sentences: [String] = []
+        var messages: [String] = []
         if let name = session.lesson?.exercise(solvedAt: line) { session.updateStudentResults { $0.recordSolutionUse(of: name) } }
-        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &sentences) }
+        for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &messages) }
         sendLessonChanges()
-        send(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(sentences)])
+        send(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(messages)])
         clicks.removeFirst()
       }
     }
   }
 
   /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
-  private func perform(_ item: LabItem, _ sentences: inout [String]) -> Bool {
+  private func perform(_ item: LabItem, _ messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
     case .command(let command):
       let script = LabCommand.withoutRemark(runner.script(of: command))
       send(["is": "turn", "place": .string(command.place.name), "script": .string(script)])
       return terminal(DashboardTerminal.ID(place: command.place)).run(command, as: script)
-    case .file(let file): sentences += [runner.write(file)].compactMap { $0 }
+    case .file(let file): messages += [runner.write(file)].compactMap { $0 }
     case .check(let check):
       let finding = runner.evaluate(check)
       session.updateStudentResults { $0.record(finding) }
-      let missing = finding.failures.map(\.sentence)
-      if missing.isEmpty { session.persist(item) } else { sentences += missing + [session.checkObstacle].compactMap { $0 } }
+      let missing = finding.failures.map(\.message)
+      if missing.isEmpty { session.persist(item) } else { messages += missing + [session.checkObstacle].compactMap { $0 } }
     case .solution, .wrong: break
     }
     return true

@@ -4,7 +4,7 @@ import SimBase
 extension ImageReference {
   /// Parses an image reference given as a flag's value.
   package init(flag text: String) throws(FlagError) {
-    do throws(ParseError) { try self.init(text) } catch { throw FlagError(error.sentence) }
+    do throws(ParseError) { try self.init(text) } catch { throw FlagError(error.message) }
   }
 
   /// Parses an image reference given as a command's argument.

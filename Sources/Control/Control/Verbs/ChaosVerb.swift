@@ -20,7 +20,7 @@ package struct ChaosVerb: ParsableCommand {
 
   /// The faults with their arguments, and the syntax of targets. No line is longer than 80 columns.
   static let faultTable: String = {
-    let rows = FaultParser.verbs.map { ("  \($0.word) \($0.usage)", $0.sentence) }
+    let rows = FaultParser.verbs.map { ("  \($0.word) \($0.usage)", $0.message) }
     let width = rows.map(\.0.count).max() ?? 0
     let targets = """
 

@@ -62,7 +62,7 @@ enum AccountApplets {
         try call.files.setOwner(home, user: number, group: group)
       }
     } catch {
-      return call.fail("/etc/passwd: \(error.sentence)")
+      return call.fail("/etc/passwd: \(error.message)")
     }
     let others = isShadows ? words["G", "--groups"] ?? "" : ""
     return addToGroups(name, to: others.split(separator: ",").map(String.init), &call)
@@ -107,7 +107,7 @@ enum AccountApplets {
       try call.files.write(path, lines.flatMap { ($0 + "\n").utf8 }, at: call.now)
       return .done(0)
     } catch {
-      return call.fail("\(path): \(error.sentence)")
+      return call.fail("\(path): \(error.message)")
     }
   }
 }

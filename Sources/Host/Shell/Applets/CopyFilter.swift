@@ -70,12 +70,12 @@ struct CopyFilter: Filter {
     do throws(FileError) {
       if let from, !from.path.hasPrefix("/dev/") { _ = try call.files.read(from.path) }
     } catch {
-      return call.fail("can't open '\(source ?? "")': \(error.sentence)")
+      return call.fail("can't open '\(source ?? "")': \(error.message)")
     }
     do throws(FileError) {
       if let to, !to.path.hasPrefix("/dev/") { try open(to, truncates: truncates, &call) }
     } catch {
-      return call.fail("can't open '\(target ?? "")': \(error.sentence)")
+      return call.fail("can't open '\(target ?? "")': \(error.message)")
     }
     return .copy(filter, from: from, to: to)
   }

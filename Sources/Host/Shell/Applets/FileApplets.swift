@@ -219,7 +219,7 @@ enum FileApplets {
           try call.files.write(path, [], mode: 0o600, at: call.now)
         }
       } catch {
-        return call.fail("\(template): \(error.sentence)")
+        return call.fail("\(template): \(error.message)")
       }
       call.sink.print(path)
       return .done(0)
@@ -269,7 +269,7 @@ enum FileApplets {
     var status = 0
     for word in words {
       do throws(FileError) { try action(&call, word) } catch {
-        call.sink.writeError("\(call.name): \(complaint(word)): \(error.sentence)")
+        call.sink.writeError("\(call.name): \(complaint(word)): \(error.message)")
         status = 1
       }
     }
@@ -293,7 +293,7 @@ enum FileApplets {
       let path = goesInside ? FileTree.absolute(name, from: target) : target
       do throws(FileError) { try action(&call, sourceIsText ? word : call.absolute(word), path) } catch {
         let isReadable = error != .isDirectory && call.files.allows(.read, call.absolute(word))
-        call.sink.writeError("\(call.name): \(complaint(word, goesInside ? path : last, isReadable)): \(error.sentence)")
+        call.sink.writeError("\(call.name): \(complaint(word, goesInside ? path : last, isReadable)): \(error.message)")
         status = 1
       }
     }

@@ -195,7 +195,7 @@ extension ShellProcess {
     } catch {
       let opens = run.name == "cat" || run.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
-      sink.writeError("\(run.name): \(error == .isDirectory && opens ? "read error" : what): \(error.sentence)")
+      sink.writeError("\(run.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
       run.status = run.name == "grep" || run.name == "sort" ? 2 : 1
       run.next += 1
     }

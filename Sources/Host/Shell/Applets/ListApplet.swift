@@ -54,7 +54,7 @@ enum ListApplet {
       } else if call.files.allows(.read, call.absolute(word)) {
         directories.append(word)
       } else {
-        call.sink.writeError("ls: can't open '\(word)': \(FileError.denied.sentence)")
+        call.sink.writeError("ls: can't open '\(word)': \(FileError.denied.message)")
         status = 1
       }
     }

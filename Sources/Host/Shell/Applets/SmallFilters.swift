@@ -15,7 +15,7 @@ struct TeeFilter: Filter {
         if !appends || !call.files.exists(path) { try call.files.write(path, [], at: call.now) }
         filter.paths.append(path)
       } catch {
-        call.sink.writeError("tee: \(word): \(error.sentence)")
+        call.sink.writeError("tee: \(word): \(error.message)")
       }
     }
     return .filter(filter, [])

@@ -19,7 +19,7 @@ enum SystemApplets {
           call.sink.print((letters.contains("n") ? "" : "\(label) = ") + (call.files.text(path) ?? "").trimmed())
         }
       } catch {
-        let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.sentence)"
+        let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.message)"
         call.sink.writeError("sysctl: error" + text)
         status = 1
       }

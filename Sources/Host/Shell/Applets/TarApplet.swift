@@ -74,20 +74,20 @@ struct TarApplet {
       let path = FileTree.absolute(name, from: call.absolute(directory))
       if path == call.absolute(file) { continue }
       guard let entry = call.files.linkEntry(path) else {
-        throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.sentence)")
+        throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.message)")
       }
       let member = entry.isDirectory && !name.hasSuffix("/") ? name + "/" : name
       do throws(FileError) {
         if entry.isDirectory { open += try call.files.list(path).reversed().map { member + $0 } }
         if case .file = entry.content { _ = try call.files.read(path) }
-      } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.sentence)") }
+      } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.message)") }
       if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
       if isVerbose { file == "-" ? call.sink.writeError(member) : call.sink.print(member) }
     }
     let bytes = gzips ? CompressionFormat.storedGzip(archive.bytes) : archive.bytes
     if file == "-" { return call.sink.out += bytes }
     do { try call.files.write(call.absolute(file), bytes, at: call.now) } catch {
-      throw TarCommandError(text: "\(file): Cannot open: \(error.sentence)")
+      throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
   }
 
@@ -97,14 +97,14 @@ struct TarApplet {
     }
     let (bytes, archive): ([UInt8], TarArchive)
     do { bytes = try call.files.read(call.absolute(file)) } catch {
-      throw TarCommandError(text: "\(file): Cannot open: \(error.sentence)")
+      throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
     do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.maxMemory).archive } catch {
       throw TarCommandError(text: "\(file): \(error.message)")
     }
     let root = call.absolute(directory)
     if !call.files.isDirectory(root) {
-      throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.sentence)")
+      throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.message)")
     }
     func matches(_ item: TarArchive.Item, _ name: String) -> Bool {
       (FileTree.normalized(item.path) + "/").hasPrefix(FileTree.normalized(name) == "/" ? "/" : FileTree.normalized(name) + "/")
@@ -118,7 +118,7 @@ struct TarApplet {
       if verb == "t" || parts.count <= strippedParts { continue }
       item.path = FileTree.normalized(parts.dropFirst(strippedParts).joined(separator: "/"))
       do { try call.files.extract(item, under: root, keepingOwner: call.user.userID == 0, at: call.now) } catch {
-        throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.sentence)")
+        throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.message)")
       }
     }
   }

@@ -106,7 +106,7 @@ public enum FileError: Error, Sendable, Equatable {
   case badDescriptor
 
   /// The error message, as `strerror` gives it.
-  public var sentence: String {
+  public var message: String {
     switch self {
     case .notFound: "No such file or directory"
     case .notDirectory: "Not a directory"

@@ -82,7 +82,7 @@ extension ShellProcess {
     guard context.files.isDirectory(path), context.files.allows(.enter, path) else {
       let errorIfNotDirectory: FileError = context.files.exists(path) ? .notDirectory : .notFound
       let error: FileError = context.files.isDirectory(path) ? .denied : errorIfNotDirectory
-      writeError("cd: can't cd to \(target): \(error.sentence)", task, &context)
+      writeError("cd: can't cd to \(target): \(error.message)", task, &context)
       return 1
     }
     task.variables.set("OLDPWD", task.directory)

@@ -114,7 +114,7 @@ extension ShellProcess {
       do throws(FileError) {
         script = String(decoding: try context.files.read(task.absolute(path)), as: UTF8.self)
       } catch {
-        writeError("can't open '\(path)': \(error.sentence)", task, &context)
+        writeError("can't open '\(path)': \(error.message)", task, &context)
         return complete(&task, error == .notFound ? 127 : 126, &context)
       }
     }
@@ -190,7 +190,7 @@ extension ShellProcess {
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
   mutating func reportDiskFull(_ name: String, _ task: inout ShellTask, _ context: inout ShellContext) {
-    write(Array("\(name): write error: \(FileError.noSpace.sentence)\n".utf8), to: 2, &task, &context)
+    write(Array("\(name): write error: \(FileError.noSpace.message)\n".utf8), to: 2, &task, &context)
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
@@ -300,7 +300,7 @@ extension ShellProcess {
       let verb = reads ? "open" : "create"
       let known = reads ? "no such file" : "nonexistent directory"
       throw RedirectionError(
-        message: "can't \(verb) \(name): \(error == .notFound || error == .notDirectory ? known : error.sentence)")
+        message: "can't \(verb) \(name): \(error == .notFound || error == .notDirectory ? known : error.message)")
     }
     return openFiles.add(.file(path: path, offset: 0, appends: appends))
   }

@@ -71,7 +71,7 @@ extension ShellProcess {
     if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
       !configuration.user.capabilities.contains(.raiseLimits)
     {
-      return refuse("error setting limit: \(FileError.notPermitted.sentence)")
+      return refuse("error setting limit: \(FileError.notPermitted.message)")
     }
     if isSoft || !isHard { limit.soft = value }
     if isHard || !isSoft { limit.hard = value }

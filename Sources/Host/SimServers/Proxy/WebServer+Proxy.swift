@@ -196,8 +196,8 @@ extension WebServer {
     case .nginx?:
       page = ("text/html", filling.render(site.style.errorPage(status, server: site.server ?? site.style.server).body))
     case .haproxy? where status >= 400:
-      let sentence = status == 503 ? "No server is available to handle this request.\n" : ""
-      page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(sentence)</body></html>\n".utf8))
+      let message = status == 503 ? "No server is available to handle this request.\n" : ""
+      page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(message)</body></html>\n".utf8))
     case .traefik?:
       page.body = Array(
         (status == 404 ? "404 page not found\n" : status == 503 ? "no available server\n" : reason).utf8)

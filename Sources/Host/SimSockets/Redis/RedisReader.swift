@@ -1,11 +1,11 @@
 /// A Redis protocol error. A server sends its message and then closes the connection.
 public struct RedisProtocolError: Error, Hashable {
   /// The error message that a Redis server sends.
-  public var sentence: String
+  public var message: String
   /// The invalid type byte, if that caused the error.
   public var mark: UInt8?
 
-  init(_ sentence: String, mark: UInt8? = nil) { (self.sentence, self.mark) = (sentence, mark) }
+  init(_ message: String, mark: UInt8? = nil) { (self.message, self.mark) = (message, mark) }
 }
 
 /// An incremental parser for the Redis protocol (RESP 2).

@@ -71,7 +71,7 @@ struct StackPrerequisites: Sendable {
         do throws(FileError) {
           try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
         } catch {
-          assumptions.append("bind source \(path) is on no node: \(error.sentence.lowercased())")
+          assumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
           continue
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.

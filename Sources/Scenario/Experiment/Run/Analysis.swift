@@ -138,8 +138,8 @@ struct Analysis {
     }
     let pending = after.tasks(of: name).last { $0.isWanted && $0.state == "pending" }?.error
     func noCapacity(_ error: String, _ remedy: String) -> Finding {
-      let sentences = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
-      return finding(.noCapacity, sentences.joined(separator: " "), remedy)
+      let messages = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
+      return finding(.noCapacity, messages.joined(separator: " "), remedy)
     }
     let shortages = [
       (

@@ -43,7 +43,7 @@ package final class MachineFiles {
     do {
       try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
       try tree.write(path, bytes, at: backend.now)
-    } catch { return error.sentence }
+    } catch { return error.message }
     push()
     return error.take()?.description
   }

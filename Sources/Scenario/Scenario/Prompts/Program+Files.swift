@@ -12,7 +12,7 @@ extension Program {
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     if absolute(path) == "/dev/null" { return [] }
     do { return try files.tree.read(absolute(path)) } catch {
-      throw HostFileError(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.message.lowercased())
     }
   }
 
@@ -21,12 +21,12 @@ extension Program {
     do {
       try files.tree.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: backend.now)
       try files.tree.write(path, bytes, at: backend.now)
-    } catch { throw HostFileError(reason: error.sentence.lowercased()) }
+    } catch { throw HostFileError(reason: error.message.lowercased()) }
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {
     do { try files.tree.makeDirectory(absolute(path), parents: true, at: backend.now) } catch {
-      throw HostFileError(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.message.lowercased())
     }
   }
 
@@ -34,14 +34,14 @@ extension Program {
 
   func setMode(_ path: String, _ mode: UInt16) throws(HostFileError) {
     do { try files.tree.setMode(absolute(path), mode) } catch {
-      throw HostFileError(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.message.lowercased())
     }
   }
 
   func remove(_ path: String) throws(HostFileError) {
     if files.tree.linkEntry(absolute(path)) == nil { return }
     do { try files.tree.remove(absolute(path), recursive: true) } catch {
-      throw HostFileError(reason: error.sentence.lowercased())
+      throw HostFileError(reason: error.message.lowercased())
     }
   }
 

@@ -3,12 +3,12 @@ import EngineTypes
 /// The failure of a BuildKit build.
 public struct SolveError: Error, Hashable, Sendable {
   /// The error message.
-  public var sentence: String
+  public var message: String
   /// The numbers of the Dockerfile lines that caused the error.
   public var lines: [Int]
 
   /// Creates an error with a message and, optionally, line numbers.
-  public init(_ sentence: String, lines: [Int] = []) { (self.sentence, self.lines) = (sentence, lines) }
+  public init(_ message: String, lines: [Int] = []) { (self.message, self.lines) = (message, lines) }
 }
 
 /// A progress event of a BuildKit build, sent as one line of JSON. Only one step runs at a time.
@@ -38,7 +38,7 @@ public enum BuildEvent: Hashable, Sendable {
       ["progress", .string(name), .int(Int64(current)), .int(Int64(total)), .bool(isDone)]
     case .done(let isCached): ["done", .bool(isCached)]
     case .built(let id): ["built", .string(id)]
-    case .failed(let failure): ["failed", .string(failure.sentence), .array(failure.lines.map { .int(Int64($0)) })]
+    case .failed(let failure): ["failed", .string(failure.message), .array(failure.lines.map { .int(Int64($0)) })]
     case .needsWholeContext: ["needsWholeContext"]
     }
   }

@@ -7,7 +7,7 @@ import SimBase
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
   public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveError(error.sentence) }
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveError(error.message) }
   }
 
   /// Returns the file content that a `COPY` here-document produces.
@@ -16,7 +16,7 @@ extension ImageConfigEditor {
     do throws(WordExpansion.ExpansionError) {
       return try WordExpansion.text(document.content, variables, escape: "\\", manner: .init(ignoresQuotes: true))
     } catch {
-      throw SolveError(error.sentence)
+      throw SolveError(error.message)
     }
   }
 

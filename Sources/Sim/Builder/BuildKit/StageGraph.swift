@@ -65,7 +65,7 @@ public struct StageGraph: Sendable {
     declarePlatformArguments("TARGET", order.options["platform"] ?? StageGraph.platform)
     arguments.declare("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
     for step in try StageGraph.steps(of: order.dockerfile) {
-      do throws(SolveError) { try add(step) } catch { throw SolveError(error.sentence, lines: step.lines) }
+      do throws(SolveError) { try add(step) } catch { throw SolveError(error.message, lines: step.lines) }
     }
     if stages.isEmpty { throw SolveError("dockerfile contains no stages to build") }
     guard let last = stages.lastIndex(where: { target.isEmpty || $0.name == target.lowercased() }) else {
@@ -79,7 +79,7 @@ public struct StageGraph: Sendable {
       addDependency(stages[number].base, ["."], stages[number].lines)
       for step in stages[number].steps {
         do throws(SolveError) { try addDependencies(step, of: number) } catch {
-          throw SolveError(error.sentence, lines: step.lines)
+          throw SolveError(error.message, lines: step.lines)
         }
       }
     }
@@ -91,7 +91,7 @@ public struct StageGraph: Sendable {
     let file: Dockerfile
     do throws(DockerfileError) { file = try Dockerfile(text) } catch {
       guard let line = error.line else { throw SolveError(error.reason) }
-      throw SolveError(error.sentence(of: "Dockerfile"), lines: [line])
+      throw SolveError(error.message(of: "Dockerfile"), lines: [line])
     }
     if let syntax = file.syntax, !syntax.includes("docker/dockerfile") {
       throw SolveError(
@@ -181,7 +181,7 @@ public struct StageGraph: Sendable {
   private func image(_ name: String) throws(SolveError) -> Source {
     if name == "scratch" { return .scratch }
     do throws(ImageReference.ParseError) { return .image(try ImageReference(name).withDefaultTag) } catch {
-      throw SolveError("failed to parse stage name \(name.goQuoted): \(error.sentence)")
+      throw SolveError("failed to parse stage name \(name.goQuoted): \(error.message)")
     }
   }
 

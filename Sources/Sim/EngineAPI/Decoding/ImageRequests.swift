@@ -73,7 +73,7 @@ public struct ImageBuild: Sendable, Equatable {
       throw APIError(.system, failure.message(of: "ParseInt", size))
     }
     for tag in tags {
-      do { _ = try ImageReference(tag) } catch { throw APIError(.system, error.sentence) }
+      do { _ = try ImageReference(tag) } catch { throw APIError(.system, error.message) }
     }
     remote = query["remote"]
     networkMode = query["networkmode"]

@@ -27,7 +27,7 @@ extension EngineRouter {
     Route("POST", "/plugins/create") { input throws(RouteError) in
       let name = input.query["name"]
       do throws(ImageReference.ParseError) { _ = try ImageReference(name) } catch {
-        throw .refused(APIError(.system, "failed to parse reference \(name): \(error.sentence)"))
+        throw .refused(APIError(.system, "failed to parse reference \(name): \(error.message)"))
       }
       throw .refused(APIError(.system, "config not found"))
     },
@@ -58,7 +58,7 @@ extension RouteInput {
   /// Throws if the `remote` parameter is not a valid image reference.
   fileprivate func checkRemote() throws(RouteError) {
     do throws(ImageReference.ParseError) { _ = try ImageReference(query["remote"]) } catch {
-      throw .refused(APIError(.system, error.sentence))
+      throw .refused(APIError(.system, error.message))
     }
   }
 }

@@ -10,7 +10,7 @@ package struct PlacementObstacle {
   package let filter: PlacementFilter
   package var nodes: [Node] = []
   /// The explanation, such as `2 nodes lack 512 MiB of memory: worker1 and worker2.`
-  package var sentence: String = ""
+  package var message: String = ""
 }
 
 /// Explains why tasks are pending. Docker only counts the unsuitable nodes; this names each node and its reason.
@@ -23,7 +23,7 @@ extension SwarmRows {
     }
     if stuck.isEmpty { return }
     for (service, found) in zip(stuck.keys, obstacles(to: Array(stuck.values))) {
-      rows[service.description] = ["reasons": .of(found.map(\.sentence))]
+      rows[service.description] = ["reasons": .of(found.map(\.message))]
     }
   }
 
@@ -44,7 +44,7 @@ extension SwarmRows {
       return groups.map { object, group in
         var obstacle = group.obstacle
         let names = obstacle.nodes.map { name($0.id) }.sorted()
-        obstacle.sentence =
+        obstacle.message =
           "\(names.count) node\(names.count == 1 ? "" : "s") \(group.verb) \(object): \(names.englishList)."
         return obstacle
       }

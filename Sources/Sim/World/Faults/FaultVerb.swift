@@ -39,7 +39,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   /// The verb's arguments as the help text shows them, such as `NODES DURATION`.
   public var usage: String { definition.usage }
   /// The verb's description in the help text.
-  public var sentence: String { definition.summary }
+  public var message: String { definition.summary }
   /// Whether the verb ends faults instead of injecting one.
   public var isRemedy: Bool { definition.isRemedy }
   /// Whether the verb's fault stays active until it is healed. Only such a verb accepts `--for`.

@@ -97,7 +97,7 @@ extension EngineAnswer {
       }
       return nil
     } catch let error as FileError {
-      return APIError(.system, "Error processing tar file(exit status 1): \(error.sentence)")
+      return APIError(.system, "Error processing tar file(exit status 1): \(error.message)")
     } catch {
       return APIError(.system, "\(error)")
     }

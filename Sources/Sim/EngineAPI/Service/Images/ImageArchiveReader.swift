@@ -14,7 +14,7 @@ import Workloads
 struct ImageArchiveReader {
   /// An image archive that cannot be loaded.
   struct LoadError: Error {
-    var sentence: String
+    var message: String
   }
 
   /// The images in the archive, with their names.
@@ -25,7 +25,7 @@ struct ImageArchiveReader {
   init(_ bytes: [UInt8], for engine: Engine) throws(LoadError) {
     packed = bytes
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(bytes).archive } catch { throw LoadError(sentence: error.message) }
+    do { archive = try TarArchive.unpack(bytes).archive } catch { throw LoadError(message: error.message) }
     var files = SortedMap<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
     // A layer shared by several images is stored once and linked to.
@@ -41,20 +41,20 @@ struct ImageArchiveReader {
     // Without `manifest.json`, Docker assumes the legacy format and looks for `repositories`.
     guard let manifest = files["/manifest.json"] else { throw missingFileError("repositories") }
     let list: JSON
-    do { list = try JSON.parse(manifest) } catch { throw LoadError(sentence: error.message) }
+    do { list = try JSON.parse(manifest) } catch { throw LoadError(message: error.message) }
     for entry in list.array ?? [] { images.append(try read(entry, engine)) }
   }
 
   private func missingFileError(_ name: String) -> LoadError {
     let folder = "/var/lib/docker/tmp/docker-import-\(FNV.hash(packed) % 4_000_000_000)"
-    return LoadError(sentence: "open \(folder)/\(name): no such file or directory")
+    return LoadError(message: "open \(folder)/\(name): no such file or directory")
   }
 
   private func read(_ entry: JSON, _ engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
     let name = entry["Config"].string ?? ""
     guard let bytes = files["/" + name] else { throw missingFileError(name) }
     let document: JSON
-    do { document = try JSON.parse(bytes) } catch { throw LoadError(sentence: error.message) }
+    do { document = try JSON.parse(bytes) } catch { throw LoadError(message: error.message) }
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
     let mark = ImageDocument.PersonaMetadata(document)
     if let mark, let digest = mark.digest,
@@ -65,7 +65,7 @@ struct ImageArchiveReader {
     let layers = try self.layers(entry, document, mark)
     var config: ImageConfig
     do throws(JSONDecodingError) { config = try ImageConfig(document["config"]) } catch {
-      throw LoadError(sentence: "invalid config")
+      throw LoadError(message: "invalid config")
     }
     if config.labels.isEmpty { config.labels = [] }
     var persona = (name: mark?.persona ?? "", tag: mark?.tag)
@@ -84,22 +84,22 @@ struct ImageArchiveReader {
     let names = (entry["Layers"].array ?? []).compactMap(\.string)
     let digests = ImageDocument.layers(document)
     if names.count != digests.count {
-      throw LoadError(sentence: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
+      throw LoadError(message: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
     }
     var layers: [Image.Layer] = []
     var size = 0
     for (name, digest) in zip(names, digests) {
       guard let bytes = files["/" + name] else { throw missingFileError(name) }
       let (archive, plain): (TarArchive, [UInt8])
-      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw LoadError(sentence: error.message) }
+      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw LoadError(message: error.message) }
       size += plain.count
       if size > InputLimits.archiveBytes {
-        throw LoadError(sentence: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
+        throw LoadError(message: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
       }
       let content = LayerContent(plain)
       if content.digest != digest {
         throw LoadError(
-          sentence: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "
+          message: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "
             + "\"sha256:\(content.digest)\"")
       }
       var layer = Image.Layer(content, unpacked: archive)

@@ -62,7 +62,7 @@ extension ImageReference {
     let text = tag.isEmpty ? name : name + (tag.hasPrefix("sha256:") ? "@" : ":") + tag
     do { self = try ImageReference(text) } catch {
       let isTagInvalid = !tag.isEmpty && (try? ImageReference(name)) != nil
-      throw APIError(.invalidParameter, isTagInvalid ? "invalid tag format" : error.sentence)
+      throw APIError(.invalidParameter, isTagInvalid ? "invalid tag format" : error.message)
     }
   }
 }

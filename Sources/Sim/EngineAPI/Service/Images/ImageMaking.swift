@@ -168,7 +168,7 @@ extension ImageConfigEditor {
     }
     for instruction in instructions {
       do throws(ImageConfigEditor.InstructionError) { _ = try apply(instruction) } catch {
-        throw APIError(.invalidParameter, error.sentence)
+        throw APIError(.invalidParameter, error.message)
       }
     }
   }

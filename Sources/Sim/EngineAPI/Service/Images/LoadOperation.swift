@@ -21,7 +21,7 @@ struct LoadOperation: EngineOperation {
         if names.isEmpty { context.send(ProgressLine.streamText("Loaded image ID: sha256:\(image.id)\n")) }
       }
     } catch {
-      context.send(ProgressLine.failure(error.sentence))
+      context.send(ProgressLine.failure(error.message))
     }
     context.finish()
   }

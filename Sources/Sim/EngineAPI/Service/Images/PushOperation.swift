@@ -53,8 +53,8 @@ struct PushOperation: EngineOperation {
     }
   }
 
-  private func fail(_ sentence: String, _ context: inout OperationContext) {
-    context.send(ProgressLine.failure(sentence))
+  private func fail(_ message: String, _ context: inout OperationContext) {
+    context.send(ProgressLine.failure(message))
     context.finish()
   }
 

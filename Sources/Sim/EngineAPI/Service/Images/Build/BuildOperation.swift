@@ -146,7 +146,7 @@ struct BuildOperation: EngineOperation {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = wish.tags.compactMap { try? ImageReference($0) }
       if let behaviour = node.engine.behaviour(of: image, named: names) {
-        sendText(" ---> \(behaviour.sentence)\n", &context)
+        sendText(" ---> \(behaviour.message)\n", &context)
       }
     }
     sendText(" ---> \(image?.id.short ?? "")\n", &context)
@@ -172,7 +172,7 @@ struct BuildOperation: EngineOperation {
       do throws(ImageConfigEditor.InstructionError) {
         said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.apply(instruction)
       } catch {
-        throw BuildError(error.sentence)
+        throw BuildError(error.message)
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
@@ -236,7 +236,7 @@ struct BuildOperation: EngineOperation {
     let reference: ImageReference?
     do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
       if let image = try? node.engine.image(name) { return image }
-      throw BuildError(error.sentence)
+      throw BuildError(error.message)
     }
     let wasPulled = pulled.contains(name)
     if !wish.pulls || wasPulled, let image = try? node.engine.image(name) { return image }
@@ -475,7 +475,7 @@ struct BuildOperation: EngineOperation {
   ) {
     if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
     if wish.isQuiet { context.send(suppressedOutput) }
-    context.send(ProgressLine.failure(failure.sentence, code: failure.code))
+    context.send(ProgressLine.failure(failure.message, code: failure.code))
     context.finish()
   }
 

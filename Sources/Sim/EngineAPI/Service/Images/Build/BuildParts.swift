@@ -9,14 +9,14 @@ import Workloads
 /// The failure of a classic build.
 struct BuildError: Error {
   /// The error message.
-  let sentence: String
+  let message: String
   /// The exit code, if a `RUN` command failed.
   let code: Int32?
   /// The container in which the failed command ran.
   let container: ContainerID?
 
-  init(_ sentence: String, code: Int32? = nil, container: ContainerID? = nil) {
-    (self.sentence, self.code, self.container) = (sentence, code, container)
+  init(_ message: String, code: Int32? = nil, container: ContainerID? = nil) {
+    (self.message, self.code, self.container) = (message, code, container)
   }
 
   init(modernFlag flag: String) {
@@ -65,7 +65,7 @@ struct BuildContext {
       plan = try BuildPlan(
         text, named: wish.dockerfile, target: wish.target, labels: wish.labels.map { ($0.key, $0.value) })
     } catch {
-      throw APIError(.invalidParameter, error.sentence)
+      throw APIError(.invalidParameter, error.message)
     }
     // Clients send `.dockerignore` and the Dockerfile even if they are ignored, because the builder needs them.
     if let ignore = (try? files.read("/.dockerignore")).map({ IgnoreFile(SavedText($0).text) }) {
@@ -144,7 +144,7 @@ struct BuildCopy {
       let directory = directory.isEmpty ? "/" : directory
       return try copy.copy(sources, to: target, in: directory, into: &tree, at: now)
     } catch {
-      throw BuildError(error.sentence)
+      throw BuildError(error.message)
     }
   }
 }
@@ -152,7 +152,7 @@ struct BuildCopy {
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction.
   func expanded(_ word: String, _ instruction: Instruction) throws(BuildError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildError(error.sentence) }
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildError(error.message) }
   }
 }
 

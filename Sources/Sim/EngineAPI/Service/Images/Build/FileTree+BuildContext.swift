@@ -17,7 +17,7 @@ extension FileTree {
         }
         try extract(item, under: "", at: item.modified)
       } catch {
-        throw APIError(.system, "Error processing tar file(exit status 1): \(path): \(error.sentence.lowercased())")
+        throw APIError(.system, "Error processing tar file(exit status 1): \(path): \(error.message.lowercased())")
       }
     }
   }

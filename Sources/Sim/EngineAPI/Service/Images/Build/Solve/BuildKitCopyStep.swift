@@ -42,7 +42,7 @@ struct BuildKitCopyStep {
     if let owner {
       let name = try change.expandForBuildKit(of: owner, instruction)
       do throws(BuildError) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
-        throw SolveError(error.sentence)
+        throw SolveError(error.message)
       }
     }
     for written in instruction.values(of: "chmod") where !written.isEmpty {

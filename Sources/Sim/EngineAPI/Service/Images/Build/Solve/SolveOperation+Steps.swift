@@ -33,7 +33,7 @@ extension SolveOperation {
     default:
       let history: String
       do throws(ImageConfigEditor.InstructionError) { history = try stage.change.apply(instruction) ?? "" } catch {
-        throw SolveError(error.sentence)
+        throw SolveError(error.message)
       }
       if case .expose = instruction.kind {
         let ports = history.split(separator: " ").dropFirst().map { $0.contains("/") ? $0 : $0 + "/tcp" }

@@ -57,7 +57,7 @@ struct SolveOperation: EngineOperation {
     guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
-    do throws(SolveError) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.sentence) }
+    do throws(SolveError) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.message) }
     self.order = order
     sources = try BuildKitSources(order.folders)
     arguments = graph.arguments
@@ -96,7 +96,7 @@ struct SolveOperation: EngineOperation {
         if let rest = try execute(next.chore, &context, on: &node) { return pushFront(rest) }
       }
     } catch {
-      end(.failed(SolveError(error.sentence, lines: lines)), &context, on: &node)
+      end(.failed(SolveError(error.message, lines: lines)), &context, on: &node)
     }
   }
 
@@ -252,7 +252,7 @@ struct SolveOperation: EngineOperation {
     if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
       context.sendBuildEvents(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviour(of: image, named: []) { context.sendBuildEvents(.progress(behaviour.sentence)) }
+    if let behaviour = node.engine.behaviour(of: image, named: []) { context.sendBuildEvents(.progress(behaviour.message)) }
     context.sendBuildEvents(.done())
     return id
   }
