@@ -31,7 +31,7 @@ struct VolumeTests {
   @Test("a volume's missing secrets are all listed in one error")
   func secrets() {
     let leader = Leader()
-    let wish = spec("v") { spec in
+    let request = spec("v") { spec in
       for key in ["a", "b"] {
         var credential = ClusterVolumeSpec.Credential()
         (credential.key, credential.secret) = (key, "secret-\(key)")
@@ -39,7 +39,7 @@ struct VolumeTests {
       }
     }
     #expect(
-      leader.refusal(.createVolume(wish))?.message
+      leader.refusal(.createVolume(request))?.message
         == "rpc error: code = InvalidArgument desc = secrets not found: secret-a, secret-b")
   }
 
@@ -71,7 +71,7 @@ struct VolumeTests {
   @Test("a volume survives encoding and decoding the store")
   func archive() throws {
     let leader = Leader()
-    let wish = spec("v") { spec in
+    let request = spec("v") { spec in
       spec.group = "g"
       spec.topology = ClusterVolumeSpec.Topology()
       var place = ClusterVolumeSpec.TopologySegments()
@@ -80,7 +80,7 @@ struct VolumeTests {
       spec.capacity = ClusterVolumeSpec.Capacity()
       spec.capacity?.limitBytes = 5
     }
-    #expect(leader.make(.createVolume(wish)) != nil)
+    #expect(leader.make(.createVolume(request)) != nil)
     let volume = try #require(leader.store.volume(named: "v"))
     var read = StoreChange()
     var archive = Archive(reading: StoreChange.putVolume(volume).archived())

@@ -148,10 +148,10 @@ struct NaiveScheduler {
       let enforced = wanted.nanoCPUs != 0 || wanted.memoryBytes != 0 || !wanted.generic.isEmpty
       if enforced && taken.reduce(have.nanoCPUs, { $0 - $1.nanoCPUs }) < wanted.nanoCPUs { return "1resource" }
       if enforced && taken.reduce(have.memoryBytes, { $0 - $1.memoryBytes }) < wanted.memoryBytes { return "1resource" }
-      for wish in wanted.generic {
-        let all = have.generic.filter { $0.kind == wish.kind }.reduce(0) { $0 + $1.amount }
-        let used = taken.flatMap(\.generic).filter { $0.kind == wish.kind }.reduce(0) { $0 + $1.amount }
-        if all == used || all - used < wish.amount { return "1resource" }
+      for request in wanted.generic {
+        let all = have.generic.filter { $0.kind == request.kind }.reduce(0) { $0 + $1.amount }
+        let used = taken.flatMap(\.generic).filter { $0.kind == request.kind }.reduce(0) { $0 + $1.amount }
+        if all == used || all - used < request.amount { return "1resource" }
       }
     }
     if let plugins = node.description?.plugins, let name = task.spec.logDriver?.name {

@@ -122,11 +122,11 @@ struct DockerdTests {
   func takenPort() throws {
     let (first, second) = (try Daemon(command, "a"), try Daemon(Command(), "b"))
     try first.found()
-    let wish: JSON = ["ListenAddr": .string(first.address)]
-    #expect(try second.ask("POST", "/swarm/init", wish)["message"].string?.hasSuffix("address already in use") == true)
+    let request: JSON = ["ListenAddr": .string(first.address)]
+    #expect(try second.ask("POST", "/swarm/init", request)["message"].string?.hasSuffix("address already in use") == true)
     #expect(second.swarm["LocalNodeState"] == "inactive")
     try first.post("/swarm/leave?force=true")
-    try second.post("/swarm/init", wish)
+    try second.post("/swarm/init", request)
   }
 
   @Test("managers are reached by all names of the loopback interface", arguments: ["0.0.0.0", "[::1]"])

@@ -84,43 +84,43 @@ final class BuildJob {
     }
   }
 
-  private func fetchContext(_ wish: BuildRequest, all: Bool) {
-    server.session(wish.session) { [self] link in
+  private func fetchContext(_ request: BuildRequest, all: Bool) {
+    server.session(request.session) { [self] link in
       if outcome != nil { return }
-      guard let link else { return conclude(.failure(GRPCError("no active session for \(wish.session)"))) }
-      let fail = { [self] in handle(.failed($0), wish) }
+      guard let link else { return conclude(.failure(GRPCError("no active session for \(request.session)"))) }
+      let fail = { [self] in handle(.failed($0), request) }
       let fetcher = ContextFetcher(
-        wish, Session(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
+        request, Session(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
       self.fetcher = fetcher
-      fetcher.begin { [self] in send($0, wish) }
+      fetcher.begin { [self] in send($0, request) }
     }
   }
 
-  private func send(_ order: BuildKitRequest, _ wish: BuildRequest) {
+  private func send(_ order: BuildKitRequest, _ request: BuildRequest) {
     hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handle(news, wish) }
+      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handle(news, request) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return handle(.failed(SolveError(refusal ?? "the build was cut short")), wish)
+        return handle(.failed(SolveError(refusal ?? "the build was cut short")), request)
       }
       conclude(.success(image))
     }
   }
 
-  private func handle(_ event: BuildEvent, _ wish: BuildRequest) {
+  private func handle(_ event: BuildEvent, _ request: BuildRequest) {
     progress.report(event)
     switch event {
     case .built(let id):
       image = id
-      guard let names = wish.order.names?.compactMap({ try? ImageReference($0).canonical }) else { return }
+      guard let names = request.order.names?.compactMap({ try? ImageReference($0).canonical }) else { return }
       for key in ["containerimage.digest", "containerimage.config.digest"] { response.exported[key] = id }
       if !names.isEmpty { response.exported["image.name"] = names.joined(separator: ",") }
     case .failed(let failure):
-      conclude(.failure(GRPCError(failure, in: wish.filename, fetcher?.order.dockerfile ?? "")))
+      conclude(.failure(GRPCError(failure, in: request.filename, fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       stop()
-      fetchContext(wish, all: true)
+      fetchContext(request, all: true)
     case .step, .output, .progress, .done: break
     }
   }

@@ -9,41 +9,41 @@ import SimBase
 final class ContextFetcher {
   let session: Session
   private(set) var order: BuildKitRequest
-  private let wish: BuildRequest
+  private let request: BuildRequest
   private let progress: BuildProgress
   /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
   private let wantsAll: Bool
   /// The content of `Dockerfile.dockerignore`, which takes precedence over the context's `.dockerignore`.
   private var ownIgnoreFile: [UInt8]?
 
-  init(_ wish: BuildRequest, _ session: Session, _ progress: BuildProgress, wantsAll: Bool) {
-    (self.wish, self.session, self.progress, self.wantsAll, order) = (wish, session, progress, wantsAll, wish.order)
+  init(_ request: BuildRequest, _ session: Session, _ progress: BuildProgress, wantsAll: Bool) {
+    (self.request, self.session, self.progress, self.wantsAll, order) = (request, session, progress, wantsAll, request.order)
   }
 
   func begin(then done: @escaping (BuildKitRequest) -> Void) {
-    if let path = wish.upload {
+    if let path = request.upload {
       progress.report(.step("[internal] load remote build context"))
       return session.fetchUpload(path) { [self] files in
         order.folders[BuildKitRequest.context] = files
-        read(files.file(wish.filename), then: done)
+        read(files.file(request.filename), then: done)
       }
     }
-    progress.report(.step("[internal] load build definition from \(wish.filename)"))
-    let ignoreName = wish.filename + ".dockerignore"
-    session.fetchFolder("dockerfile", only: [wish.filename, ignoreName]) { [self] files in
+    progress.report(.step("[internal] load build definition from \(request.filename)"))
+    let ignoreName = request.filename + ".dockerignore"
+    session.fetchFolder("dockerfile", only: [request.filename, ignoreName]) { [self] files in
       ownIgnoreFile = files.file(ignoreName)
       progress.report(.progress("transferring dockerfile:", current: session.receivedBytes))
-      read(files.file(wish.filename), then: done)
+      read(files.file(request.filename), then: done)
     }
   }
 
   private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
     progress.report(.done())
     guard let dockerfile else {
-      return session.fail(SolveError("failed to read dockerfile: open \(wish.filename): no such file or directory"))
+      return session.fail(SolveError("failed to read dockerfile: open \(request.filename): no such file or directory"))
     }
     order.dockerfile = Dockerfile.text(of: dockerfile)
-    order.isPartial = !wantsAll && wish.upload == nil
+    order.isPartial = !wantsAll && request.upload == nil
     do throws(SolveError) {
       let graph = try StageGraph(order)
       var paths = graph.paths

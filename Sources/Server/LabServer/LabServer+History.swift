@@ -85,10 +85,10 @@ extension LabServer {
 
   /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
   /// clock is advancing.
-  private func idleRewinder(_ wish: String, _ connection: HTTPConnection) -> Rewinder? {
-    if refuseIfContainersAreReal(wish, connection) { return nil }
+  private func idleRewinder(_ request: String, _ connection: HTTPConnection) -> Rewinder? {
+    if refuseIfContainersAreReal(request, connection) { return nil }
     guard let rewinder else {
-      refuse(connection, 409, "this lab keeps no history, so it cannot \(wish)")
+      refuse(connection, 409, "this lab keeps no history, so it cannot \(request)")
       return nil
     }
     if jump != nil {

@@ -64,11 +64,11 @@ extension LabServer {
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
-  func refuseIfContainersAreReal(_ wish: String, _ connection: HTTPConnection) -> Bool {
+  func refuseIfContainersAreReal(_ request: String, _ connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     refuse(
       connection, 409,
-      "real containers live in real time, so this lab cannot \(wish): use `swarmlab wait` or `swarmlab clock pause`, or a "
+      "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
         + "lab without --containers")
     return true
   }

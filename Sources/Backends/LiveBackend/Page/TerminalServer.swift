@@ -53,13 +53,13 @@ package final class TerminalServer {
     while let line = scheduler.offload(read) { handleRequest((try? JSON.parse(Array(line.utf8))) ?? .null) }
   }
 
-  private func handleRequest(_ wish: JSON) {
-    let (name, text) = (wish["place"].string ?? "laptop", wish["text"].string ?? "")
+  private func handleRequest(_ request: JSON) {
+    let (name, text) = (request["place"].string ?? "laptop", request["text"].string ?? "")
     let place = name == "laptop" ? LabLocation.laptop : .node(name)
-    let id = DashboardTerminal.ID(place: place, pane: wish["pane"] == 1 ? 1 : 0)
-    switch wish["do"].string {
+    let id = DashboardTerminal.ID(place: place, pane: request["pane"] == 1 ? 1 : 0)
+    switch request["do"].string {
     case "look":
-      func count(_ key: String) -> Int { Int(min(max(wish[key].int ?? 0, 24), 500)) }
+      func count(_ key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
       // On a narrower terminal, docker omits its progress bars.
       terminal(id).promptSession.console.size = (max(112, count("columns")), count("rows"))
     case "type": terminal(id).type(text)
@@ -75,13 +75,13 @@ package final class TerminalServer {
           "choices": .strings(choices),
         ])
       }
-    case "click": click(Int(wish["line"].int ?? 0))
-    case "open": open(Base64.bytes(wish["bytes"].string ?? "") ?? [], named: wish["name"].string ?? "")
+    case "click": click(Int(request["line"].int ?? 0))
+    case "open": open(Base64.bytes(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
     case "translate": if let other = session.lesson?.translation { show(other) }
     case "read", "write":
-      let path = FileTree.absolute(wish["path"].string ?? ".", from: terminal(id).promptSession.directory)
-      let result = wish["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, wish)
-      send(["is": "reply", "id": wish["id"], "result": result])
+      let path = FileTree.absolute(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
+      let result = request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
+      send(["is": "reply", "id": request["id"], "result": result])
     case "close": terminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
     default: sendError("The lab does not understand this page. Load the page again.")

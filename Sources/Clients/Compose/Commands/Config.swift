@@ -67,8 +67,8 @@ enum Config {
     if flags.isOn("networks") { return project.networks.keys }
     if flags.isOn("models") { return [] }
     if flags.isSet("hash") {
-      let wish = flags.text("hash")
-      let names = wish == "*" ? project.services.keys : wish.split(separator: ",").map(String.init).sorted()
+      let request = flags.text("hash")
+      let names = request == "*" ? project.services.keys : request.split(separator: ",").map(String.init).sorted()
       return try names.map { (name) throws(CLIError) in "\(name) \(try project.service(name).hash)" }
     }
     if flags.isOn("profiles") {

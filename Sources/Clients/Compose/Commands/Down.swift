@@ -113,10 +113,10 @@ private struct Teardown {
 
   /// Handles `--rmi`: `local` removes the images that this project built, `all` every image that it uses.
   private func removeImages(of project: Project) throws(CLIError) {
-    let wish = call.flags.text("rmi")
-    if wish.isEmpty { return }
+    let request = call.flags.text("rmi")
+    if request.isEmpty { return }
     var names: Set<String> = []
-    if wish == "all" {
+    if request == "all" {
       names = Set(
         project.services.map { service in
           let image = project.image(of: service.value)

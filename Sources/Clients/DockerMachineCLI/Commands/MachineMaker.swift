@@ -14,13 +14,13 @@ struct MachineMaker {
   /// Creates and starts the machine. Returns a notice for the user if it did not get the requested address.
   func make() throws(CLIError) -> String? {
     var addresses = try MachineAddresses(in: inventory)
-    let wish = IPv4Address(flags.text("generic-ip-address"))
-    var wanted = wish.flatMap { addresses.isFree($0) ? $0 : nil }
+    let request = IPv4Address(flags.text("generic-ip-address"))
+    var wanted = request.flatMap { addresses.isFree($0) ? $0 : nil }
     while let address = wanted ?? addresses.next {
       let id = try create(at: address)
       do throws(CLIError) {
         try inventory.engine.post("/containers/\(id)/start")
-        if flags.text("generic-ip-address").isEmpty || address == wish { return nil }
+        if flags.text("generic-ip-address").isEmpty || address == request { return nil }
         return "The lab has no free machine at \(flags.text("generic-ip-address")): this one is at \(address)."
       } catch {
         try inventory.engine.delete("/containers/\(id)", ["force": "1", "v": "1"])

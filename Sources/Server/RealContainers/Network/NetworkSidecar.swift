@@ -11,7 +11,7 @@ import SimSockets
   private let lost: (String) -> Void
   private var (streams, frames) = (StreamFrames(), StreamFrames())
   private var complaint = ""
-  private var wish = JSON.null
+  private var request = JSON.null
   private var isClosed = false
 
   init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
@@ -49,10 +49,10 @@ import SimSockets
       "leadsOut": .bool(plan.leadsOut),
       "files": ["/etc/hosts": .string(plan.hosts), "/etc/resolv.conf": .string(resolver)],
     ]
-    if new == wish { return }
-    wish = new
+    if new == request { return }
+    request = new
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(StreamFrames.frame(SidecarFrame.setUp.rawValue, Array(wish.text.utf8)))
+    connection.write(StreamFrames.frame(SidecarFrame.setUp.rawValue, Array(request.text.utf8)))
   }
 
   /// Starts forwarding the container's packets and DNS queries.

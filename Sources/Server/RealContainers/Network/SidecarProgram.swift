@@ -78,8 +78,8 @@ public struct SidecarProgram {
     }
   }
 
-  private mutating func setUp(_ wish: JSON) throws {
-    let wanted = (wish["addresses"].array ?? []).compactMap { $0.string.flatMap(IPv4Subnet.parse) }
+  private mutating func setUp(_ request: JSON) throws {
+    let wanted = (request["addresses"].array ?? []).compactMap { $0.string.flatMap(IPv4Subnet.parse) }
     for (address, device) in devices where !wanted.contains(where: { $0.address.raw == address }) {
       close(device.file)
       devices[address] = nil
@@ -88,10 +88,10 @@ public struct SidecarProgram {
     // An `rtentry` for a default route that is up and has no gateway. The device name follows at byte 88.
     let route = padded(padded([], to: 8) + (0..<3).flatMap { _ in socketAddress(0) } + native(UInt16(1)), to: 88)
     _ = try? control(.removeRoute, route)
-    if wish["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
+    if request["leadsOut"] == true, let last = wanted.last, let name = devices[last.address.raw]?.name {
       _ = try name.withUnsafeBytes { try control(.addRoute, route + native($0.baseAddress)) }
     }
-    for field in wish["files"].fields ?? [] {
+    for field in request["files"].fields ?? [] {
       guard let file = fopen(field.key, "w") else { throw RealEngineError("\(field.key) cannot be written") }
       fputs(field.value.string ?? "", file)
       fclose(file)

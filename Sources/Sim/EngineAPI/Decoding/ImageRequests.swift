@@ -126,9 +126,9 @@ public struct VolumeCreation: Sendable, Equatable {
     options = fields.has("DriverOpts") ? try fields.map("DriverOpts") : nil
     labels = fields.has("Labels") ? try fields.map("Labels") : nil
     if version >= VolumeCreation.clusterVersion,
-      let wish = try fields.object("ClusterVolumeSpec", "ClusterVolumeSpec")
+      let request = try fields.object("ClusterVolumeSpec", "ClusterVolumeSpec")
     {
-      var spec = try ClusterVolumeSpec(wish)
+      var spec = try ClusterVolumeSpec(request)
       spec.annotations = Annotations(name: name, labels: labels ?? Labels())
       spec.driver = Driver(name: driver, options: options)
       cluster = spec

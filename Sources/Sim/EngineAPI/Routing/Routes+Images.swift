@@ -96,10 +96,10 @@ extension EngineRouter {
       .volume(.inspect(input.name, knowsSwarm: input.supportsClusterVolumes))
     },
     Route("PUT", "/volumes/{*}") { input throws(RouteError) in
-      let wish = try input.body { json throws(JSONDecodingError) in
+      let request = try input.body { json throws(JSONDecodingError) in
         try JSONFields(json, "volume.UpdateOptions").object("Spec", "ClusterVolumeSpec")?.text("Availability")
       }
-      return .volume(.update(input.name, version: input.query["version"], wish.flatMap(Availability.init(word:))))
+      return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(word:))))
     },
     Route("DELETE", "/volumes/{*}") { input throws(RouteError) in
       .volume(

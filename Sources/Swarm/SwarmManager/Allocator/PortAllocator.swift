@@ -119,15 +119,15 @@ private struct HeldPorts {
   }
 
   /// Removes and returns the port matching a request: the same number, or the lowest one for a dynamic request.
-  mutating func remove(_ wish: PortConfig) -> PortConfig? {
-    let ports = portsByTarget[wish.targetPort] ?? []
+  mutating func remove(_ request: PortConfig) -> PortConfig? {
+    let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in
-      guard ports[index].hasKey(of: wish) else { return false }
-      return wish.publishedPort == 0
-        ? ports[index].publishedPort != 0 : ports[index].publishedPort == wish.publishedPort
+      guard ports[index].hasKey(of: request) else { return false }
+      return request.publishedPort == 0
+        ? ports[index].publishedPort != 0 : ports[index].publishedPort == request.publishedPort
     }
     guard let best = fits.min(by: { ports[$0].publishedPort < ports[$1].publishedPort }) else { return nil }
-    return portsByTarget[wish.targetPort]?.remove(at: best)
+    return portsByTarget[request.targetPort]?.remove(at: best)
   }
 }
 

@@ -9,8 +9,8 @@ extension [GenericResource] {
   func of(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
   /// Returns whether there is enough for one reservation. Tasks reserve only counts, even of named kinds.
-  func hasEnough(for wish: GenericResource) -> Bool {
-    guard case .discrete(let kind, let wanted) = wish else { return false }
+  func hasEnough(for request: GenericResource) -> Bool {
+    guard case .discrete(let kind, let wanted) = request else { return false }
     let held = of(kind: kind)
     switch held.first {
     case .discrete(_, let value)?: return wanted <= value
@@ -22,11 +22,11 @@ extension [GenericResource] {
   /// Claims and returns the reserved resources: a count, or the first free names. Claims nothing if a kind is missing.
   mutating func claim(_ wishes: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
-    for wish in wishes {
-      guard case .discrete(let kind, let wanted) = wish else { return [] }
+    for request in wishes {
+      guard case .discrete(let kind, let wanted) = request else { return [] }
       let held = of(kind: kind)
       switch held.first {
-      case .discrete(_, let value)?: if value >= wanted && wanted != 0 { claimed.append(wish) }
+      case .discrete(_, let value)?: if value >= wanted && wanted != 0 { claimed.append(request) }
       // A request for zero of a named kind claims every name: swarmkit tests the count only after taking the first.
       case .named?: claimed += wanted > 0 ? held.prefix(Int(wanted)) : held[...]
       case nil: return []

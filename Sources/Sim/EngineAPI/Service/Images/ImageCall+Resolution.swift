@@ -45,10 +45,10 @@ extension ImageCall {
       }
       return .answer(.json { $0.writeRemovals(removals) })
     case .prune(let filters): return .answer(try .pruneImages(filters, on: &node, at: now))
-    case .importArchive(let wish): return .answer(try wish.execute(on: &node, at: now))
-    case .build(let wish): return .operation(BuildOperation(wish, try BuildContext(wish)))
+    case .importArchive(let request): return .answer(try request.execute(on: &node, at: now))
+    case .build(let request): return .operation(BuildOperation(request, try BuildContext(request)))
     case .solve(let order): return .operation(try SolveOperation(order))
-    case .commit(let wish): return .answer(try wish.execute(on: &node, at: now))
+    case .commit(let request): return .answer(try request.execute(on: &node, at: now))
     case .save(let names): return .answer(try .saveImages(names, on: &node, at: now))
     case .load(let bytes): return .operation(LoadOperation(archive: bytes))
     case .search(let search): return .answer(search.execute())

@@ -21,11 +21,11 @@ extension VolumeCall {
       }
       let volume = try withAPIError { () throws(EngineError) in try node.engine.volume(name) }
       return .answer(.json { writer in writer.object { $0.writeVolume(volume) } })
-    case .create(let wish):
-      if let spec = wish.cluster { return .operation(VolumeOperation(.create(spec))) }
+    case .create(let request):
+      if let spec = request.cluster { return .operation(VolumeOperation(.create(spec))) }
       let volume = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createVolume(
-          wish.name, driver: wish.driver.isEmpty ? "local" : wish.driver, labels: wish.labels, options: wish.options,
+          request.name, driver: request.driver.isEmpty ? "local" : request.driver, labels: request.labels, options: request.options,
           at: now, into: &out)
       }
       return .answer(.json(201) { writer in writer.object { $0.writeVolume(volume) } })

@@ -24,7 +24,7 @@ struct VolumeOperation: EngineOperation {
   private let action: Action
   private var isCreated = false
 
-  init(_ wish: Action) { self.action = wish }
+  init(_ request: Action) { self.action = request }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError { return context.respond(.refusal(refusal)) }

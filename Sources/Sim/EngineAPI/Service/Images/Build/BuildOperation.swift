@@ -25,7 +25,7 @@ struct BuildOperation: EngineOperation {
     case run(ContainerID, Instruction.Command, words: [String])
   }
 
-  private let wish: ImageBuild
+  private let request: ImageBuild
   private let plan: BuildPlan
   private let contextFiles: FileTree
   private var arguments: BuildArguments
@@ -41,9 +41,9 @@ struct BuildOperation: EngineOperation {
   /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var suppressedOutput = DatedBytes()
 
-  init(_ wish: ImageBuild, _ context: BuildContext) {
-    (self.wish, plan, self.contextFiles) = (wish, context.plan, context.files)
-    arguments = BuildArguments(SortedMap(wish.arguments.map { ($0.key, $0.value) }))
+  init(_ request: ImageBuild, _ context: BuildContext) {
+    (self.request, plan, self.contextFiles) = (request, context.plan, context.files)
+    arguments = BuildArguments(SortedMap(request.arguments.map { ($0.key, $0.value) }))
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -144,7 +144,7 @@ struct BuildOperation: EngineOperation {
     if stages.isEmpty { return }
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
-      let names = wish.tags.compactMap { try? ImageReference($0) }
+      let names = request.tags.compactMap { try? ImageReference($0) }
       if let behaviour = node.engine.behaviour(of: image, named: names) {
         sendText(" ---> \(behaviour.message)\n", &context)
       }
@@ -152,7 +152,7 @@ struct BuildOperation: EngineOperation {
     sendText(" ---> \(image?.id.short ?? "")\n", &context)
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
-    if !wish.isQuiet { context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
+    if !request.isQuiet { context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
   }
 
   private mutating func execute(
@@ -239,7 +239,7 @@ struct BuildOperation: EngineOperation {
       throw BuildError(error.message)
     }
     let wasPulled = pulled.contains(name)
-    if !wish.pulls || wasPulled, let image = try? node.engine.image(name) { return image }
+    if !request.pulls || wasPulled, let image = try? node.engine.image(name) { return image }
     guard let reference, !wasPulled else { throw BuildError("No such image: \(name)") }
     pulled.append(name)
     let known = (try? node.engine.image(name))?.id
@@ -273,9 +273,9 @@ struct BuildOperation: EngineOperation {
   // MARK: Images
 
   private mutating func reuseCachedImage(_ words: [String], _ context: inout OperationContext, _ node: SwarmNode) -> Bool {
-    if wish.ignoresCache || missesCache { return false }
+    if request.ignoresCache || missesCache { return false }
     let known = node.engine.children(of: image?.id).first { child in
-      child.step == words && child.config == change.config && wish.allowsCachedImage(child, node.engine)
+      child.step == words && child.config == change.config && request.allowsCachedImage(child, node.engine)
     }
     guard let known else {
       missesCache = true
@@ -307,7 +307,7 @@ struct BuildOperation: EngineOperation {
     }
     let container = try createStepContainer(words, &context, on: &node)
     commit(layer, words, at: now, on: &node)
-    if wish.removes { removeStepContainer(container, &context, on: &node) }
+    if request.removes { removeStepContainer(container, &context, on: &node) }
   }
 
   private mutating func commit(
@@ -332,7 +332,7 @@ struct BuildOperation: EngineOperation {
     var container = ContainerID(hashOf: "\(startedStepCount) \(words.joined(separator: " "))")
     if let image {
       let spec = EngineContainerSpec(
-        step: words, on: image, environment, network: wish.networkMode, hosts: wish.extraHosts)
+        step: words, on: image, environment, network: request.networkMode, hosts: request.extraHosts)
       do throws(APIError) {
         container = try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.createBuildStep(spec, at: now, into: &out)
@@ -398,7 +398,7 @@ struct BuildOperation: EngineOperation {
       try? engine.layer(of: .id(container), at: now)
     }
     commit(layer, words, at: now, on: &node)
-    if wish.removes { removeStepContainer(container, &context, on: &node) }
+    if request.removes { removeStepContainer(container, &context, on: &node) }
     if work.isEmpty { endStep(&context, on: node) }
   }
 
@@ -455,7 +455,7 @@ struct BuildOperation: EngineOperation {
     }
     sendText("Successfully built \(image.id.short)\n", &context)
     let now = context.now
-    for tag in wish.tags {
+    for tag in request.tags {
       guard let reference = try? ImageReference(tag) else { continue }
       do throws(APIError) {
         try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -466,15 +466,15 @@ struct BuildOperation: EngineOperation {
       }
       sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &context)
     }
-    if wish.isQuiet { context.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
+    if request.isQuiet { context.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
     context.finish()
   }
 
   private mutating func fail(
     _ failure: BuildError, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if let container = failure.container, wish.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
-    if wish.isQuiet { context.send(suppressedOutput) }
+    if let container = failure.container, request.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
+    if request.isQuiet { context.send(suppressedOutput) }
     context.send(ProgressLine.failure(failure.message, code: failure.code))
     context.finish()
   }
@@ -482,7 +482,7 @@ struct BuildOperation: EngineOperation {
   private mutating func sendText(_ text: String, _ context: inout OperationContext) { send(ProgressLine.streamText(text), &context) }
 
   private mutating func send(_ line: DatedBytes, _ context: inout OperationContext) {
-    if wish.isQuiet { suppressedOutput.append(line) } else { context.send(line) }
+    if request.isQuiet { suppressedOutput.append(line) } else { context.send(line) }
   }
 
   private static func red(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }

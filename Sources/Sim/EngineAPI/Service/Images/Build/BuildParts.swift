@@ -42,28 +42,28 @@ struct BuildContext {
   let files: FileTree
   let plan: BuildPlan
 
-  init(_ wish: ImageBuild) throws(APIError) {
-    if !wish.remote.isEmpty { throw BuildContext.unreachableRemoteError(wish.remote) }
+  init(_ request: ImageBuild) throws(APIError) {
+    if !request.remote.isEmpty { throw BuildContext.unreachableRemoteError(request.remote) }
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(wish.context, limit: InputLimits.buildContextBytes).archive } catch {
+    do { archive = try TarArchive.unpack(request.context, limit: InputLimits.buildContextBytes).archive } catch {
       throw APIError(.system, error.message)
     }
     var files = try FileTree(buildContext: archive)
-    if FileCopy.escapesRoot(wish.dockerfile) {
-      throw APIError(.system, "forbidden path outside the build context: \(wish.dockerfile) ()")
+    if FileCopy.escapesRoot(request.dockerfile) {
+      throw APIError(.system, "forbidden path outside the build context: \(request.dockerfile) ()")
     }
-    var path = FileTree.normalized("/" + wish.dockerfile)
+    var path = FileTree.normalized("/" + request.dockerfile)
     // Only the default name falls back to lowercase `dockerfile`.
-    if !files.exists(path), wish.dockerfile == "Dockerfile" { path = "/dockerfile" }
+    if !files.exists(path), request.dockerfile == "Dockerfile" { path = "/dockerfile" }
     guard files.exists(path) else {
-      throw APIError(.system, "Cannot locate specified Dockerfile: \(wish.dockerfile)")
+      throw APIError(.system, "Cannot locate specified Dockerfile: \(request.dockerfile)")
     }
     guard let text = (try? files.read(path)).map(Dockerfile.text) else {
       throw APIError(.system, "unexpected error reading Dockerfile: read \(path): is a directory")
     }
     do throws(BuildPlan.PlanError) {
       plan = try BuildPlan(
-        text, named: wish.dockerfile, target: wish.target, labels: wish.labels.map { ($0.key, $0.value) })
+        text, named: request.dockerfile, target: request.target, labels: request.labels.map { ($0.key, $0.value) })
     } catch {
       throw APIError(.invalidParameter, error.message)
     }
