@@ -241,12 +241,12 @@ final class MemoryEngine: EngineClient {
   }
 
   private func container(
-    _ method: String, _ id: String, _ deed: String, _ query: [String: String]
+    _ method: String, _ id: String, _ action: String, _ query: [String: String]
   ) -> EngineResponse {
     guard let place = containers.firstIndex(where: { $0.id == id || $0.name == id }) else {
       return refuse(404, "No such container: \(id)")
     }
-    switch (method, deed) {
+    switch (method, action) {
     case ("DELETE", ""): containers.remove(at: place)
     case (_, "json"): return reply(inspected(containers[place]))
     case (_, "start"):

@@ -126,7 +126,7 @@ public struct Storm: Sendable {
   }
 
   private mutating func recordRescues() {
-    for deed in users.rescues { appendToLog("by hand: \(deed)") }
+    for action in users.rescues { appendToLog("by hand: \(action)") }
     report.rescues += users.rescues
     users.rescues = []
   }

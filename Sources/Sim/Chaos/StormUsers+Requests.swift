@@ -17,22 +17,22 @@ extension StormUsers {
     if isWide && rng.chance(1, in: 3) {
       return sendWideRequest(store, at: host, &lab, rng: &rng).map { "\($0) at \(lab.world[host].hostname)" }
     }
-    let deed: String?
+    let action: String?
     switch rng.below(24) {
-    case 0...3: deed = scale(at: host, &lab, rng: &rng)
-    case 4...8: deed = update(at: host, &lab, rng: &rng)
-    case 9: deed = rollBack(store, at: host, &lab, rng: &rng)
-    case 10...12: deed = createService(at: host, &lab, rng: &rng)
-    case 13: deed = removeService(at: host, &lab, rng: &rng)
-    case 14...16: deed = setAvailability(store, at: host, &lab, rng: &rng)
-    case 17: deed = setLabel(store, at: host, &lab, rng: &rng)
-    case 18...19: deed = setRole(store, at: host, &lab, rng: &rng)
-    case 20: deed = removeNode(store, at: host, &lab, rng: &rng)
-    case 21: deed = createObject(at: host, &lab, rng: &rng)
-    case 22: deed = removeObject(at: host, &lab, rng: &rng)
-    default: deed = createJob(at: host, &lab, rng: &rng)
+    case 0...3: action = scale(at: host, &lab, rng: &rng)
+    case 4...8: action = update(at: host, &lab, rng: &rng)
+    case 9: action = rollBack(store, at: host, &lab, rng: &rng)
+    case 10...12: action = createService(at: host, &lab, rng: &rng)
+    case 13: action = removeService(at: host, &lab, rng: &rng)
+    case 14...16: action = setAvailability(store, at: host, &lab, rng: &rng)
+    case 17: action = setLabel(store, at: host, &lab, rng: &rng)
+    case 18...19: action = setRole(store, at: host, &lab, rng: &rng)
+    case 20: action = removeNode(store, at: host, &lab, rng: &rng)
+    case 21: action = createObject(at: host, &lab, rng: &rng)
+    case 22: action = removeObject(at: host, &lab, rng: &rng)
+    default: action = createJob(at: host, &lab, rng: &rng)
     }
-    return deed.map { "\($0) at \(lab.world[host].hostname)" }
+    return action.map { "\($0) at \(lab.world[host].hostname)" }
   }
 
   /// Kills, stops or removes a random running container.

@@ -27,9 +27,9 @@ struct ContainerStopper {
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.
   func sendToEach(
-    _ replicas: [ComposeContainer], _ method: String, _ deed: String, _ query: Query, done: String, failed: String
+    _ replicas: [ComposeContainer], _ method: String, _ action: String, _ query: Query, done: String, failed: String
   ) throws(CLIError) {
-    let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(deed)", query) })
+    let answers = engine.send(together: replicas.map { (method, "/containers/\($0.id)\(action)", query) })
     var failure: CLIError?
     for (replica, answer) in zip(replicas, answers) {
       if case .failure(let error) = answer, !error.isNotFound, !(method == "DELETE" && error.httpStatus == 409) {

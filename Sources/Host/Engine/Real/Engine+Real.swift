@@ -131,10 +131,10 @@ extension Engine {
   }
 
   private mutating func performActions(
-    as id: RealProcessID, _ deeds: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
+    as id: RealProcessID, _ actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for deed in deeds { _ = obey(deed, of: owner, at: now, into: &out) }
+    for action in actions { _ = obey(action, of: owner, at: now, into: &out) }
     rescheduleOwner(owner)
   }
 
