@@ -83,14 +83,14 @@ struct FakeNetwork {
       queue.now = moment
       program.step(event, in: place, at: moment, into: &out)
       for action in out.drain() {
-        obey(action, &queue, &outcome)
+        perform(action, &queue, &outcome)
         if outcome.code != nil { return outcome }
       }
     }
     return outcome
   }
 
-  private func obey(_ action: NetAction, _ queue: inout Queue, _ outcome: inout Outcome) {
+  private func perform(_ action: NetAction, _ queue: inout Queue, _ outcome: inout Outcome) {
     let hop = Duration.microseconds(250)
     switch action {
     case .resolve(let question): queue.add(.resolved(question, answer(question)), after: .zero)

@@ -59,7 +59,7 @@ final class ShellRunner {
     var out = Outbox<ShellAction>()
     shell.step(input, at: now, files: &files, rng: &rng, into: &out)
     queue += out.drain()
-    while !queue.isEmpty { obey(queue.removeFirst()) }
+    while !queue.isEmpty { perform(queue.removeFirst()) }
   }
 
   /// Lets time pass until the shell has ended, or nothing will happen any more; at most two virtual hours.
@@ -81,7 +81,7 @@ final class ShellRunner {
 
   var status: Int? { shell.exitStatus }
 
-  private func obey(_ action: ShellAction) {
+  private func perform(_ action: ShellAction) {
     switch action {
     case .write(let stream, let bytes):
       let text = String(decoding: bytes, as: UTF8.self)

@@ -3,7 +3,7 @@ import SimKernel
 
 /// Four hosts on a network whose every latency is 1 ms, and the queue that drives them.
 ///
-/// A transcript's commands are its methods; `obey` lists them. `run` lets time pass and prints what hosts receive;
+/// A transcript's commands are its methods; `perform` lists them. `run` lets time pass and prints what hosts receive;
 /// `quietly` before a command suppresses its output.
 struct TextNetwork {
   private enum Event: BitwiseCopyable {
@@ -25,13 +25,13 @@ struct TextNetwork {
     var words = command.split(separator: " ").map(String.init)
     let isQuiet = words.first == "quietly"
     if isQuiet { words.removeFirst() }
-    obey(words[0], Array(words.dropFirst()))
+    perform(words[0], Array(words.dropFirst()))
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: 0) }
     network.clearSchedule()
     return isQuiet ? [] : lines
   }
 
-  private mutating func obey(_ verb: String, _ words: [String]) {
+  private mutating func perform(_ verb: String, _ words: [String]) {
     let hosts = words.compactMap { Self.number($0, "h").map { HostID($0) } }
     let connection = words.first.flatMap { Self.number($0, "c") }.map { ConnectionID(number: UInt64($0)) }
     let address = words.last.flatMap { $0.contains(":") ? NetAddress($0, defaultPort: 0) : nil }

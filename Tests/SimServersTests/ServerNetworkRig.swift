@@ -118,10 +118,10 @@ struct ServerNetworkRig {
       read: { house.files[$0] })
     var out = Outbox<NetAction>()
     houses[index].server.step(event, in: place, at: now, into: &out)
-    for action in out.drain() { obey(action, of: index) }
+    for action in out.drain() { perform(action, of: index) }
   }
 
-  private mutating func obey(_ action: NetAction, of index: Int) {
+  private mutating func perform(_ action: NetAction, of index: Int) {
     switch action {
     case .resolve(let question):
       let found = houses.filter { $0.name == question.name && $0.exit == nil }.map(\.address)

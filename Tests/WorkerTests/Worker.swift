@@ -33,7 +33,7 @@ struct Worker {
   private mutating func begin() {
     var out = Outbox<AgentAction>()
     agent.start(at: now, engine: &engine, rng: &rng, into: &out)
-    obey(&out)
+    perform(&out)
     run(for: .seconds(1))
   }
 
@@ -47,7 +47,7 @@ struct Worker {
   mutating func disconnect() {
     var out = Outbox<AgentAction>()
     agent.handleDisconnected(at: now, rng: &rng, into: &out)
-    obey(&out)
+    perform(&out)
   }
 
   // MARK: Assignments
@@ -104,19 +104,19 @@ struct Worker {
       for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out) }
       agent.wakeTasks(at: now, engine: &engine, into: &out)
       agent.wakeSession(at: now, rng: &rng, into: &out)
-      obey(&out)
+      perform(&out)
     }
     now = end
   }
 
-  private mutating func obey(_ out: inout Outbox<AgentAction>) {
+  private mutating func perform(_ out: inout Outbox<AgentAction>) {
     for action in out.drain() {
       switch action {
       case .connect:
         if !isManagerUp { continue }
         var next = Outbox<AgentAction>()
         agent.handleConnected(at: now, into: &next)
-        obey(&next)
+        perform(&next)
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
       case .record(let bytes): disk.append(bytes)
       case .rewriteRecords(let records): disk = records
@@ -154,7 +154,7 @@ struct Worker {
     agent.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
     var out = Outbox<AgentAction>()
     agent.perform(&actions, at: now, engine: &engine, into: &out)
-    obey(&out)
+    perform(&out)
   }
 
   // MARK: What there is

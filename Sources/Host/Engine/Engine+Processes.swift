@@ -30,10 +30,10 @@ extension Engine {
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, action == .checkProxy(reloads: true) { continue }
-          _ = obey(.exit(1), of: owner, at: now, into: &out)
+          _ = perform(.exit(1), of: owner, at: now, into: &out)
           return
         }
-        inputs += obey(action, of: owner, at: now, into: &out)
+        inputs += perform(action, of: owner, at: now, into: &out)
       }
     }
     enforceMemoryLimit(owner, at: now, into: &out)
@@ -112,7 +112,7 @@ extension Engine {
   }
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
-  mutating func obey(
+  mutating func perform(
     _ action: ProcessAction, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch action {

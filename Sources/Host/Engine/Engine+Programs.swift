@@ -243,7 +243,7 @@ extension Engine {
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
     for action in actions.drain() {
-      inputs += obey(action, of: id, program.role, in: program.container, at: now, into: &out)
+      inputs += perform(action, of: id, program.role, in: program.container, at: now, into: &out)
     }
     return inputs
   }
@@ -258,7 +258,7 @@ extension Engine {
     }
   }
 
-  private mutating func obey(
+  private mutating func perform(
     _ action: NetAction, of id: ProgramID, _ role: RunningProgram.Role, in number: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {

@@ -68,7 +68,7 @@ public struct RealNode: Sendable {
   public nonisolated func updateNodes(_ nodes: [RealNode]) { post { self.reconcile(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealAction, of node: Int) { post { self.obey(action, of: node) } }
+  public nonisolated func submit(_ action: RealAction, of node: Int) { post { self.perform(action, of: node) } }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func close() throws(RealEngineError) {
@@ -96,7 +96,7 @@ public struct RealNode: Sendable {
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
-  private func obey(_ action: RealAction, of node: Int) {
+  private func perform(_ action: RealAction, of node: Int) {
     switch action {
     case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
     case .start(let id, let container): begin(id, in: container, nil)

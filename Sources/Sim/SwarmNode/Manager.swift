@@ -290,10 +290,10 @@ public struct Manager: Sendable {
     for reply in components?.value.control.takeAnswers() ?? [] {
       sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
     }
-    for order in components?.value.roles.drainActions() ?? [] { obey(order, at: now, rng: &rng) }
+    for order in components?.value.roles.drainActions() ?? [] { perform(order, at: now, rng: &rng) }
   }
 
-  private mutating func obey(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
+  private mutating func perform(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
     switch action {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }

@@ -18,7 +18,7 @@ extension SwarmNode {
       node: identity.node, description: describe(), records: disk.records(SwarmNode.tasksFile), engine: engine)
     agent.start(at: now, engine: &docker.value, rng: &rng, into: &actions)
     swarm?.agent = agent
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
@@ -26,16 +26,16 @@ extension SwarmNode {
     let description = describe()
     var actions = Outbox<AgentAction>()
     swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &actions)
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
-  mutating func obey(_ actions: inout Outbox<AgentAction>, at now: Instant) {
+  mutating func perform(_ actions: inout Outbox<AgentAction>, at now: Instant) {
     while !actions.isEmpty {
-      for action in actions.drain() { obey(action, at: now, into: &actions) }
+      for action in actions.drain() { perform(action, at: now, into: &actions) }
     }
   }
 
-  private mutating func obey(
+  private mutating func perform(
     _ action: AgentAction, at now: Instant, into actions: inout Outbox<AgentAction>
   ) {
     switch action {
@@ -109,7 +109,7 @@ extension SwarmNode {
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.serveLocal(
         .dispatcher(call), from: caller, as: .agent(number), at: now, rng: &rng, into: &out)
-      obey(&out, at: now)
+      perform(&out, at: now)
     }
   }
 
@@ -128,7 +128,7 @@ extension SwarmNode {
     case .local:
       var out = Outbox<ManagerAction>()
       for number in swarm?.agentCalls.keys ?? [] { swarm?.manager?.value.cancelLocal(.agent(number), into: &out) }
-      obey(&out, at: now)
+      perform(&out, at: now)
     case nil: break
     }
     swarm?.agentChannel = nil
@@ -152,7 +152,7 @@ extension SwarmNode {
     if news.isEmpty { return }
     var actions = Outbox<AgentAction>()
     swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &actions)
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
   /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
@@ -214,17 +214,17 @@ extension SwarmNode {
         swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &actions)
       }
       swarm?.agent?.wakeSession(at: now, rng: &rng, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     }
     if let due = swarm?.manager?.value.findDeadline(), due <= now {
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.wake(at: now, rng: &rng, into: &out)
-      obey(&out, at: now)
+      perform(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
       var actions = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.wake(at: now, rng: &rng, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     }
     if let due = swarm?.raftJoin?.deadline, due <= now {
       if let connection = swarm?.raftJoin?.connection {

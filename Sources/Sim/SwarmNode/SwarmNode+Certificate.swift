@@ -26,18 +26,18 @@ extension SwarmNode {
     swarm?.certificate = CertificateRequest(.renew(node), rng: &rng)
     var actions = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &actions)
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
-  mutating func obey(
+  mutating func perform(
     _ actions: inout Outbox<CertificateRequest.Action>, at now: Instant
   ) {
     while !actions.isEmpty {
-      for action in actions.drain() { obey(action, at: now, into: &actions) }
+      for action in actions.drain() { perform(action, at: now, into: &actions) }
     }
   }
 
-  private mutating func obey(
+  private mutating func perform(
     _ action: CertificateRequest.Action, at now: Instant,
     into actions: inout Outbox<CertificateRequest.Action>
   ) {
@@ -54,7 +54,7 @@ extension SwarmNode {
         var out = Outbox<ManagerAction>()
         swarm?.manager?.value.serveLocal(
           .ca(call), from: caller, as: .certificate(number), at: now, rng: &rng, into: &out)
-        obey(&out, at: now)
+        perform(&out, at: now)
       case nil: break
       }
     case .disconnect: disconnectCertificate(at: now)
@@ -106,7 +106,7 @@ extension SwarmNode {
       swarm?.certificate?.handleReply(.refused(error), at: now, rng: &rng, into: &actions)
     case .dispatcher, .joined, .control, .logs: break
     }
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
   /// Returns whether the node's clock is outside the root CA's validity period, which is assumed to start at time zero.

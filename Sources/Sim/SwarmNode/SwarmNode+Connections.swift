@@ -39,7 +39,7 @@ extension SwarmNode {
     case .peer:
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.peerConnected(connection, at: now, rng: &rng, into: &out)
-      obey(&out, at: now)
+      perform(&out, at: now)
     case .probe(let ref, _):
       connectionPurposes[connection] = nil
       uplink.close(connection)
@@ -47,11 +47,11 @@ extension SwarmNode {
     case .agent:
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleConnected(at: now, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     case .certificate:
       var actions = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.connected(at: now, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     case .raftJoin: askToJoinRaft(on: connection, at: now)
     }
   }
@@ -65,24 +65,24 @@ extension SwarmNode {
     case .inbound:
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.callerLost(connection, into: &out)
-      obey(&out, at: now)
+      perform(&out, at: now)
     case .peer:
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.peerLost(connection, at: now, rng: &rng, into: &out)
-      obey(&out, at: now)
+      perform(&out, at: now)
     case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
     case .agent(let peer):
       let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
       var actions = Outbox<CertificateRequest.Action>()
       let refusal = dialError(addr, failure)
       swarm?.certificate?.disconnected(refusal, at: now, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     case .raftJoin(let addr): raftJoinFailed(dialError(addr, failure), at: now)
     }
   }
@@ -121,7 +121,7 @@ extension SwarmNode {
   ) {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
   private mutating func reportProbeResult(
@@ -129,7 +129,7 @@ extension SwarmNode {
   ) {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
   /// Returns the error for a failed or closed connection. Source: Go `net.OpError`, as gRPC wraps it.

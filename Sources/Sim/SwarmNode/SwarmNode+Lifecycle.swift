@@ -99,7 +99,7 @@ extension SwarmNode {
     swarm = member
     var actions = Outbox<CertificateRequest.Action>()
     swarm?.certificate?.start(at: now, into: &actions)
-    obey(&actions, at: now)
+    perform(&actions, at: now)
   }
 
   /// Unlocks a locked manager with the unlock key.

@@ -22,7 +22,7 @@ extension SwarmNode {
     let caller = Caller(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocal(
       .control(request), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
   /// Subscribes an Engine API request to service or task logs. The lines arrive as completions.
@@ -32,7 +32,7 @@ extension SwarmNode {
     var out = Outbox<ManagerAction>()
     let caller = Caller(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocal(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
   /// Cancels the pending calls of an Engine API request and discards its completions.
@@ -42,7 +42,7 @@ extension SwarmNode {
     for (number, request) in swarm?.requestCalls ?? [:] where request == id { swarm?.requestCalls[number] = nil }
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.cancelLocal(.request(id), into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
   /// The node's swarm status, which decides whether its API accepts manager requests.
@@ -62,16 +62,16 @@ extension SwarmNode {
     let taskLimit = engine.config.taskLimit
     swarm?.manager?.value.taskLimit = taskLimit
     swarm?.manager?.value.begin(at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
   }
 
-  mutating func obey(_ out: inout Outbox<ManagerAction>, at now: Instant) {
+  mutating func perform(_ out: inout Outbox<ManagerAction>, at now: Instant) {
     while !out.isEmpty {
-      for action in out.drain() { obey(action, at: now, into: &out) }
+      for action in out.drain() { perform(action, at: now, into: &out) }
     }
   }
 
-  private mutating func obey(
+  private mutating func perform(
     _ action: ManagerAction, at now: Instant, into out: inout Outbox<ManagerAction>
   ) {
     switch action {
@@ -158,13 +158,13 @@ extension SwarmNode {
       swarm?.agentChannel = nil
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     }
     if swarm?.certificateChannel == .local {
       swarm?.certificateChannel = nil
       var actions = Outbox<CertificateRequest.Action>()
       swarm?.certificate?.disconnected(.managerGone, at: now, into: &actions)
-      obey(&actions, at: now)
+      perform(&actions, at: now)
     }
   }
 

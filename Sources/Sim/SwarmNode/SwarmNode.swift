@@ -221,7 +221,7 @@ public struct SwarmNode: Sendable {
     disk.sync(SwarmNode.walFile, upTo: records)
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.persisted(at: now, rng: &rng, into: &out)
-    obey(&out, at: now)
+    perform(&out, at: now)
     advanceEngine(at: now)
   }
 
@@ -340,7 +340,7 @@ public struct SwarmNode: Sendable {
     for notice in fresh {
       swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &actions)
     }
-    obey(&actions, at: now)
+    perform(&actions, at: now)
     if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }
     finishLeavingIfDrained()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }

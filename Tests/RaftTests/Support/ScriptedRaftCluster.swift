@@ -30,12 +30,12 @@ struct ScriptedRaftCluster {
     var words = command.split(separator: " ").map(String.init)
     let isQuiet = words.first == "quietly"
     if isQuiet { words.removeFirst() }
-    obey(words)
+    perform(words)
     defer { lines = [] }
     return isQuiet ? [] : lines
   }
 
-  private mutating func obey(_ words: [String]) {
+  private mutating func perform(_ words: [String]) {
     let options = words.compactMap { word -> (String, Int)? in
       let parts = word.split(separator: "=")
       return parts.count == 2 ? Int(parts[1]).map { (String(parts[0]), $0) } : nil

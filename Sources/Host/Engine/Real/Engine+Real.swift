@@ -134,7 +134,7 @@ extension Engine {
     as id: RealProcessID, _ actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for action in actions { _ = obey(action, of: owner, at: now, into: &out) }
+    for action in actions { _ = perform(action, of: owner, at: now, into: &out) }
     rescheduleOwner(owner)
   }
 

@@ -78,7 +78,7 @@ package final class ShellDriver {
     var out = Outbox<ShellAction>()
     process.step(input, at: now, files: &files.tree, rng: &rng, into: &out)
     if !isOutput { files.push() }
-    for action in out.drain() { obey(action) }
+    for action in out.drain() { perform(action) }
     if process.nextDeadline != nil, !isTicking {
       isTicking = true
       scheduler.start(tick)
@@ -110,7 +110,7 @@ package final class ShellDriver {
     isTicking = false
   }
 
-  private func obey(_ action: ShellAction) {
+  private func perform(_ action: ShellAction) {
     switch action {
     case .write(let stream, let bytes): write(stream, bytes)
     case .run(let id, let command): start(Program(id, command, in: self))

@@ -15,14 +15,14 @@ extension World {
     for call in sites[host].node.drainNetworkCalls() {
       switch call {
       case .order(let program, let container, let order):
-        obey(order, of: .program(host, program), from: .container(host, container))
+        perform(order, of: .program(host, program), from: .container(host, container))
       case .ended(let program): closeSockets(of: .program(host, program))
       }
     }
   }
 
   /// Performs one network action of a program.
-  mutating func obey(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
+  mutating func perform(_ action: NetAction, of speaker: Delivery.Recipient, from origin: Origin) {
     if forwardToEngine(action, of: speaker) { return }
     switch action {
     case .ask(let socket, let request, let streams):

@@ -76,7 +76,7 @@ extension World {
       case .exit(let code):
         endHostCommand(id)
         post(.exited(id, code))
-      default: obey(action, of: .hostCommand(id), from: origin)
+      default: perform(action, of: .hostCommand(id), from: origin)
       }
     }
     guard let due = traffic.hostCommands.read(id, { $0.machine.nextDeadline }) else { return }
