@@ -44,7 +44,7 @@ struct UpdateFailureTests {
   }
 
   @Test("the failure action continue lets an update proceed despite failures")
-  func goOn() {
+  func resume() {
     var (rig, web) = started { $0.failureAction = .continue }
     rig.update(web) { $0.setImage("crashes") }
     rig.run(for: .seconds(20))

@@ -83,7 +83,7 @@ struct CommandProgram: NetProgram {
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
       (thread.host.replies, thread.host.streams, thread.host.interruption) = (replies, streams, interruption)
       (thread.host.place, thread.host.date) = (context, date)
-      thread.goOn()
+      thread.resume()
       return thread.host
     }
     let host = ReplayingCLIHost(
@@ -92,7 +92,7 @@ struct CommandProgram: NetProgram {
     let (words, body) = (Array(command.arguments.dropFirst()), body)
     let fresh = CommandThread(host) { [unowned host] in body(words, host) }
     thread = fresh
-    fresh.goOn()
+    fresh.resume()
     return host
   }
 

@@ -23,7 +23,7 @@ final class CommandThread: @unchecked Sendable {
   }
 
   /// Runs the command until it exits or blocks on a request.
-  func goOn() {
+  func resume() {
     handoff.pass(to: .command)
     handoff.await(.world)
   }
@@ -31,7 +31,7 @@ final class CommandThread: @unchecked Sendable {
   deinit {
     if host.status != nil { return }
     host.isAbandoned = true
-    goOn()
+    resume()
   }
 }
 

@@ -78,7 +78,7 @@ struct Ping: NetProgram {
         out.writeError("ping: " + ToolErrorMessages.badHost(host, answer, flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
-    case .due: goOn(now, &out)
+    case .due: resume(now, &out)
     case .echoed(let number, let from, let trip, let isExpired): handleReply(number, from, trip, isExpired, now, &out)
     case .signal(let signal): if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
@@ -99,11 +99,11 @@ struct Ping: NetProgram {
     }
     deadline = duration.map { now + $0 }
     nextPing = now
-    goOn(now, &out)
+    resume(now, &out)
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
-  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func resume(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     if let deadline, deadline <= now { return printStatisticsAndExit(&out) }
     if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(&out) }

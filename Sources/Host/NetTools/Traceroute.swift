@@ -87,7 +87,7 @@ struct Traceroute: NetProgram {
     case .signal(let signal): return out.exitFromSignal(of: signal)
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: return
     }
-    goOn(now, &out)
+    resume(now, &out)
   }
 
   private mutating func begin(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
@@ -96,7 +96,7 @@ struct Traceroute: NetProgram {
   }
 
   /// Prints the completed hops and sends as many probes as the window allows.
-  private mutating func goOn(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func resume(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     while probes.count >= (written + 1) * probesPerHop {
       let hop = probes[(written * probesPerHop)..<((written + 1) * probesPerHop)]

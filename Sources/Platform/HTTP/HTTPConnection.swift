@@ -214,7 +214,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     if context.channel.isWritable && output.isBehind {
-      performWrite { () throws(LabError) in try output.goOn() }
+      performWrite { () throws(LabError) in try output.resume() }
       // Close now if the response ended while output was still queued.
       if case .closing = state, !output.isBehind, held == nil { closeAfterFlush() }
     }

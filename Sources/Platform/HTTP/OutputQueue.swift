@@ -52,7 +52,7 @@ package final class OutputQueue {
   }
 
   /// Sends buffered output while the channel is writable.
-  package func goOn() throws(LabError) {
+  package func resume() throws(LabError) {
     while let waiting, channel.isWritable {
       send(try waiting.next(OutputQueue.chunkBytes))
       if waiting.count == 0 { self.waiting = nil }

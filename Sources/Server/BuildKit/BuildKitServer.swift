@@ -87,13 +87,13 @@ public final class BuildKitServer {
   }
 
   /// Looks up a session, waiting up to 30 s for it, since a client opens it concurrently with its build request.
-  func session(_ id: String, then goOn: @escaping (GRPCConnection?) -> Void) {
-    if let link = sessions[id] { return goOn(link) }
-    waiting[id, default: []].append(goOn)
+  func session(_ id: String, then resume: @escaping (GRPCConnection?) -> Void) {
+    if let link = sessions[id] { return resume(link) }
+    waiting[id, default: []].append(resume)
     engine.schedule(.seconds(30)) { [weak self] in self?.stopWaiting(for: id) }
   }
 
   private func stopWaiting(for id: String) {
-    for goOn in waiting.removeValue(forKey: id) ?? [] { goOn(sessions[id]) }
+    for resume in waiting.removeValue(forKey: id) ?? [] { resume(sessions[id]) }
   }
 }

@@ -43,16 +43,16 @@ struct CacheCall {
     }
   }
 
-  private func withRecords(_ goOn: @escaping ([JSON]) -> Void) {
-    requestJSON("GET", "/system/df?type=build-cache") { goOn($0["BuildCache"].array ?? []) }
+  private func withRecords(_ resume: @escaping ([JSON]) -> Void) {
+    requestJSON("GET", "/system/df?type=build-cache") { resume($0["BuildCache"].array ?? []) }
   }
 
-  private func requestJSON(_ method: String, _ target: String, then goOn: @escaping (JSON) -> Void) {
+  private func requestJSON(_ method: String, _ target: String, then resume: @escaping (JSON) -> Void) {
     var body: [UInt8] = []
     _ = engine.sendRequest(EngineRequest(method, target)) {
       body += $0
     } end: { refusal in
-      if let refusal { call.finish(GRPCError(refusal)) } else { goOn((try? JSON.parse(body)) ?? .null) }
+      if let refusal { call.finish(GRPCError(refusal)) } else { resume((try? JSON.parse(body)) ?? .null) }
     }
   }
 }

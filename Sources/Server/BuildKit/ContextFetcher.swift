@@ -70,7 +70,7 @@ final class ContextFetcher {
     }
   }
 
-  private func fetch(_ wanted: [String], of folder: String, then goOn: @escaping () -> Void) {
+  private func fetch(_ wanted: [String], of folder: String, then resume: @escaping () -> Void) {
     let paths = wanted.map(normalised)
     // A path with variables or quotes is resolved only during the build, so it needs the whole folder.
     let isAll = paths.contains { path in path.isEmpty || path.includes("**") || path.contains { "$'\"\\".contains($0) }
@@ -82,7 +82,7 @@ final class ContextFetcher {
       session.fetchFolder(folder, only: isAll ? [] : paths, without: ContextFetcher.patterns(in: ignoreFile)) {
         [self] files in
         order.folders[folder] = files
-        goOn()
+        resume()
       }
     }
   }

@@ -32,19 +32,19 @@ final class Session {
 
   /// Fetches these paths of a folder, following symbolic links. If `paths` is empty, fetches the whole folder.
   func fetchFolder(
-    _ name: String, only paths: [String], without patterns: [String] = [], then goOn: @escaping (TarArchive) -> Void
+    _ name: String, only paths: [String], without patterns: [String] = [], then resume: @escaping (TarArchive) -> Void
   ) {
     let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
       key, values in
       values.map { HTTPHeader(key, DateRewriting.percentEncoded($0)) } + [HTTPHeader(key + "-encoded", "1")]
     }
     if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
-      if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: goOn) }
+      if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: resume) }
       return fail(SolveError("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
-    let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { goOn(transfer.archive) }
+    let call = open("/moby.filesync.v1.FileSync/DiffCopy", metadata, for: name) { resume(transfer.archive) }
     call.on(PBPacket.self) { [self] packet in
       for answer in transfer.handle(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
@@ -53,7 +53,7 @@ final class Session {
   }
 
   /// Fetches the context archive that the client reads from its stdin.
-  func fetchUpload(_ path: String, then goOn: @escaping (TarArchive) -> Void) {
+  func fetchUpload(_ path: String, then resume: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
     let call = open("/moby.upload.v1.Upload/Pull", metadata, for: BuildKitRequest.context) { [self] in
@@ -64,7 +64,7 @@ final class Session {
         return fail(SolveError("the context is no archive that a lab reads: \(error.message)"))
       }
       receivedBytes += plain.count
-      if checkSize(receivedBytes) { goOn(archive) }
+      if checkSize(receivedBytes) { resume(archive) }
     }
     call.on(PBChunk.self) { [self] piece in
       bytes += piece.data
@@ -73,24 +73,24 @@ final class Session {
   }
 
   /// Fetches a secret; nil if the client has none of this name.
-  func fetchSecret(_ id: String, then goOn: @escaping ([UInt8]?) -> Void) {
+  func fetchSecret(_ id: String, then resume: @escaping ([UInt8]?) -> Void) {
     var secret: [UInt8]?
     let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")
     self.call = call
     call.on(PBChunk.self) { secret = Array($0.data) }
     call.ended = { [self] fault in
-      if let fault, fault.code == .canceled { fail(SolveError(fault.message)) } else { goOn(secret) }
+      if let fault, fault.code == .canceled { fail(SolveError(fault.message)) } else { resume(secret) }
     }
     call.finish(with: PBSecretRequest.with { $0.id = id })
   }
 
-  private func open(_ method: String, _ metadata: [HTTPHeader], for name: String, then goOn: @escaping () -> Void)
+  private func open(_ method: String, _ metadata: [HTTPHeader], for name: String, then resume: @escaping () -> Void)
     -> GRPCCall
   {
     let call = link.call(method, metadata)
     self.call = call
     call.ended = { [self] fault in
-      if let fault { fail(SolveError("failed to read \(name): error from sender: \(fault.message)")) } else { goOn() }
+      if let fault { fail(SolveError("failed to read \(name): error from sender: \(fault.message)")) } else { resume() }
     }
     return call
   }

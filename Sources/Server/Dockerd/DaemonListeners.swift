@@ -73,8 +73,8 @@ final class DaemonListeners: ChannelInboundHandler {
   }
 
   /// Binds all addresses, and passes the bound addresses to the completion handler.
-  func open(then goOn: @escaping (Result<[String], any Error>) -> Void) {
-    EventLoopFuture.whenAllSucceed(addresses.map(bind), on: listeners.loop).assumeIsolated().whenComplete(goOn)
+  func open(then resume: @escaping (Result<[String], any Error>) -> Void) {
+    EventLoopFuture.whenAllSucceed(addresses.map(bind), on: listeners.loop).assumeIsolated().whenComplete(resume)
   }
 
   private func bind(_ address: DaemonAddress) -> EventLoopFuture<String> {

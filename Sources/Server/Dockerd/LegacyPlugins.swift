@@ -49,18 +49,18 @@ final class LegacyPlugins {
   }
 
   /// Calls the plugin that a create request names, if any. The completion handler gets the plugin's error or nil.
-  func consult(before request: EngineRequest, then goOn: @escaping (String?) -> Void) {
+  func consult(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
       let driver = body["Driver"].string, !(EngineVersion.networkDrivers + ["", "local"]).contains(driver),
       address(of: driver) != nil
-    else { return goOn(nil) }
+    else { return resume(nil) }
     activate(driver) { [self] hasVolumes in
       let claim = Claim(driver: driver, volume: body["Name"].string ?? "")
-      guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return goOn(nil) }
+      guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
       call(driver, "VolumeDriver.Create", ["Name": body["Name"], "Opts": body["DriverOpts"]]) { [self] _, refusal in
         if refusal == nil { claims.insert(claim) }
-        goOn(refusal.map { "create \(claim.volume): \($0)" })
+        resume(refusal.map { "create \(claim.volume): \($0)" })
       }
     }
   }
@@ -92,33 +92,33 @@ final class LegacyPlugins {
     }
   }
 
-  private func activate(_ name: String, then goOn: @escaping (_ hasVolumes: Bool) -> Void) {
+  private func activate(_ name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
     call(name, "Plugin.Activate") { [self] answer, refusal in
       if let refusal { writeError("plugin \(name): \(refusal)") }
       let kinds = answer["Implements"].array ?? []
       let hasVolumes = kinds.contains("VolumeDriver")
       if hasVolumes { found(.volumes(name)) }
-      if !kinds.contains("NetworkDriver") { return goOn(hasVolumes) }
+      if !kinds.contains("NetworkDriver") { return resume(hasVolumes) }
       call(name, "NetworkDriver.GetCapabilities") { [self] answer, _ in
         if answer["Scope"] == "global" { found(.globalNetworks(name)) }
-        goOn(hasVolumes)
+        resume(hasVolumes)
       }
     }
   }
 
   private func call(
-    _ name: String, _ method: String, _ body: JSON = [:], then goOn: @escaping (JSON, _ refusal: String?) -> Void
+    _ name: String, _ method: String, _ body: JSON = [:], then resume: @escaping (JSON, _ refusal: String?) -> Void
   ) {
-    guard let host = address(of: name) else { return goOn(.null, "plugin \(name.goQuoted) not found") }
+    guard let host = address(of: name) else { return resume(.null, "plugin \(name.goQuoted) not found") }
     let accept = HTTPHeader("Accept", "application/vnd.docker.plugins.v1.2+json")
     let request = EngineRequest("POST", "/" + method, headers: [accept], body: Array(body.text.utf8))
     thread.runIfActive(eventLoop: loop) { try BlockingClient(host: host).send(request) }.assumeIsolated().whenComplete {
       result in
-      guard case .success(let response) = result else { return goOn(.null, "\(method): no answer from \(host)") }
+      guard case .success(let response) = result else { return resume(.null, "\(method): no answer from \(host)") }
       let answer = (try? JSON.parse(response.body)) ?? .null
       let refusal = answer["Err"].string ?? ""
-      if response.status == 200 { return goOn(answer, refusal.isEmpty ? nil : refusal) }
-      goOn(answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
+      if response.status == 200 { return resume(answer, refusal.isEmpty ? nil : refusal) }
+      resume(answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
     }
   }
 

@@ -51,14 +51,14 @@ extension LabServer: HTTPService {
 
   /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,
   /// and may overtake this one.
-  func storeBody(_ body: [UInt8], then goOn: @escaping (LabError?) -> Void) {
-    guard let store, body.count >= StoredBody.minimumSize, store.hasRoom(for: body.count) else { return goOn(nil) }
+  func storeBody(_ body: [UInt8], then resume: @escaping (LabError?) -> Void) {
+    guard let store, body.count >= StoredBody.minimumSize, store.hasRoom(for: body.count) else { return resume(nil) }
     StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
       case .success(let stored):
         store.bodies.adopt(stored)
-        goOn(nil)
-      case .failure(let error): goOn(error as? LabError ?? .refused("\(error)"))
+        resume(nil)
+      case .failure(let error): resume(error as? LabError ?? .refused("\(error)"))
       }
     }
   }

@@ -25,7 +25,7 @@ extension LabServer: PortHost {
   func resumePausedClients() {
     for (id, caller) in pausedClients where !world.hasDataInFlight(from: id) {
       pausedClients[id] = nil
-      caller.goOn()
+      caller.resume()
     }
   }
 }

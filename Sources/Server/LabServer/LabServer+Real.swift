@@ -33,28 +33,28 @@ extension LabServer {
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
   func consultRealEngine(
-    about request: EngineRequest, from connection: HTTPConnection, on node: Int, or goOn: @escaping () -> Void
+    about request: EngineRequest, from connection: HTTPConnection, on node: Int, or resume: @escaping () -> Void
   ) {
-    guard let real, world.realVerdict(on: request, to: node) != nil else { return goOn() }
+    guard let real, world.realVerdict(on: request, to: node) != nil else { return resume() }
     let decide = NIOLoopBound(
       { [self] in
         pump()  // Accepts the images that were just reported.
-        applyVerdict(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: goOn)
+        applyVerdict(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
       }, eventLoop: loop)
     real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
   private func applyVerdict(
     _ verdict: RealRequest.Verdict, by real: RealRuntime, for connection: HTTPConnection, on node: Int,
-    or goOn: @escaping () -> Void
+    or resume: @escaping () -> Void
   ) {
     guard connection.isWaiting else { return }
     switch verdict {
     case .refuse(let message): connection.refuse(501, message)
-    case .simulate: goOn()
+    case .simulate: resume()
     case .hold(let image):
-      let goOn = NIOLoopBound(goOn, eventLoop: loop)
-      real.hold(image) { [loop] in loop.execute { goOn.value() } }
+      let resume = NIOLoopBound(resume, eventLoop: loop)
+      real.hold(image) { [loop] in loop.execute { resume.value() } }
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })

@@ -449,14 +449,14 @@ extension LabServer {
   }
 
   /// Persists the lab without blocking the event loop on large blobs, then calls the completion handler.
-  private func persistInBackground(synced: Bool = true, _ goOn: @escaping (LabError?) -> Void) {
+  private func persistInBackground(synced: Bool = true, _ resume: @escaping (LabError?) -> Void) {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
-    if isForming { return goOn(nil) }
-    guard let store, hasBegun else { return goOn(persist(synced: synced)) }
+    if isForming { return resume(nil) }
+    guard let store, hasBegun else { return resume(persist(synced: synced)) }
     storeClockSettings()
     store.persist(synced: synced, on: loop) { [self] failure in
       if let failure { logStoreError(failure) } else { storeError = nil }
-      goOn(failure)
+      resume(failure)
       loop.assumeIsolated().execute { store.releaseMemory() }
     }
   }

@@ -12,7 +12,7 @@ package protocol PortClient: AnyObject {
   /// Tells the client that the connection was refused or reset.
   func deliverReset()
   /// Tells the client that its data has reached the container, so that it may send more.
-  func goOn()
+  func resume()
 }
 
 /// The lab's server, as published ports and the proxy use it. All calls are made on its event loop.

@@ -91,7 +91,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
     if channel.isWritable && output.isBehind {
-      performWrite { () throws(LabError) in try output.goOn() }
+      performWrite { () throws(LabError) in try output.resume() }
       if isEnding { closeAfterFlush() }
     }
   }
@@ -129,7 +129,7 @@ final class PortConnection: ChannelInboundHandler, PortClient {
     answer(refusalResponse)
   }
 
-  func goOn() {
+  func resume() {
     bytesInFlight = 0
     updateAutoRead()
   }

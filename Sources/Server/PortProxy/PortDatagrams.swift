@@ -26,7 +26,7 @@ final class PortDatagrams: ChannelInboundHandler {
     }
     func deliverEnd() { connectionID = nil }
     func deliverReset() { connectionID = nil }
-    func goOn() { bytesInFlight = 0 }
+    func resume() { bytesInFlight = 0 }
   }
 
   private let lab: any PortHost

@@ -132,24 +132,24 @@ extension RealRuntime {
   public typealias Client = @Sendable (RealRequest.ResponsePart) -> EventLoopFuture<Bool>
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
-  public nonisolated func syncImages(dated epoch: Epoch, then goOn: @escaping @Sendable () -> Void) {
+  public nonisolated func syncImages(dated epoch: Epoch, then resume: @escaping @Sendable () -> Void) {
     post { [self] in
       images.epoch = epoch
       Task {
         try? await images.reportImages(nodes.indices.filter { nodes[$0].isUp }, report)
-        goOn()
+        resume()
       }
     }
   }
 
   /// Pins an image on the real engine, then calls the completion handler.
-  public nonisolated func hold(_ image: String, then goOn: @escaping @Sendable () -> Void) {
+  public nonisolated func hold(_ image: String, then resume: @escaping @Sendable () -> Void) {
     post { [self] in
       Task {
         do { try await images.hold(image) } catch {
           log("image \(image) could not be held on the real engine: \(error)")
         }
-        goOn()
+        resume()
       }
     }
   }

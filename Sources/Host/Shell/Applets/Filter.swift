@@ -48,7 +48,7 @@ protocol Filter: Sendable {
   mutating func begin(_ source: String, _ sink: inout AppletOutput)
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput)
   /// Continues processing buffered input.
-  mutating func goOn(_ sink: inout AppletOutput)
+  mutating func resume(_ sink: inout AppletOutput)
   /// Handles the end of the current input file.
   mutating func endSource(_ sink: inout AppletOutput)
   /// Handles the end of all input. Returns the exit status, or nil while there is more to print.
@@ -64,7 +64,7 @@ extension Filter {
   func follows(afterOpening opened: Int) -> Bool { false }
   mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {}
   mutating func begin(_ source: String, _ sink: inout AppletOutput) {}
-  mutating func goOn(_ sink: inout AppletOutput) {}
+  mutating func resume(_ sink: inout AppletOutput) {}
   mutating func endSource(_ sink: inout AppletOutput) {}
   mutating func finish(_ sink: inout AppletOutput) -> Int? { 0 }
   mutating func takeCommands(isLast: Bool) -> [[String]] { [] }
@@ -84,10 +84,10 @@ extension LineFilter {
 
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput) {
     pendingInput.append(bytes)
-    goOn(&sink)
+    resume(&sink)
   }
 
-  mutating func goOn(_ sink: inout AppletOutput) {
+  mutating func resume(_ sink: inout AppletOutput) {
     while !needsNoMoreInput, !sink.isOverBudget, let next = pendingInput.takeLine() {
       sink.work += next.count + WorkBudget.perLine
       processLine(next, hasEnd: true, &sink)

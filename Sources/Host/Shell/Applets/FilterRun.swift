@@ -33,7 +33,7 @@ struct FilterRun: Sendable {
   fileprivate mutating func feedFilter(_ sink: inout AppletOutput) {
     while !filter.needsNoMoreInput, !sink.isOverBudget {
       if filter.hasPendingInput {
-        filter.goOn(&sink)
+        filter.resume(&sink)
       } else if !unread.isEmpty {
         let piece = unread.take(atMost: WorkBudget.timeSlice)
         sink.work += WorkBudget.copyCost(piece.count)

@@ -145,7 +145,7 @@ struct Sed: LineFilter {
     (number, hold, lastRegex, hasQuit, resumption, edited) = (0, [], nil, false, nil, [])
   }
 
-  mutating func goOn(_ sink: inout AppletOutput) {
+  mutating func resume(_ sink: inout AppletOutput) {
     while !needsNoMoreInput, !sink.isOverBudget {
       if working != nil {
         run(&sink)

@@ -94,7 +94,7 @@ struct CatFilter: LineFilter {
       return
     }
     pendingInput.append(bytes)
-    goOn(&sink)
+    resume(&sink)
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {

@@ -45,10 +45,10 @@ struct XargsFilter: Filter {
 
   mutating func processInput(_ more: [UInt8], _ sink: inout AppletOutput) {
     unread.append(more)
-    goOn(&sink)
+    resume(&sink)
   }
 
-  mutating func goOn(_ sink: inout AppletOutput) {
+  mutating func resume(_ sink: inout AppletOutput) {
     while hasPendingInput, !sink.isOverBudget {
       let piece = unread.take(atMost: 4_096)
       sink.work += piece.count * 16
@@ -101,7 +101,7 @@ struct XargsFilter: Filter {
   }
 
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    goOn(&sink)
+    resume(&sink)
     if !unread.isEmpty { return nil }
     endWord()
     return 0

@@ -51,7 +51,7 @@ struct Awk: LineFilter {
       let files = operands.filter { splitAssignment($0).value == nil || $0.contains("/") }
       awk.assignments = operands.filter { !files.contains($0) }
       awk.machine.start(awk.machine.code.begin)
-      awk.goOn(&call.sink)
+      awk.resume(&call.sink)
       // A program with only a `BEGIN` block usually finishes immediately.
       if awk.needsNoMoreInput, let status = awk.finish(&call.sink) { return .done(status) }
       return .filter(awk, files)
@@ -78,7 +78,7 @@ struct Awk: LineFilter {
     machine[.FILENAME] = .text(source == "-" ? "" : source)
   }
 
-  mutating func goOn(_ sink: inout AppletOutput) {
+  mutating func resume(_ sink: inout AppletOutput) {
     while true {
       machine.run(&sink)
       if machine.programCounter != nil { return }

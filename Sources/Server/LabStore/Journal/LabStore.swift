@@ -35,7 +35,7 @@ package final class LabStore {
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
   /// The callers that wait for those threads to finish.
-  private var waiting: [(synced: Bool, goOn: (LabError?) -> Void)] = []
+  private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
     world: ServedWorld, journal: Journal, state: StateFile, serverState: ServerState, startBodies: Set<[UInt8]> = []
@@ -87,22 +87,22 @@ package final class LabStore {
   }
 
   /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
-  package func persist(synced: Bool, on loop: any EventLoop, then goOn: @escaping (LabError?) -> Void) {
-    if isStoring { return waiting.append((synced, goOn)) }
+  package func persist(synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
+    if isStoring { return waiting.append((synced, resume)) }
     captureState()
     let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.minimumSize && !state.bodies.has($0) }
-    if large.isEmpty { return goOn(writeReturningError(synced: synced)) }
+    if large.isEmpty { return resume(writeReturningError(synced: synced)) }
     isStoring = true
     let storing = large.map { StoredBody.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
       // A blob that failed is retried below, which also yields the error to report.
       for case .success(let body) in results { state.bodies.adopt(body) }
       isStoring = false
-      goOn(writeReturningError(synced: synced))
+      resume(writeReturningError(synced: synced))
       let others = waiting
       waiting = []
       if others.isEmpty { return }
-      persist(synced: others.contains(where: \.synced), on: loop) { failure in for other in others { other.goOn(failure) }
+      persist(synced: others.contains(where: \.synced), on: loop) { failure in for other in others { other.resume(failure) }
       }
     }
   }

@@ -49,7 +49,7 @@ struct BuildOperation: EngineOperation {
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for warning in plan.warnings { sendText(BuildOperation.red(warning), &context) }
-    goOn(&context, on: &node)
+    resume(&context, on: &node)
   }
 
   mutating func handle(
@@ -67,7 +67,7 @@ struct BuildOperation: EngineOperation {
         self.wait = nil
         do throws(BuildError) {
           try finishRun(container, command, words, code: code, &context, on: &node)
-          goOn(&context, on: &node)
+          resume(&context, on: &node)
         } catch {
           fail(error, &context, on: &node)
         }
@@ -94,7 +94,7 @@ struct BuildOperation: EngineOperation {
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
-      goOn(&context, on: &node)
+      resume(&context, on: &node)
     default: break
     }
   }
@@ -112,7 +112,7 @@ struct BuildOperation: EngineOperation {
 
   // MARK: Steps
 
-  private mutating func goOn(
+  private mutating func resume(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(BuildError) {

@@ -74,12 +74,12 @@ struct SolveOperation: EngineOperation {
     workQueue.append((.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
-    goOn(&context, on: &node)
+    resume(&context, on: &node)
   }
 
   mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     guard case .notice(let notice) = event else { return }
-    if sources.handle(notice) || running?.handle(notice, &context) == true { goOn(&context, on: &node) }
+    if sources.handle(notice) || running?.handle(notice, &context) == true { resume(&context, on: &node) }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -87,7 +87,7 @@ struct SolveOperation: EngineOperation {
     running?.cleanUp(at: now, on: &node)
   }
 
-  private mutating func goOn(_ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func resume(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(SolveError) {
       try finishRun(&context, on: &node)
       while running == nil, !context.isFinished {
