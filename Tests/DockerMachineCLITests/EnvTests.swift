@@ -54,16 +54,16 @@ import Testing
   }
 
   @Test("env prints an address reachable from the laptop, using the published port if there is one")
-  func door() {
+  func endpoint() {
     let laptop = Laptop()
-    laptop.engine.door = { _ in ("127.99.0.1", "23760") }
+    laptop.engine.endpoint = { _ in ("127.99.0.1", "23760") }
     _ = laptop.run("create myvm1")
     #expect(laptop.run("url myvm1").output == "tcp://127.99.0.1:23760\n")
     #expect(laptop.run("ip myvm1").output == "192.168.99.100\n")
     #expect(laptop.run("env myvm1").output.includes("export DOCKER_HOST=\"tcp://127.99.0.1:23760\"\n"))
     laptop.host.variables["DOCKER_HOST"] = "tcp://127.99.0.1:23760"
     #expect(laptop.run("active").output == "myvm1\n")
-    laptop.engine.door = { _ in ("0.0.0.0", "23760") }
+    laptop.engine.endpoint = { _ in ("0.0.0.0", "23760") }
     #expect(laptop.run("url myvm1").output == "tcp://127.0.0.1:23760\n")
   }
 

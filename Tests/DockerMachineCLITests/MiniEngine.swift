@@ -25,7 +25,7 @@ final class MiniEngine: EngineClient {
   var containers = SortedMap<String, Container>()
   private(set) var execs: [Exec] = []
   /// Maps a machine's address to its published engine endpoint. If this is nil, no port is published.
-  var door: ((String) -> (ip: String, port: String))?
+  var endpoint: ((String) -> (ip: String, port: String))?
   var hasImage = true
   private(set) var pulls: [String] = []
   /// What a program prints and how it ends.
@@ -135,8 +135,8 @@ final class MiniEngine: EngineClient {
 
   private func inspected(_ id: String, _ container: Container) -> JSON {
     var ports: JSON = .object([])
-    if let door, container.status == "running" {
-      let place = door(address(container))
+    if let endpoint, container.status == "running" {
+      let place = endpoint(address(container))
       ports = ["2376/tcp": [["HostIp": .string(place.ip), "HostPort": .string(place.port)]]]
     }
     return [

@@ -13,7 +13,7 @@ import Testing
     "POST /exec/echo/start HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 0\r\n\r\n"
 
   @Test("a node answers on its unix socket and on port 2375 of its loopback address")
-  func twoDoors() throws {
+  func twoEndpoints() throws {
     let lab = try TestLab(nodes: 2)
     for host in ["unix://" + lab.folder.sockets.node("node2"), "tcp://" + lab.plan.loopback(of: 1) + ":2375"] {
       let answer = try BlockingClient(host: host).send(EngineRequest("GET", "/_ping"))

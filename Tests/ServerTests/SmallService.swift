@@ -55,7 +55,7 @@ final class SmallService: HTTPService {
 }
 
 /// A TLS door on the loopback interface with a `SmallService` behind it.
-final class SmallDoor {
+final class SmallEndpoint {
   static let authority = DockerAuthority(.seed(7))
   let port: Int
   private let watchdog: Watchdog
@@ -69,7 +69,7 @@ final class SmallDoor {
     watchdog = Watchdog(file: file, line: line)
     let credentials =
       credentials
-      ?? SmallDoor.authority.server(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
+      ?? SmallEndpoint.authority.server(names: ["node1"], addresses: [IPv4Address(127, 99, 0, 1)])
     let loop = group.next()
     let service = try loop.submit { NIOLoopBound(SmallService(log: log), eventLoop: loop) }.wait()
     let bootstrap = TLSListener(on: loop) { credentials }.bootstrap(

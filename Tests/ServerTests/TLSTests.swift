@@ -127,7 +127,7 @@ private struct Pair {
   @Test("requests, large answers and hijacked connections go through the door as they do without TLS") func endpoint()
     throws
   {
-    let endpoint = try SmallDoor()
+    let endpoint = try SmallEndpoint()
     let client = try endpoint.client()
     #expect(try client.send(EngineRequest("GET", "/_ping")).text == "OK")
     let body = [UInt8](repeating: 7, count: 3_000_000)
@@ -143,8 +143,8 @@ private struct Pair {
   }
 
   @Test("whoever has no certificate, or speaks plain HTTP, is told so") func strangers() throws {
-    let endpoint = try SmallDoor()
-    var nobody = SmallDoor.authority.client
+    let endpoint = try SmallEndpoint()
+    var nobody = SmallEndpoint.authority.client
     (nobody.certificate, nobody.privateKey) = ("", "")
     let client = try endpoint.client(nobody)
     #expect(throws: EngineUnreachableError(reason: "remote error: tls: certificate required")) {
@@ -154,10 +154,10 @@ private struct Pair {
     #expect(answer.status == 400 && answer.text == "Client sent an HTTP request to an HTTPS server.\n")
   }
 
-  @Test("a door that cannot speak TLS tells the log once, and everybody who comes") func silentDoor() throws {
+  @Test("a door that cannot speak TLS tells the log once, and everybody who comes") func silentEndpoint() throws {
     let log = Notes()
     let broken = DockerCredentials(authority: "junk", certificate: "", privateKey: "")
-    let endpoint = try SmallDoor(credentials: broken) { log.add($0) }
+    let endpoint = try SmallEndpoint(credentials: broken) { log.add($0) }
     for _ in 0..<2 {
       let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 501 && answer.text == "failed to retrieve context tls info: ca.pem seems invalid\n")

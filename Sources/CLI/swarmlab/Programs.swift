@@ -46,7 +46,7 @@ enum BuiltInMachine {
     let control = try ControlClient(folder)
     let status = MachineCommandLine.run(
       words, calledAs: name, engine: try folder.laptopHost(),
-      door: { machine in
+      endpoint: { machine in
         let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
         return answer?["tls"].string.map { "tcp://" + $0 }
       }, in: TerminalHost(variables: [:]))

@@ -22,10 +22,10 @@ public enum MachineCommandLine {
   ///   - host: The terminal, the files and the environment.
   public static func run(
     _ arguments: [String], calledAs program: String = "docker-machine", engine: String?,
-    door: @escaping (String) -> String? = { _ in nil }, in host: any CLIHost
+    endpoint: @escaping (String) -> String? = { _ in nil }, in host: any CLIHost
   ) -> Int32 {
     do throws(CLIError) {
-      try dispatch(arguments, program, engine, door, host)
+      try dispatch(arguments, program, engine, endpoint, host)
       return 0
     } catch {
       if !error.message.isEmpty { host.write(Array((error.message + "\n").utf8), to: .error) }
@@ -34,7 +34,7 @@ public enum MachineCommandLine {
   }
 
   private static func dispatch(
-    _ words: [String], _ program: String, _ engine: String?, _ door: @escaping (String) -> String?, _ host: any CLIHost
+    _ words: [String], _ program: String, _ engine: String?, _ endpoint: @escaping (String) -> String?, _ host: any CLIHost
   ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
@@ -61,7 +61,7 @@ public enum MachineCommandLine {
     }
     guard let command = MachineCommand.named(verb) else { throw unknown(verb) }
     let session = MachineSession(
-      host: host, engine: engine, door: door, line: [program] + words, storage: flags.text("storage-path"))
+      host: host, engine: engine, endpoint: endpoint, line: [program] + words, storage: flags.text("storage-path"))
     try run(command, Array(rest.dropFirst()), in: session)
   }
 

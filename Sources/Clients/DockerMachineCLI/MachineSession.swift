@@ -34,14 +34,14 @@ final class MachineSession {
   let store: MachineStore
   /// The address of the engine that hosts the machines.
   let address: String?
-  private let door: (String) -> String?
+  private let endpoint: (String) -> String?
   /// The stream for progress messages. `env` and `config` use standard error, because a shell evaluates their output.
   var messages = CLIStream.output
 
   init(
-    host: any CLIHost, engine address: String?, door: @escaping (String) -> String?, line: [String], storage: String
+    host: any CLIHost, engine address: String?, endpoint: @escaping (String) -> String?, line: [String], storage: String
   ) {
-    self.door = door
+    self.endpoint = endpoint
     self.host = host
     self.address = address
     self.line = line
@@ -50,7 +50,7 @@ final class MachineSession {
 
   /// The lab's machines. The first access pings the engine.
   private(set) lazy var inventory = MachineInventory(
-    engine: SimpleEngineClient(address: address, host: host), store: store, door: door)
+    engine: SimpleEngineClient(address: address, host: host), store: store, endpoint: endpoint)
 
   /// The name that the program was called by, for hints.
   var program: String { line[0] }

@@ -7,7 +7,7 @@ struct MachineInventory {
   let engine: SimpleEngineClient
   let store: MachineStore
   /// Returns the locally reachable URL of the named machine's engine, or nil to use the machine's own address.
-  var door: (String) -> String? = { _ in nil }
+  var endpoint: (String) -> String? = { _ in nil }
 
   /// Returns all machines in the order of `docker-machine ls`: natural, case-insensitive order of their names.
   func all() throws(CLIError) -> [Machine] {
@@ -40,7 +40,7 @@ struct MachineInventory {
   private func inspect(_ container: String) throws(CLIError) -> Machine? {
     do throws(CLIError) {
       var machine = Machine(container: try engine.get("/containers/\(pathEscaped(container))/json"))
-      if let known = machine, known.isRunning { machine?.url = door(known.name) ?? known.url }
+      if let known = machine, known.isRunning { machine?.url = endpoint(known.name) ?? known.url }
       return machine
     } catch {
       if error.isNotFound { return nil }
