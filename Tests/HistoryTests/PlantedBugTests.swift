@@ -57,7 +57,7 @@ import Testing
     Bug(testDescription: "a dispatcher that sends a secret to every node", invariant: .secrets) { storm, harm in
       for secret in harm.store.secrets.values {
         for host in storm.lab.world.hosts {
-          storm.lab.world.sites[host].node.swarm?.agent?.secrets[secret.value.id] = secret
+          storm.lab.world.nodeSlots[host].node.swarm?.agent?.secrets[secret.value.id] = secret
         }
       }
     },
@@ -72,7 +72,7 @@ import Testing
       guard let task = harm.store.tasks.keys.last,
         let follower = storm.lab.world.hosts.first(where: { $0 != harm.leader && storm.lab.world[$0].isManager })
       else { return }
-      _ = storm.lab.world.sites[follower].node.swarm?.manager?.value.store.apply(.removeTask(task))
+      _ = storm.lab.world.nodeSlots[follower].node.swarm?.manager?.value.store.apply(.removeTask(task))
     },
   ]
 
@@ -116,8 +116,8 @@ import Testing
 extension Storm {
   /// Modifies the leader's control-plane components.
   fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderComponents) -> Void) {
-    guard var parts = lab.world.sites[leader].node.swarm?.manager?.value.components?.value else { return }
+    guard var parts = lab.world.nodeSlots[leader].node.swarm?.manager?.value.components?.value else { return }
     body(&parts)
-    lab.world.sites[leader].node.swarm?.manager?.value.components?.value = parts
+    lab.world.nodeSlots[leader].node.swarm?.manager?.value.components?.value = parts
   }
 }

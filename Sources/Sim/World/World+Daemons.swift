@@ -39,11 +39,11 @@ extension World {
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
       changeFleet { $0.start(node, as: host, from: disk) }
-    case .told(let word): stepNode(host, cause: 0) { site, now, _ in site.node.handleHostEvent(word, at: now) }
+    case .told(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
     case .stopping:
       recordClusterMembership()
       beginShutDown(of: host)
-      stepNode(host, cause: 0) { site, now, _ in site.node.removeTaskContainers(at: now) }
+      stepNode(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
     case .ended: changeFleet { $0.remove(host) }
     }
   }
@@ -55,7 +55,7 @@ extension World {
     } else {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
-      sites[host].node = machine(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(sites[host].boot)")
+      nodeSlots[host].node = machine(of: node, as: host, kept: disk, rng: "node/\(host.number)/\(nodeSlots[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }

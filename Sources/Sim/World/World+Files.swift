@@ -22,7 +22,7 @@ extension World {
   }
 
   mutating func apply(_ changes: FileChanges, to host: HostID) {
-    sites[host].node.write(changes)
+    nodeSlots[host].node.write(changes)
     propagateFileChanges(at: host)
   }
 
@@ -37,7 +37,7 @@ extension World {
   /// node, refreshes its container's view.
   mutating func propagateFileChanges(at host: HostID) {
     if host == laptop { return deliverNodeWrites() }
-    guard let viewed = sites[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
+    guard let viewed = nodeSlots[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)
     else { return }
     showFiles(of: host, in: container)
@@ -47,7 +47,7 @@ extension World {
   mutating func showFiles(of host: HostID, in container: ContainerID) {
     renewView(of: host, in: container)
     let now = now
-    sites[laptop].node.changeFiles { $0.syncNodeMounts(of: container, at: now) }
+    nodeSlots[laptop].node.changeFiles { $0.syncNodeMounts(of: container, at: now) }
     deliverNodeWrites()
   }
 
@@ -56,7 +56,7 @@ extension World {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
     if self[laptop].engine.showsNodeFiles(files, in: container) { return }
-    sites[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
+    nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
   }
 
   /// Calls `showDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
@@ -70,8 +70,8 @@ extension World {
 
   /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleCopy`.
   mutating func setAsideStaleCopy(of host: HostID, in container: ContainerID) {
-    guard let copy = sites[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
-      let path = sites[host].node.setAsideStaleCopy(copy, at: now)
+    guard let copy = nodeSlots[laptop].node.changeFiles({ $0.takeDataRootCopy(of: container) }),
+      let path = nodeSlots[host].node.setAsideStaleCopy(copy, at: now)
     else { return }
     migrationNotices.append(
       "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "
@@ -80,15 +80,15 @@ extension World {
 
   private mutating func renewView(of host: HostID, in container: ContainerID) {
     let files = self[host].engine.machineFiles
-    sites[host].filesInView = files
-    sites[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
+    nodeSlots[host].filesInView = files
+    nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
   }
 
   private mutating func deliverNodeWrites() {
     guard self[laptop].engine.hasNodeWrites else { return }
-    for (container, changes) in sites[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
+    for (container, changes) in nodeSlots[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
       guard let host = fleet.machines[container] else { continue }
-      sites[host].node.write(changes)
+      nodeSlots[host].node.write(changes)
       renewView(of: host, in: container)
     }
   }

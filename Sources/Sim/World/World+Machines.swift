@@ -30,7 +30,7 @@ extension World {
     plan.nodes.append(node)
     fleet.added.append(node)
     install(node, as: host, kept: nil)
-    sites[host].node.journal = EngineJournal(startedAt: now)
+    nodeSlots[host].node.journal = EngineJournal(startedAt: now)
     return host
   }
 
@@ -43,8 +43,8 @@ extension World {
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isOn($0)) }
     let laptop = add(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
     let now = now
-    let containers = withUplink(laptop) { site in
-      site.node.changeEngine(at: now) { engine, out in
+    let containers = withUplink(laptop) { slot in
+      slot.node.changeEngine(at: now) { engine, out in
         engine.adopt(
           nodes.map {
             Engine.ExistingMachine(
@@ -65,8 +65,8 @@ extension World {
   mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    stepNode(laptop, cause: 0) { site, _, _ in
-      site.node.changeEngine(at: now) { engine, out in
+    stepNode(laptop, cause: 0) { slot, _, _ in
+      slot.node.changeEngine(at: now) { engine, out in
         if isUp {
           engine.machineRevived(container, at: now, into: &out)
         } else {
@@ -80,8 +80,8 @@ extension World {
   mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    stepNode(laptop, cause: 0) { site, _, _ in
-      site.node.changeEngine(at: now) { engine, out in
+    stepNode(laptop, cause: 0) { slot, _, _ in
+      slot.node.changeEngine(at: now) { engine, out in
         if isFrozen {
           try? engine.pause(.id(container), at: now, into: &out)
         } else {
@@ -96,8 +96,8 @@ extension World {
   /// Queues the laptop's pending node container events. Each becomes a separate world event, so that one event touches
   /// one machine.
   mutating func queueMachineEvents() {
-    let news = withUplink(laptop) { site in
-      site.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
+    let news = withUplink(laptop) { slot in
+      slot.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
       machineEvents.append(piece)
@@ -130,7 +130,7 @@ extension World {
     case .off(let container, let inGoodOrder):
       guard let host = fleet.machines[container], isOn(host) else { break }
       fleet.off.append(host)
-      sites[host].runsWithoutEngine = false
+      nodeSlots[host].runsWithoutEngine = false
       switchOff(host, inGoodOrder: inGoodOrder)
     case .halted(let container): if let host = fleet.machines[container] { freeze(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
@@ -138,7 +138,7 @@ extension World {
     case .rewired(let container, let isConnected): rewire(container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
-      sites[laptop].node.changeFiles { $0.removeNodeView(of: container) }
+      nodeSlots[laptop].node.changeFiles { $0.removeNodeView(of: container) }
       if let host = fleet.machines.removeValue(container) { remove(host) }
     }
   }
@@ -146,7 +146,7 @@ extension World {
   /// Removes a machine from the world and erases its disk.
   mutating func remove(_ host: HostID) {
     switchOff(host, inGoodOrder: false)
-    sites[host].node.wipe()
+    nodeSlots[host].node.wipe()
     network.detach(host, ip: plan.nodes[host.index].ip)
     hosts.removeAll { $0 == host }
     fleet.gone.append(host)
@@ -156,7 +156,7 @@ extension World {
     guard let known = self[laptop].engine.container(container) else { return }
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
-      if sites[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
+      if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
         adoptContainerAddress(of: host, known)
       }
       if !isOn(host) { start(host) }
@@ -181,19 +181,19 @@ extension World {
   /// no network left.
   private mutating func rewire(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
-    sites[host].isRewired = true
+    nodeSlots[host].isRewired = true
     if known.state.isRunning { adoptContainerAddress(of: host, known) }
     if known.endpoints.isEmpty { applyFault(.cut(host)) }
     if isConnected, known.endpoints.count == 1 { applyFault(.heal(host)) }
   }
 
   private mutating func adoptContainerAddress(of host: HostID, _ container: Container) {
-    sites[host].isRewired = false
+    nodeSlots[host].isRewired = false
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }
     network.detach(host, ip: plan.nodes[host.index].ip)
     (plan.nodes[host.index].ip, addresses[host.index]) = (new.description, new)
     network.attach(host, ip: new.description)
-    stepNode(host, cause: 0) { site, now, _ in site.node.move(to: new, at: now) }
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.move(to: new, at: now) }
   }
 }

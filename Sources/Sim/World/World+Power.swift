@@ -17,7 +17,7 @@ extension World {
     }
     for host in hosts where !faults.keepsDown(host) && !fleet.off.contains(host) {
       start(host)
-      sites[host].isFrozen = faults.contains(.freeze(host))
+      nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
     for host in machines where isOn(host) { updateLaptopContainer(of: host, isUp: true) }
     scheduleNetwork(cause: 0)
@@ -27,7 +27,7 @@ extension World {
   /// lose their connections.
   public mutating func shutDown(timeout: Duration = .seconds(15)) {
     isShuttingDown = true
-    for host in hosts where sites[host].node.isUp && !sites[host].isFrozen { beginShutDown(of: host) }
+    for host in hosts where nodeSlots[host].node.isUp && !nodeSlots[host].isFrozen { beginShutDown(of: host) }
     let limit = now + timeout
     while let next = nextEventAt, next <= limit, hosts.contains(where: { self[$0].engine.hasRunningContainers }) {
       run(until: next, atMost: 1)
@@ -36,8 +36,8 @@ extension World {
 
   /// Closes a machine's API connections and asks its containers to stop.
   mutating func beginShutDown(of host: HostID) {
-    sites[host].service = EngineService()
-    stepNode(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) }
+    nodeSlots[host].service = EngineService()
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) }
     closeRequests(at: host)
   }
 
@@ -45,16 +45,16 @@ extension World {
   mutating func beginStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)
-    sites[host].isStopping = true
+    nodeSlots[host].isStopping = true
     let tasks = self[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
     changeEngine(of: host) { engine, _, _ in for task in tasks { engine.deactivateServiceBinding(task.id) } }
     let due = now + (tasks.isEmpty ? .milliseconds(200) : .seconds(2))
-    queue.schedule(.stopping(host, boot: sites[host].boot), at: due, causedBy: 0)
+    queue.schedule(.stopping(host, boot: nodeSlots[host].boot), at: due, causedBy: 0)
   }
 
   /// Continues a graceful stop: asks the machine's containers to stop, and switches it off once they have.
   mutating func continueStop(of host: HostID, boot: UInt32) {
-    if sites[host].boot != boot { return }
+    if nodeSlots[host].boot != boot { return }
     if self[host].isUp, !self[host].engine.isShuttingDown { beginShutDown(of: host) }
     if !self[host].engine.hasRunningContainers { return changeFleet { $0.finishStop(of: host) } }
     queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
@@ -62,17 +62,17 @@ extension World {
 
   private mutating func finishStop(of host: HostID) {
     switchOff(host, inGoodOrder: true)
-    sites[host].isStopping = false
-    if !sites[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
+    nodeSlots[host].isStopping = false
+    if !nodeSlots[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
   }
 
   /// Returns whether a machine is powered on, even if its engine is not running.
-  public func isOn(_ host: HostID) -> Bool { self[host].isUp || sites[host].runsWithoutEngine }
+  public func isOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
 
   /// Powers a machine on, and marks its container on the laptop as running.
   mutating func boot(_ host: HostID) {
-    if sites[host].isStopping { finishStop(of: host) }
-    if sites[host].node.isUp { return }
+    if nodeSlots[host].isStopping { finishStop(of: host) }
+    if nodeSlots[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
     start(host)
     updateLaptopContainer(of: host, isUp: true)
@@ -85,22 +85,22 @@ extension World {
       if !isOn(host) { bootFirewalld(of: host) }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
-      sites[host].runsWithoutEngine = !withUplink(host) { $0.node.prepareStart(with: flags, at: now) }
-      if sites[host].runsWithoutEngine { return }
+      nodeSlots[host].runsWithoutEngine = !withUplink(host) { $0.node.prepareStart(with: flags, at: now) }
+      if nodeSlots[host].runsWithoutEngine { return }
     }
     traffic.endpoints.removeEndpoints(host, at: now)
     traffic.gossip.nodeStarted(host)
     traffic.balancer.reset(host)
     if !faults.active.isEmpty { updateCondition(of: host) }
-    stepNode(host, cause: 0) { site, now, _ in
-      site.boot += 1
-      site.node.boot(at: now)
+    stepNode(host, cause: 0) { slot, now, _ in
+      slot.boot += 1
+      slot.node.boot(at: now)
     }
   }
 
   mutating func crash(_ host: HostID, losingPower: Bool) -> Bool {
     if !isOn(host) { return false }
-    sites[host].runsWithoutEngine = false
+    nodeSlots[host].runsWithoutEngine = false
     terminateProcesses(host, losingPower: losingPower)
     updateLaptopContainer(of: host, isUp: false)
     return true
@@ -108,27 +108,27 @@ extension World {
 
   /// Ends a machine's processes. With `inGoodOrder`, its containers are asked to stop first.
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
-    if !sites[host].node.isUp { return }
+    if !nodeSlots[host].node.isUp { return }
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
       traffic.gossip.nodeLeft(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
-    if inGoodOrder { stepNode(host, cause: 0) { site, now, _ in site.node.shutDown(at: now) } }
+    if inGoodOrder { stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
     terminateProcesses(host, losingPower: false)
-    if inGoodOrder, !isShuttingDown { sites[host].node.removeTaskContainers(at: now) }
+    if inGoodOrder, !isShuttingDown { nodeSlots[host].node.removeTaskContainers(at: now) }
   }
 
   /// Suspends a machine's processes.
-  mutating func freeze(_ host: HostID) { sites[host].isFrozen = true }
+  mutating func freeze(_ host: HostID) { nodeSlots[host].isFrozen = true }
 
   private mutating func terminateProcesses(_ host: HostID, losingPower: Bool) {
     _ = faults.remove { $0.fault == .freeze(host) }
-    sites[host].isFrozen = false
-    sites[host].isStopping = false
-    sites[host].stash = []
-    sites[host].boot += 1
-    sites[host].service = EngineService()
-    stepNode(host, cause: 0) { site, now, _ in
-      site.node.crash(losingPower: losingPower, at: now)
+    nodeSlots[host].isFrozen = false
+    nodeSlots[host].isStopping = false
+    nodeSlots[host].stash = []
+    nodeSlots[host].boot += 1
+    nodeSlots[host].service = EngineService()
+    stepNode(host, cause: 0) { slot, now, _ in
+      slot.node.crash(losingPower: losingPower, at: now)
     }
     dropConnections(of: host, silently: losingPower)
     closeRequests(at: host)
@@ -136,10 +136,10 @@ extension World {
 
   /// Resumes a frozen node. It first handles the queued events in order, then the timers that have become due.
   mutating func thaw(_ host: HostID) {
-    if !sites[host].isFrozen { return }
-    sites[host].isFrozen = false
-    let stash = sites[host].stash
-    sites[host].stash = []
+    if !nodeSlots[host].isFrozen { return }
+    nodeSlots[host].isFrozen = false
+    let stash = nodeSlots[host].stash
+    nodeSlots[host].stash = []
     for waiting in stash {
       switch waiting {
       case .notice(let notice): deliverNetworkNotice(host, notice, cause: 0)
@@ -148,9 +148,9 @@ extension World {
       case .news(let program, let event): notify(.program(host, program), event, cause: 0)
       }
     }
-    stepNode(host, cause: 0) { site, now, out in
-      site.node.wake(at: now)
-      site.service.wake(on: &site.node, at: now, into: &out)
+    stepNode(host, cause: 0) { slot, now, out in
+      slot.node.wake(at: now)
+      slot.service.wake(on: &slot.node, at: now, into: &out)
     }
   }
 }

@@ -17,13 +17,13 @@ extension World {
   public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
   mutating func collectRealActions(of host: HostID) {
-    realActions += sites[host].node.drainRealActions().map { (host, $0) }
+    realActions += nodeSlots[host].node.drainRealActions().map { (host, $0) }
   }
 
   mutating func handleRealReport(_ report: RealReport, at host: HostID) {
     guard self[host].isUp else { return }
-    stepNode(host, cause: 0) { site, now, _ in
-      site.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
+    stepNode(host, cause: 0) { slot, now, _ in
+      slot.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
     }
   }
 

@@ -16,8 +16,8 @@ extension World {
         let reply = reply(to: call, from: host)
         if reply == .elsewhere, requestRealFetch(call, from: host) { continue }
         let now = now
-        withUplink(host) { site in
-          site.node.changeEngine(at: now) { engine, notices in
+        withUplink(host) { slot in
+          slot.node.changeEngine(at: now) { engine, notices in
             engine.registryReplied(call.id, reply, at: now, into: &notices)
           }
         }
@@ -47,8 +47,8 @@ extension World {
     let isTrusted = self[host].engine.allowsInsecure(registry: call.address)
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
-    return withUplink(listener.host) { site in
-      site.node.changeEngine(at: now) { engine, _ in engine.serveRegistry(container, port: listener.port, call) }
+    return withUplink(listener.host) { slot in
+      slot.node.changeEngine(at: now) { engine, _ in engine.serveRegistry(container, port: listener.port, call) }
     } ?? .refused
   }
 
@@ -85,8 +85,8 @@ extension World {
 
   private mutating func drainedRegistryCalls(of host: HostID) -> [RegistryCall] {
     let now = now
-    return withUplink(host) { site in
-      site.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
+    return withUplink(host) { slot in
+      slot.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
     }
   }
 }

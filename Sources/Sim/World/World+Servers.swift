@@ -22,10 +22,10 @@ extension World {
   }
 
   mutating func connectRequiredServers(of host: HostID) {
-    for needs in sites[host].node.changeFiles({ $0.drainStartDependencies() }) {
+    for needs in nodeSlots[host].node.changeFiles({ $0.drainStartDependencies() }) {
       let (failure, delay) = connect(needs, from: host)
       let due = now + delay
-      sites[host].node.changeFiles { $0.resolveStart(of: needs.container, failure: failure, at: due) }
+      nodeSlots[host].node.changeFiles { $0.resolveStart(of: needs.container, failure: failure, at: due) }
     }
   }
 

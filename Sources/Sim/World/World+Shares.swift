@@ -27,7 +27,7 @@ extension World {
     let path = try folder(of: share, at: server)
     let files = files(at: server).subtree(at: path)
     shareMounts.append(ShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
-    sites[host].node.changeFiles { $0[mountedShare: volume] = files }
+    nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
 
   /// Sends a node's writes to its file servers. With `fetching`, also fetches the writes of other nodes.
@@ -42,12 +42,12 @@ extension World {
           store(files, in: mount)
         }
         mount.synced = files
-        sites[host].node.changeFiles { $0[mountedShare: mount.volume] = files }
+        nodeSlots[host].node.changeFiles { $0[mountedShare: mount.volume] = files }
         shareMounts[index] = mount
       }
       if own != nil, self[host].engine.isMounted(mount.volume) { continue }
       shareMounts.remove(at: index)
-      sites[host].node.changeFiles { $0[mountedShare: mount.volume] = nil }
+      nodeSlots[host].node.changeFiles { $0[mountedShare: mount.volume] = nil }
     }
   }
 
@@ -97,7 +97,7 @@ extension World {
     case .outside: return outsideFiles
     case .node(let host): return self[host].engine.machineFiles
     case .container(let host, let id):
-      return sites[host].node.changeFiles { try? $0.files(of: .id(id), at: now) } ?? FileTree()
+      return nodeSlots[host].node.changeFiles { try? $0.files(of: .id(id), at: now) } ?? FileTree()
     }
   }
 
@@ -106,10 +106,10 @@ extension World {
     switch mount.server {
     case .outside: outsideFiles.graft(tree, at: mount.path, at: now)
     case .node(let host):
-      sites[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
+      nodeSlots[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
       propagateFileChanges(at: host)
     case .container(let host, let id):
-      sites[host].node.changeFiles {
+      nodeSlots[host].node.changeFiles {
         try? $0.changeFiles(of: .id(id), at: now) { $0.graft(tree, at: mount.path, at: now) }
       }
       propagateFileChanges(at: host)

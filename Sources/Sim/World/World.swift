@@ -42,13 +42,13 @@ public struct World: Sendable {
 
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
   struct NodeSlots: Sendable {
-    private var places: [CopyOnWriteBox<Site>] = []
+    private var places: [CopyOnWriteBox<NodeSlot>] = []
     /// The nodes modified since `drainTouched`, in order of first modification. `isTouched` indexes the same set by
     /// host.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
 
-    subscript(host: HostID) -> Site {
+    subscript(host: HostID) -> NodeSlot {
       _read { yield places[host.index].value }
       _modify {
         if !isTouched[host.index] {
@@ -59,8 +59,8 @@ public struct World: Sendable {
       }
     }
 
-    mutating func append(_ site: Site) {
-      places.append(CopyOnWriteBox(site))
+    mutating func append(_ slot: NodeSlot) {
+      places.append(CopyOnWriteBox(slot))
       touched.append(HostID(isTouched.count))
       isTouched.append(true)
     }
@@ -78,7 +78,7 @@ public struct World: Sendable {
   }
 
   /// A node, its open API requests, and the run loop's state for it.
-  struct Site: Sendable {
+  struct NodeSlot: Sendable {
     var node: SwarmNode
     var service: EngineService
     /// The time of the node's earliest scheduled wake-up. Only an earlier deadline schedules another one.
@@ -138,7 +138,7 @@ public struct World: Sendable {
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
   var traffic: Traffic
-  var sites = NodeSlots()
+  var nodeSlots = NodeSlots()
   /// The images that were pushed to external registries.
   var outside = RegistryCatalog()
   /// The files written to external file servers, in one folder per server.
@@ -186,7 +186,7 @@ public struct World: Sendable {
     if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
     addresses.append(IPv4Address(node.ip) ?? .any)
     let machine = machine(of: node, as: host, kept: kept, rng: "node/\(host.number)")
-    sites.append(Site(node: machine, service: EngineService()))
+    nodeSlots.append(NodeSlot(node: machine, service: EngineService()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
 
@@ -246,15 +246,15 @@ public struct World: Sendable {
     }
   }
   /// Returns a copy of a node.
-  public func node(_ host: HostID) -> SwarmNode { sites[host].node }
+  public func node(_ host: HostID) -> SwarmNode { nodeSlots[host].node }
   /// Borrows a node, so that reading one field does not copy the whole node.
-  public subscript(host: HostID) -> SwarmNode { _read { yield sites[host].node } }
+  public subscript(host: HostID) -> SwarmNode { _read { yield nodeSlots[host].node } }
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
   /// Returns whether packets pass between two nodes.
   public func canReach(_ a: HostID, _ b: HostID) -> Bool { network.canReach(a, b) }
   /// Returns whether a node's processes are suspended.
-  public func isFrozen(_ host: HostID) -> Bool { sites[host].isFrozen }
+  public func isFrozen(_ host: HostID) -> Bool { nodeSlots[host].isFrozen }
 
   // MARK: Running
 
@@ -273,9 +273,9 @@ public struct World: Sendable {
 
   /// Performs an input, or queues it if its node is frozen.
   mutating func perform(_ input: Input) {
-    if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), sites[host].isFrozen {
+    if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), nodeSlots[host].isFrozen {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
-      return sites[host].stash.append(.input(input))
+      return nodeSlots[host].stash.append(.input(input))
     }
     if handleClientInput(input) { return }
     switch input {
@@ -284,7 +284,7 @@ public struct World: Sendable {
     case .run(let id, let origin, let words): run(words, for: id, at: origin)
     case .request(let id, let host, let request):
       hostsByRequest[id] = host
-      if !sites[host].node.isUp || sites[host].isStopping {
+      if !nodeSlots[host].node.isUp || nodeSlots[host].isStopping {
         refuseConnection(id)
         return
       }
@@ -293,23 +293,23 @@ public struct World: Sendable {
       }
       if host == laptop { showDataRoot(copiedBy: request) }
       let request = resolvingManagerNames(in: request, at: host)
-      stepNode(host, cause: 0) { site, now, out in
-        site.service.begin(id, request, on: &site.node, at: now, into: &out)
+      stepNode(host, cause: 0) { slot, now, out in
+        slot.service.begin(id, request, on: &slot.node, at: now, into: &out)
       }
     case .bytes(let id, let bytes):
       guard let host = hostsByRequest[id] else { return }
-      stepNode(host, cause: 0) { site, now, out in
-        site.service.received(bytes, for: id, on: &site.node, at: now, into: &out)
+      stepNode(host, cause: 0) { slot, now, out in
+        slot.service.received(bytes, for: id, on: &slot.node, at: now, into: &out)
       }
     case .closeWriting(let id):
       guard let host = hostsByRequest[id] else { return }
-      stepNode(host, cause: 0) { site, now, out in
-        site.service.inputEnded(id, on: &site.node, at: now, into: &out)
+      stepNode(host, cause: 0) { slot, now, out in
+        slot.service.inputEnded(id, on: &slot.node, at: now, into: &out)
       }
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
-      stepNode(host, cause: 0) { site, now, out in
-        site.service.hangUp(id, on: &site.node, at: now)
+      stepNode(host, cause: 0) { slot, now, out in
+        slot.service.hangUp(id, on: &slot.node, at: now)
       }
     case .fault(let fault, let duration, let selectors):
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
@@ -341,10 +341,10 @@ public struct World: Sendable {
   }
 
   /// Returns the nodes modified since the last call.
-  mutating func drainTouchedHosts() -> [HostID] { sites.drainTouched() }
+  mutating func drainTouchedHosts() -> [HostID] { nodeSlots.drainTouched() }
 
   /// Marks all nodes as modified for `drainTouchedHosts`.
-  mutating func touchAllHosts() { sites.touchAll() }
+  mutating func touchAllHosts() { nodeSlots.touchAll() }
 
   private mutating func handle(_ entry: EventQueue<Event>.Entry) {
     handledEvents += 1
@@ -403,51 +403,51 @@ public struct World: Sendable {
   }
 
   mutating func completeDiskSync(_ host: HostID, records: UInt32, boot: UInt32, cause: UInt64) {
-    if sites[host].boot != boot { return }
-    if sites[host].isFrozen {
-      return sites[host].stash.append(.synced(records: records, boot: boot))
+    if nodeSlots[host].boot != boot { return }
+    if nodeSlots[host].isFrozen {
+      return nodeSlots[host].stash.append(.synced(records: records, boot: boot))
     }
-    stepNode(host, cause: cause) { site, now, _ in
-      site.node.diskSynced(records: Int(records), at: now)
+    stepNode(host, cause: cause) { slot, now, _ in
+      slot.node.diskSynced(records: Int(records), at: now)
     }
   }
 
   private mutating func wake(_ host: HostID, _ entry: EventQueue<Event>.Entry) {
     // Ignore a wake-up that an earlier one has superseded.
-    if sites[host].armed != now { return }
-    sites[host].armed = nil
+    if nodeSlots[host].armed != now { return }
+    nodeSlots[host].armed = nil
     // A frozen node handles its due timers when it is thawed.
-    if sites[host].isFrozen { return }
-    stepNode(host, cause: entry.sequence) { site, now, out in
-      site.node.wake(at: now)
-      site.service.wake(on: &site.node, at: now, into: &out)
+    if nodeSlots[host].isFrozen { return }
+    stepNode(host, cause: entry.sequence) { slot, now, out in
+      slot.node.wake(at: now)
+      slot.service.wake(on: &slot.node, at: now, into: &out)
     }
   }
 
   mutating func deliverNetworkNotice(_ host: HostID, _ notice: NetworkNotice<NodeMessage>, cause: UInt64) {
-    if sites[host].isFrozen {
-      sites[host].stash.append(.notice(notice))
+    if nodeSlots[host].isFrozen {
+      nodeSlots[host].stash.append(.notice(notice))
       return scheduleNetwork(cause: cause)
     }
     let nodes = plan.nodes
-    stepNode(host, cause: cause) { site, now, _ in
-      site.node.handle(notice, at: now) { nodes[$0.index].ip }
+    stepNode(host, cause: cause) { slot, now, _ in
+      slot.node.handle(notice, at: now) { nodes[$0.index].ip }
     }
   }
 
   /// Runs `body` on a node, then handles the consequences: waiting requests, wake-ups, disk syncs and packets.
   mutating func stepNode(
     _ host: HostID, cause: UInt64,
-    _ body: (inout Site, Instant, inout Outbox<EngineOutput>) -> Void
+    _ body: (inout NodeSlot, Instant, inout Outbox<EngineOutput>) -> Void
   ) {
     if host == laptop { for container in self[host].engine.containersWithExecs { showDataRoot(in: container) } }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: true) }
     touchedHost = host
     var out = Outbox<EngineOutput>()
     let now = now
-    withUplink(host) { site in
-      body(&site, now, &out)
-      site.resume(at: now, into: &out)
+    withUplink(host) { slot in
+      body(&slot, now, &out)
+      slot.resume(at: now, into: &out)
     }
     // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
@@ -461,30 +461,30 @@ public struct World: Sendable {
     propagateFileChanges(at: host)
     publish(&out)
     scheduleNetwork(cause: cause)
-    if let records = sites[host].node.takeSyncRequest() {
-      let event = Event.synced(host, records: UInt32(records), boot: sites[host].boot)
-      queue.schedule(event, at: now + sites[host].node.disk.syncTime, causedBy: cause)
+    if let records = nodeSlots[host].node.takeSyncRequest() {
+      let event = Event.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
+      queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
     }
     scheduleWake(host, cause: cause)
   }
 
   /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
   @discardableResult
-  mutating func withUplink<Result>(_ host: HostID, _ body: (inout Site) -> Result) -> Result {
-    network.prepare(&sites[host].node.uplink)
-    let result = body(&sites[host])
-    network.performActions(&sites[host].node.uplink, of: host, at: now)
+  mutating func withUplink<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
+    network.prepare(&nodeSlots[host].node.uplink)
+    let result = body(&nodeSlots[host])
+    network.performActions(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
   }
 
   private mutating func scheduleWake(_ host: HostID, cause: UInt64) {
     // Field by field: a copy of the whole node would cost more than all the rest of an event.
     guard
-      let next = earliest(sites[host].node.findDeadline(), sites[host].service.nextDeadline)
+      let next = earliest(nodeSlots[host].node.findDeadline(), nodeSlots[host].service.nextDeadline)
     else { return }
     let due = max(next, now)
-    if let armed = sites[host].armed, armed <= due { return }
-    sites[host].armed = due
+    if let armed = nodeSlots[host].armed, armed <= due { return }
+    nodeSlots[host].armed = due
     queue.schedule(.wake(host), at: due, causedBy: cause)
   }
 
@@ -527,7 +527,7 @@ public struct World: Sendable {
   }
 }
 
-extension World.Site {
+extension World.NodeSlot {
   /// Resumes open API requests until neither they nor the node have more work for each other.
   mutating func resume(at now: Instant, into out: inout Outbox<EngineOutput>) {
     while node.hasPendingEvents || service.canServeQueuedRequests(node) {

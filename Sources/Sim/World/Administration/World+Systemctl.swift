@@ -87,12 +87,12 @@ extension World {
     -> NodeCommandReply
   {
     let host = command.host
-    if verb != "start", command.progress == nil, self[host].isUp, !sites[host].isStopping {
-      sites[host].runsWithoutEngine = true
+    if verb != "start", command.progress == nil, self[host].isUp, !nodeSlots[host].isStopping {
+      nodeSlots[host].runsWithoutEngine = true
       beginStop(of: host)
     }
     command.progress = 0
-    if sites[host].isStopping { return NodeCommandReply(code: nil) }
+    if nodeSlots[host].isStopping { return NodeCommandReply(code: nil) }
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
     changeFleet { $0.start(host) }
     if self[host].isUp { return NodeCommandReply() }
@@ -103,7 +103,7 @@ extension World {
 
   mutating func reloadDaemon(of host: HostID) {
     let flags = plan.nodes[host.index].daemon
-    stepNode(host, cause: 0) { site, now, _ in site.node.reload(with: flags, at: now) }
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.reload(with: flags, at: now) }
   }
 
   private func state(of unit: Unit, on host: HostID) -> String {

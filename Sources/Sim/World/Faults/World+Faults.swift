@@ -12,7 +12,7 @@ extension World {
     let hits = faultHits[active.id, default: 0] + networkHits(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
-    case .freeze(let host): return ("\(sites[host].stash.count) things wait", !sites[host].stash.isEmpty)
+    case .freeze(let host): return ("\(nodeSlots[host].stash.count) things wait", !nodeSlots[host].stash.isEmpty)
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       return ("\(hits) messages were held up", hits > 0)
     case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
@@ -51,19 +51,19 @@ extension World {
     case .kill(let host): if crash(host, losingPower: false) { activateFault(order) }
     case .powerCut(let host): if crash(host, losingPower: true) { activateFault(order) }
     case .stop(let host):
-      if !isOn(host) || sites[host].isStopping { return }
+      if !isOn(host) || nodeSlots[host].isStopping { return }
       activateFault(order)
-      sites[host].runsWithoutEngine = false
+      nodeSlots[host].runsWithoutEngine = false
       beginStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
       let isNew = crash(host, losingPower: false)
-      stepNode(host, cause: 0) { site, _, _ in site.node.wipe() }
+      stepNode(host, cause: 0) { slot, _, _ in slot.node.wipe() }
       if isNew { activateFault(order) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
     case .freeze(let host):
-      if !sites[host].node.isUp || sites[host].isFrozen { return }
+      if !nodeSlots[host].node.isUp || nodeSlots[host].isFrozen { return }
       freeze(host)
       activateFault(order)
       updateLaptopContainer(of: host, isFrozen: true)
@@ -117,7 +117,7 @@ extension World {
   }
 
   mutating func changeEngine(of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineNotice>) -> Void) {
-    stepNode(host, cause: 0) { site, now, _ in site.node.changeEngine(at: now) { change(&$0, now, &$1) } }
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.changeEngine(at: now) { change(&$0, now, &$1) } }
   }
 
   /// Recomputes the network or machine state that this fault affects, from all active faults combined.
@@ -140,9 +140,9 @@ extension World {
     var condition = MachineCondition()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
-    sites[host].node.setCondition(condition)
+    nodeSlots[host].node.setCondition(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
-    sites[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
+    nodeSlots[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
   }
 
   private mutating func updatePortBlock(_ port: UInt16, of host: HostID) {

@@ -12,7 +12,7 @@ import Workloads
 extension World {
   /// Performs the pending network calls of a node's programs.
   mutating func performNetworkCalls(from host: HostID) {
-    for call in sites[host].node.drainNetworkCalls() {
+    for call in nodeSlots[host].node.drainNetworkCalls() {
       switch call {
       case .order(let program, let container, let order):
         perform(order, of: .program(host, program), from: .container(host, container))
@@ -103,8 +103,8 @@ extension World {
     if !isOn(listener.host) { return scheduleSYNRetry(id) }
     if let container = listener.container {
       let now = now
-      let program = withUplink(listener.host) { site in
-        site.node.changeEngine(at: now) { engine, out in
+      let program = withUplink(listener.host) { slot in
+        slot.node.changeEngine(at: now) { engine, out in
           engine.server(of: container, on: listener.port, at: now, into: &out)
         }
       }

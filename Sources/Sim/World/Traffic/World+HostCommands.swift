@@ -151,9 +151,9 @@ extension World {
     case .caller(let id): notifyClient(id, event)
     case .hostCommand(let id): stepHostCommand(id, event)
     case .program(let host, let program):
-      if sites[host].isFrozen { return sites[host].stash.append(.news(program, event)) }
-      stepNode(host, cause: cause) { site, now, _ in
-        site.node.changeEngine(at: now) { engine, out in engine.handleNetworkEvent(event, for: program, at: now, into: &out) }
+      if nodeSlots[host].isFrozen { return nodeSlots[host].stash.append(.news(program, event)) }
+      stepNode(host, cause: cause) { slot, now, _ in
+        slot.node.changeEngine(at: now) { engine, out in engine.handleNetworkEvent(event, for: program, at: now, into: &out) }
       }
     }
   }

@@ -23,7 +23,7 @@ extension World {
 
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
-    for news in sites[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
+    for news in nodeSlots[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
     occupyMeshPorts()
   }
 
@@ -32,7 +32,7 @@ extension World {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports
-    for host in hosts where self[host].isUp && self[host].clusterID != nil { sites[host].node.occupy(ports) }
+    for host in hosts where self[host].isUp && self[host].clusterID != nil { nodeSlots[host].node.occupy(ports) }
   }
 
   /// Records each running node's swarm, because a node cannot be asked once it is down.

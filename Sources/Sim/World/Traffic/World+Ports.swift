@@ -56,7 +56,7 @@ extension World {
   /// node is frozen.
   public func hasUndeliveredData(from caller: RequestID) -> Bool {
     guard let id = traffic.sockets[.caller(caller)], let flow = traffic.flows[id] else { return false }
-    if let host = flow.listener?.host, sites[host].isFrozen { return true }
+    if let host = flow.listener?.host, nodeSlots[host].isFrozen { return true }
     return !flow.outbound.waiting.isEmpty || flow.outbound.lastArrival > now
   }
 }
