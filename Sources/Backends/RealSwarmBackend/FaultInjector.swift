@@ -128,7 +128,7 @@ final class FaultInjector {
       for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
         all += try of(kind, host, ["port": String(port), "protocol": name])
       }
-    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: break
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: break
     }
     return all
   }

@@ -96,7 +96,7 @@ public struct Storm: Sendable {
   /// Heals all faults.
   public mutating func heal() {
     while let last = broken.popLast() { healFault(last) }
-    for brief in lab.world.faults.active { lab.apply(.mend(brief.id)) }
+    for brief in lab.world.faults.active { lab.apply(.healFault(brief.id)) }
     lab.checkAllInvariants()
     appendToLog("all is mended")
   }
@@ -257,7 +257,7 @@ public struct Storm: Sendable {
       for a in some { for b in others { lab.apply(.unblock(a, b)) } }
       appendToLog("join \(some.map(name)) | \(others.map(name))")
     case .lasting(let fault):
-      for active in lab.world.faults.active where active.fault == fault { lab.apply(.mend(active.id)) }
+      for active in lab.world.faults.active where active.fault == fault { lab.apply(.healFault(active.id)) }
       appendToLog("mend \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }

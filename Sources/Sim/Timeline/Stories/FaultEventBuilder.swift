@@ -52,7 +52,7 @@ struct FaultEventBuilder {
       "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
     case .slow(_, let delay): "The cable of \(nodes) becomes slow: \(delay) more each way."
     case .lossy(_, let percent): "The cable of \(nodes) begins to lose \(percent)% of its packets."
-    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: preconditionFailure("\(fault) does not last")
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: preconditionFailure("\(fault) does not last")
     }
   }
 

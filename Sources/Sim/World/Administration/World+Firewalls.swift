@@ -25,7 +25,7 @@ extension World {
       save(rules(at: tool.permanentPath, on: host), at: tool.activePath, on: host)
       applyFault(.firewall(host, tool))
     }
-    if !isOn, let lasting { applyFault(.mend(lasting.id)) }
+    if !isOn, let lasting { applyFault(.healFault(lasting.id)) }
   }
 
   mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
@@ -44,7 +44,7 @@ extension World {
       let closed = [Transport.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
       let left = closed.filter { transport in !opened.contains { $0.covers(port, datagrams: transport == .udp) } }
       if left == closed { continue }
-      applyFault(.mend(active.id))
+      applyFault(.healFault(active.id))
       for transport in left { applyFault(.blockPort(host, port, over: transport)) }
     }
   }

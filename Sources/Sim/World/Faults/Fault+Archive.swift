@@ -11,7 +11,7 @@ extension Fault: Archivable {
   private enum Kind: UInt16 {
     case kill = 1
     case powerCut, restart, freeze, thaw, cut, heal, block, unblock, partition, blockPort, unblockPort, slow, lossy,
-      wipe, mend, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall
+      wipe, healFault, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall
   }
 
   private var kind: Kind {
@@ -31,7 +31,7 @@ extension Fault: Archivable {
     case .slow: .slow
     case .lossy: .lossy
     case .wipe: .wipe
-    case .mend: .mend
+    case .healFault: .healFault
     case .stop: .stop
     case .blockOneWay: .blockOneWay
     case .rejectPort: .rejectPort
@@ -60,7 +60,7 @@ extension Fault: Archivable {
     case .task(let fault, _, let container, let name): texts = [fault.rawValue, name, container.description]
     case .registry(let name, let failure): texts = [failure.rawValue, name]
     case .firewall(_, let tool): amount = tool == .ufw ? 0 : 1
-    case .mend(let id): amount = Int64(id.number)
+    case .healFault(let id): amount = Int64(id.number)
     default: break
     }
     a.field(&kind)
@@ -75,7 +75,7 @@ extension Fault: Archivable {
 
   private init?(_ kind: Kind, _ some: [HostID], _ others: [HostID], _ amount: Int64, _ texts: [String]) {
     let (first, second) = (some.first ?? HostID(0), some.last ?? HostID(0))
-    if some.isEmpty && kind != .mend && kind != .registry { return nil }
+    if some.isEmpty && kind != .healFault && kind != .registry { return nil }
     switch kind {
     case .kill: self = .kill(first)
     case .powerCut: self = .powerCut(first)
@@ -108,7 +108,7 @@ extension Fault: Archivable {
     case .registry:
       guard texts.count == 2, let failure = RegistryFailure(rawValue: texts[0]) else { return nil }
       self = .registry(texts[1], failure)
-    case .mend: self = .mend(FaultID(number: UInt32(truncatingIfNeeded: amount)))
+    case .healFault: self = .healFault(FaultID(number: UInt32(truncatingIfNeeded: amount)))
     }
   }
 }

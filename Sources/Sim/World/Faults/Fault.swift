@@ -54,7 +54,7 @@ public enum Fault: Sendable, Equatable {
   /// The registry at this address fails. The address `all` means every registry.
   case registry(String, RegistryFailure)
   /// Ends the one active fault with this ID.
-  case mend(FaultID)
+  case healFault(FaultID)
 
   public enum RegistryFailure: String, Sendable {
     case down = "registry-down"
@@ -71,7 +71,7 @@ public enum Fault: Sendable, Equatable {
       [host]
     case .block(let a, let b), .blockOneWay(let a, let b), .unblock(let a, let b): [a, b]
     case .partition(let some, let others): some + others
-    case .registry, .mend: []
+    case .registry, .healFault: []
     }
   }
 
@@ -96,7 +96,7 @@ public enum Fault: Sendable, Equatable {
     case (.unblockPort(let host, let port, let transport), .blockPort(let other, let blocked, let over)),
       (.unblockPort(let host, let port, let transport), .rejectPort(let other, let blocked, let over)):
       host == other && port == blocked && (transport == nil || transport == over)
-    case (.mend(let id), _): lasting.id == id
+    case (.healFault(let id), _): lasting.id == id
     default: false
     }
   }

@@ -43,7 +43,7 @@ extension FaultParser {
     case .slow(let host, let amount), .skew(let host, let amount): arguments = "\(names([host])) \(amount)"
     case .lossy(let host, let percent): arguments = "\(names([host])) \(percent)%"
     case .task(_, _, _, let name), .registry(let name, _): arguments = name
-    case .mend(let id): arguments = id.description
+    case .healFault(let id): arguments = id.description
     case .firewall(let host, let tool): return "\(tool.rawValue) on \(names([host]))"
     }
     return "\(fault.verb?.word ?? "") \(arguments)"

@@ -155,7 +155,7 @@ public enum FaultParser {
   private static func parseHeal(
     _ words: [String], _ world: any FaultContext, _ targets: inout FaultTargets
   ) throws(ParseError) -> [Fault] {
-    if words == ["all"] { return world.activeFaults.map { .mend($0.id) } }
+    if words == ["all"] { return world.activeFaults.map { .healFault($0.id) } }
     var ids: [FaultID] = []
     for word in words where word.hasPrefix("f") {
       guard let fault = world.activeFaults.first(where: { $0.id.description == word }) else { continue }
@@ -184,7 +184,7 @@ public enum FaultParser {
         ids.append(fault.id)
       }
     }
-    return ids.sorted().map(Fault.mend)
+    return ids.sorted().map(Fault.healFault)
   }
 
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }

@@ -125,7 +125,7 @@ extension Fault {
     case .task(.unhealthy, _, _, _): .unhealthy
     case .registry(_, .down): .registryDown
     case .registry(_, .rateLimited): .registryLimit
-    case .heal, .mend: .heal
+    case .heal, .healFault: .heal
     case .firewall: nil
     }
   }

@@ -22,7 +22,7 @@ extension World {
     case .fullDisk: return ("nothing can be written", true)
     case .skew(_, let duration): return ("the clock is \(duration < .zero ? "behind" : "ahead")", true)
     case .task(let fault, _, _, _): return (fault == .hang ? "it answers nothing" : "its health checks fail", true)
-    case .restart, .thaw, .heal, .unblock, .unblockPort, .mend: return ("", false)
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: return ("", false)
     }
   }
 
@@ -77,12 +77,12 @@ extension World {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:
       if !faults.contains(order.fault) { activateFault(order) }
-    case .heal, .unblock, .unblockPort, .mend: break
+    case .heal, .unblock, .unblockPort, .healFault: break
     }
   }
 
   /// Heals a fault whose duration has expired. Does nothing if it was healed earlier.
-  mutating func expireFault(_ id: FaultID) { applyFault(.mend(id)) }
+  mutating func expireFault(_ id: FaultID) { applyFault(.healFault(id)) }
 
   /// Removes the task faults on this node whose containers have exited.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
