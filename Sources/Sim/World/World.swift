@@ -387,7 +387,7 @@ public struct World: Sendable {
 
   private mutating func handle(_ event: TrafficEvent, cause: UInt64) {
     switch event {
-    case .knock(let id): sendSYN(id)
+    case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
     case .deliver(let index): completeDelivery(traffic.deliveries.remove(index), cause: cause)
     case .resend(let id, let fromCaller): resend(id, fromCaller: fromCaller)

@@ -66,7 +66,7 @@ struct FlowID: Hashable, Comparable, BitwiseCopyable, Sendable {
 /// An application traffic event in the world's event queue.
 enum TrafficEvent: BitwiseCopyable, Sendable {
   /// The caller sends or retransmits its SYN.
-  case knock(FlowID)
+  case synDue(FlowID)
   /// The caller's SYN reaches the listener.
   case arrive(FlowID)
   /// The delivery at this index of `Traffic.deliveries` arrives.

@@ -86,9 +86,9 @@ extension World {
   /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
   private mutating func scheduleSYNRetry(_ id: FlowID) {
     recordFailedAttempt(of: id)
-    let knocks = traffic.flows[id]?.synCount ?? 0
-    let wait = Duration.seconds(1 << Int64(max(0, knocks - 1)))
-    if knocks > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.knock(id), now + wait)) }
+    let synCount = traffic.flows[id]?.synCount ?? 0
+    let wait = Duration.seconds(1 << Int64(max(0, synCount - 1)))
+    if synCount > 6 { fail(id, .timedOut, at: now + wait) } else { traffic.schedule.append((.synDue(id), now + wait)) }
   }
 
   private mutating func fail(_ id: FlowID, _ failure: ConnectFailure, at instant: Instant) {
