@@ -51,38 +51,38 @@ struct WordExpansion {
 
   private let variables: SortedMap<String, String>
   private let escape: Unicode.Scalar
-  private let manner: Options
+  private let behavior: Options
   private var depth: Int = 0
   /// The total size of the variable values expanded so far.
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
-  private init(_ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ manner: Options) {
+  private init(_ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options) {
     self.variables = variables
     self.escape = escape.unicodeScalars.first ?? "\\"
-    self.manner = manner
+    self.behavior = behavior
     rest = Array(word.unicodeScalars)[...]
   }
 
   /// Expands a word to a single string.
   static func text(
-    _ word: String, _ variables: SortedMap<String, String>, escape: Character, manner: Options = Options()
+    _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> String {
-    String(try expand(word, variables, escape, manner).text)
+    String(try expand(word, variables, escape, behavior).text)
   }
 
   /// Expands a word and splits the result at whitespace, including whitespace from variable values.
   static func words(
-    _ word: String, _ variables: SortedMap<String, String>, escape: Character, manner: Options = Options()
+    _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> [String] {
-    try expand(word, variables, escape, manner).words
+    try expand(word, variables, escape, behavior).words
   }
 
   private static func expand(
-    _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ manner: Options
+    _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options
   ) throws(ExpansionError) -> ExpandedText {
-    var expansion = WordExpansion(word, variables, escape, manner)
-    do throws(ExpansionError) { return try expansion.read(until: nil, keepsEscapes: manner.keepsEscapes) } catch {
+    var expansion = WordExpansion(word, variables, escape, behavior)
+    do throws(ExpansionError) { return try expansion.read(until: nil, keepsEscapes: behavior.keepsEscapes) } catch {
       throw ExpansionError(reason: error.reason, word: word)
     }
   }
@@ -95,8 +95,8 @@ struct WordExpansion {
         return reading
       }
       switch next {
-      case "'" where !manner.ignoresQuotes: reading.add(try readSingleQuoted(), isLiteral: true)
-      case "\"" where !manner.ignoresQuotes: reading.add(try readDoubleQuoted(keepsEscapes), isLiteral: true)
+      case "'" where !behavior.ignoresQuotes: reading.add(try readSingleQuoted(), isLiteral: true)
+      case "\"" where !behavior.ignoresQuotes: reading.add(try readDoubleQuoted(keepsEscapes), isLiteral: true)
       case "$": reading.add(try readVariable(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
@@ -122,14 +122,14 @@ struct WordExpansion {
     }
     let text = String(String.UnicodeScalarView(rest[..<end]))
     rest = rest[(end + 1)...]
-    return manner.keepsQuotes ? "'\(text)'" : text
+    return behavior.keepsQuotes ? "'\(text)'" : text
   }
 
   private mutating func readDoubleQuoted(_ keepsEscapes: Bool) throws(ExpansionError) -> String {
     var text = String.UnicodeScalarView()
     while let next = rest.popFirst() {
       switch next {
-      case "\"": return manner.keepsQuotes ? "\"\(String(text))\"" : String(text)
+      case "\"": return behavior.keepsQuotes ? "\"\(String(text))\"" : String(text)
       case "$": text += try readVariable().unicodeScalars
       case escape:
         if keepsEscapes { text.append(next) }
@@ -162,7 +162,7 @@ struct WordExpansion {
     guard rest.first == "{" else {
       let name = readName()
       if name.isEmpty { return "$" }
-      return variables[name] ?? (manner.keepsUnset ? "$" + name : "")
+      return variables[name] ?? (behavior.keepsUnset ? "$" + name : "")
     }
     rest = rest.dropFirst()
     guard let first = rest.first else { throw ExpansionError(reason: "syntax error: missing '}'") }
@@ -170,7 +170,7 @@ struct WordExpansion {
     let name = readName()
     let modifier = rest.popFirst() ?? "\u{FFFD}"
     switch modifier {
-    case "}": return variables[name] ?? (manner.keepsUnset ? "${\(name)}" : "")
+    case "}": return variables[name] ?? (behavior.keepsUnset ? "${\(name)}" : "")
     case ":":
       let second = rest.popFirst() ?? "\u{FFFD}"
       if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
@@ -197,7 +197,7 @@ struct WordExpansion {
   ) throws(ExpansionError) -> String {
     let other = try readUntilDelimiter(until: "}", keepsEscapes: false)
     let value = variables[name]
-    if value == nil, manner.keepsUnset { return "${\(name)\(emptyIsUnset ? ":" : "")\(modifier)\(other)}" }
+    if value == nil, behavior.keepsUnset { return "${\(name)\(emptyIsUnset ? ":" : "")\(modifier)\(other)}" }
     let counted = emptyIsUnset && value == "" ? nil : value
     switch modifier {
     case "-": return counted ?? other
@@ -213,7 +213,7 @@ struct WordExpansion {
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
   private mutating func expandTrim(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String {
     var pattern = try readUntilDelimiter(until: "}", keepsEscapes: true)
-    if variables[name] == nil, manner.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
+    if variables[name] == nil, behavior.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
     let isLongest = pattern.unicodeScalars.first == modifier
     if isLongest { pattern.unicodeScalars.removeFirst() }
     let matcher = try self.pattern(pattern)
@@ -228,7 +228,7 @@ struct WordExpansion {
     if everywhere { rest = rest.dropFirst() }
     let pattern = try readUntilDelimiter(until: "/", keepsEscapes: true, "missing '/' in ${}")
     let other = try readUntilDelimiter(until: "}", keepsEscapes: true)
-    if variables[name] == nil, manner.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
+    if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
     return try self.pattern(pattern).replace(in: variables[name] ?? "", with: other, everywhere: everywhere)
   }
 

@@ -23,9 +23,9 @@ struct LeaderComponents: Sendable {
 
   static let count = 13
 
-  init(leader: NodeID, updating manner: UpdateBehavior) {
-    replicated = ReplicatedOrchestrator(updating: manner)
-    global = GlobalOrchestrator(updating: manner)
+  init(leader: NodeID, updating behavior: UpdateBehavior) {
+    replicated = ReplicatedOrchestrator(updating: behavior)
+    global = GlobalOrchestrator(updating: behavior)
     dispatcher = Dispatcher(leader: leader)
     roles = RoleManager(leader: leader)
     control = ControlAPI()

@@ -58,7 +58,7 @@ public struct Manager: Sendable {
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// The variant of the rolling update algorithm that this manager uses as leader.
-  var updateManner = UpdateBehavior.lifelike
+  var updateBehavior = UpdateBehavior.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
   var compactionIndex: UInt64?
@@ -252,7 +252,7 @@ public struct Manager: Sendable {
 
   mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     isBootstrapping = false
-    var fresh = LeaderComponents(leader: node, updating: updateManner)
+    var fresh = LeaderComponents(leader: node, updating: updateBehavior)
     fresh.roles.view = view
     fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit

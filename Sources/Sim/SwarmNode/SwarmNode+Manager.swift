@@ -58,7 +58,7 @@ extension SwarmNode {
 
   mutating func beginManager(at now: Instant) {
     var out = Outbox<ManagerAction>()
-    if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateManner = .plain }
+    if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateBehavior = .plain }
     let taskLimit = engine.config.taskLimit
     swarm?.manager?.value.taskLimit = taskLimit
     swarm?.manager?.value.begin(at: now, rng: &rng, into: &out)

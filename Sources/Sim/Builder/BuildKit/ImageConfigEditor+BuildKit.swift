@@ -14,7 +14,7 @@ extension ImageConfigEditor {
   public func content(of document: HereDocument) throws(SolveError) -> String {
     if document.isLiteral { return document.content }
     do throws(WordExpansion.ExpansionError) {
-      return try WordExpansion.text(document.content, variables, escape: "\\", manner: .init(ignoresQuotes: true))
+      return try WordExpansion.text(document.content, variables, escape: "\\", behavior: .init(ignoresQuotes: true))
     } catch {
       throw SolveError(error.message)
     }
@@ -22,12 +22,12 @@ extension ImageConfigEditor {
 
   /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
   public func title(of instruction: Instruction) -> String {
-    var (text, manner) = (instruction.text, WordExpansion.Options())
-    if case .run = instruction.kind { manner = .init(keepsQuotes: true, keepsUnset: true) }
+    var (text, behavior) = (instruction.text, WordExpansion.Options())
+    if case .run = instruction.kind { behavior = .init(keepsQuotes: true, keepsUnset: true) }
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
     }
-    text = (try? WordExpansion.text(text, variables, escape: instruction.escape, manner: manner)) ?? text
+    text = (try? WordExpansion.text(text, variables, escape: instruction.escape, behavior: behavior)) ?? text
     let name = text.prefix { !$0.isDockerfileBlank }
     return name.uppercased() + text.dropFirst(name.count)
   }

@@ -37,7 +37,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   private var changedServices = PendingSet<ServiceID>()
   var writes = TaskWrites()
 
-  public init(updating manner: UpdateBehavior = .plain) { updates = UpdateSupervisor(manner) }
+  public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// When a delay of the restart supervisor or the updater ends.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }

@@ -17,9 +17,9 @@ struct UpdateSupervisor: Sendable {
   private var deadlines = DeadlineHeap<ServiceID>()
   private var writers = PendingSet<ServiceID>()
 
-  private let manner: UpdateBehavior
+  private let behavior: UpdateBehavior
 
-  init(_ manner: UpdateBehavior) { self.manner = manner }
+  init(_ behavior: UpdateBehavior) { self.behavior = behavior }
 
   /// When `wake` is to be called.
   var nextDeadline: Instant? { deadlines.first?.instant }
@@ -36,12 +36,12 @@ struct UpdateSupervisor: Sendable {
     let state = service.value.updateStatus?.state
     if state == .paused || state == .rollbackPaused { return }
     var dirty = slots.filter { UpdateSupervisor.isDirty($0, of: service.value, in: tx.store) }
-    if manner == .lifelike {
+    if behavior == .lifelike {
       // The service's ID is drawn from the lab's seed.
       var rng = SeededRNG(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
       dirty.orderAsGoMap(&rng)
     }
-    if dirty.isEmpty, manner == .plain || state != .rollbackStarted {
+    if dirty.isEmpty, behavior == .plain || state != .rollbackStarted {
       if state == .updating || state == .rollbackStarted { UpdateStep.complete.write(to: id, in: &tx) }
       return
     }
