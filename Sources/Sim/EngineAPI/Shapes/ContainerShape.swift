@@ -77,9 +77,9 @@ struct ContainerView {
   }
 
   /// Returns the container's DNS names on a network; nil on the predefined networks.
-  func dnsNames(on foothold: NetworkEndpoint) -> [String]? {
-    let endpoint = foothold.endpoint
-    if foothold.record?.isPredefined ?? true || !endpoint.hasDNSNames { return nil }
+  func dnsNames(on networkEndpoint: NetworkEndpoint) -> [String]? {
+    let endpoint = networkEndpoint.endpoint
+    if networkEndpoint.record?.isPredefined ?? true || !endpoint.hasDNSNames { return nil }
     var names: [String] = []
     let hostname = container.config.value.hostname
     for name in [container.name] + (endpoint.settings?.value.aliases ?? []) + [container.id.short, hostname]
@@ -156,13 +156,13 @@ extension JSONWriter {
 
   /// Writes a container's endpoints, keyed by network name.
   mutating func writeEndpoints(_ view: ContainerView, inList: Bool) {
-    for foothold in view.networkEndpoints {
-      field(named: foothold.name) { writer in writer.object { $0.writeEndpoint(foothold, view, inList: inList) } }
+    for networkEndpoint in view.networkEndpoints {
+      field(named: networkEndpoint.name) { writer in writer.object { $0.writeEndpoint(networkEndpoint, view, inList: inList) } }
     }
   }
 
-  private mutating func writeEndpoint(_ foothold: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool) {
-    let (record, endpoint) = (foothold.record, foothold.endpoint)
+  private mutating func writeEndpoint(_ networkEndpoint: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool) {
+    let (record, endpoint) = (networkEndpoint.record, networkEndpoint.endpoint)
     let settings = endpoint.settings?.value
     let id = view.container.id
     if let settings, settings.hasAddresses {
@@ -190,7 +190,7 @@ extension JSONWriter {
       null("DriverOpts")
     }
     field("GwPriority", settings?.gatewayPriority ?? 0)
-    field("NetworkID", foothold.networkID)
+    field("NetworkID", networkEndpoint.networkID)
     field("EndpointID", endpoint.id(in: id)?.description ?? "")
     let hasGateway = endpoint.isUp && record?.driver != "overlay" && record?.isInternal == false
     field("Gateway", hasGateway ? record?.gateway?.description ?? "" : "")
@@ -200,7 +200,7 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.address6(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    fieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: foothold))
+    fieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: networkEndpoint))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.

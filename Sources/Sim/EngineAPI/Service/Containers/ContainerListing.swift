@@ -102,8 +102,8 @@ struct ContainerListing {
   private func matchesNetwork(_ container: Container) -> Bool {
     let wanted = filters["network"]
     if wanted.isEmpty { return true }
-    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains { foothold in
-      wanted.contains { $0 == foothold.name || foothold.networkID.hasPrefix($0) }
+    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains { networkEndpoint in
+      wanted.contains { $0 == networkEndpoint.name || networkEndpoint.networkID.hasPrefix($0) }
     }
   }
 
