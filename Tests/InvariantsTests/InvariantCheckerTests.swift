@@ -100,7 +100,7 @@ import World
     other.advance(by: .seconds(60))
     var checker = try #require(lab.checker)
     checker.sweep(other.world)
-    let laws = Set(checker.violations.map(\.invariant))
-    #expect(!laws.isDisjoint(with: [.oneLeaderPerTerm, .committedForGood, .leaderCompleteness]))
+    let invariants = Set(checker.violations.map(\.invariant))
+    #expect(!invariants.isDisjoint(with: [.oneLeaderPerTerm, .committedForGood, .leaderCompleteness]))
   }
 }

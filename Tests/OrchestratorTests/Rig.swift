@@ -18,7 +18,7 @@ struct Rig {
   /// Every committed task change, for tests that ask what happened in between.
   var taskEvents: [(at: Instant, old: SwarmTask?, new: SwarmTask?)] = []
   /// An invariant check that runs after each commit.
-  var law: ((Store, Instant) -> Void)?
+  var invariant: ((Store, Instant) -> Void)?
 
   private var leaders: [any LeaderComponent] = []
   private var version: UInt64 = 10
@@ -111,7 +111,7 @@ struct Rig {
     }
     platform.commit(in: store, at: now, rng: &rng)
     for index in leaders.indices { leaders[index].commit(in: store, at: now, rng: &rng) }
-    law?(store, now)
+    invariant?(store, now)
   }
 
   // MARK: What users and nodes do

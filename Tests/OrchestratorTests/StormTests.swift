@@ -16,7 +16,7 @@ struct StormTests {
     var rig = Rig(latency: .milliseconds(Int64(rng.below(30) + 1)))
     rig.rng = rng.forked("rig")
     var broken: [String] = []
-    rig.law = { store, now in broken += violations(store).map { "\(now): \($0)" } }
+    rig.invariant = { store, now in broken += violations(store).map { "\(now): \($0)" } }
     var nodes = rig.addNodes(4)
     var services = (0..<2).map { _ in addService(&rig, &rng) }
     for _ in 0..<60 {

@@ -25,10 +25,10 @@ import Testing
     for seed in Self.seeds {
       var storm = Storm(seed: seed)
       storm.run(until: .zero + .seconds(120))
-      let wrong = storm.laws.breach ?? storm.healAndSettle()
+      let wrong = storm.invariants.breach ?? storm.healAndSettle()
       #expect(wrong == nil, Self.replay(seed))
       if wrong != nil { print(storm.description) }
-      storm.counts.committed = Int(storm.laws.committedIndex)
+      storm.counts.committed = Int(storm.invariants.committedIndex)
       counts += storm.counts
     }
     print("\(Self.seeds.count) storms: \(counts)")
@@ -61,7 +61,7 @@ import Testing
     for seed in UInt64(1)...200 {
       var storm = Storm(seed: seed, plantedBug: bug)
       storm.run(until: .zero + .seconds(120))
-      if let breach = storm.laws.breach {
+      if let breach = storm.invariants.breach {
         print("\(bug) was found by seed \(seed): \(breach)")
         return
       }

@@ -53,7 +53,7 @@ struct Storm {
   var rngs: [SeededRNG] = []
   var now = Instant.zero
   var queue = StormQueue<Event>()
-  var laws = RaftSafetyChecker()
+  var invariants = RaftSafetyChecker()
   var trace = TraceHasher()
   var weather: LinkConditions
   var rng: SeededRNG
@@ -147,7 +147,7 @@ struct Storm {
       let (durable, whole) = try RaftWAL.read(seats[place].file, of: Op.self)
       if whole < seats[place].file.count { counts.tornFiles += 1 }
       seats[place].file.removeSubrange(whole...)
-      laws.demand(
+      invariants.demand(
         durable.hardState.term >= seats[place].durableTerm, "\(seats[place].id) forgot a term that it had saved")
       seats[place].appliedIndex = durable.snapshot?.index ?? 0
       seats[place].digest = durable.snapshot?.payload?.value.value ?? 0
@@ -159,7 +159,7 @@ struct Storm {
       seats[place].seenCommit = durable.snapshot?.index ?? 0
       seats[place].wasLeading = false
       started(place)
-    } catch { laws.demand(false, "\(seats[place].id) cannot read its disk: \(error)") }
+    } catch { invariants.demand(false, "\(seats[place].id) cannot read its disk: \(error)") }
   }
 
   private mutating func started(_ place: Int) {
@@ -200,7 +200,7 @@ struct Storm {
 
   /// Runs until `end`, or until an invariant is violated.
   mutating func run(until end: Instant) {
-    while laws.breach == nil, let next = queue.next, next <= end, let (instant, event) = queue.pop() {
+    while invariants.breach == nil, let next = queue.next, next <= end, let (instant, event) = queue.pop() {
       now = instant
       counts.events += 1
       handle(event)
@@ -248,18 +248,18 @@ struct Storm {
   private mutating func watch(_ place: Int) {
     guard let status = seats[place].node?.status else { return }
     let id = seats[place].id
-    laws.demand(status.term >= seats[place].seenTerm, "\(id) went back to term \(status.term)")
+    invariants.demand(status.term >= seats[place].seenTerm, "\(id) went back to term \(status.term)")
     seats[place].seenTerm = status.term
-    laws.demand(status.committed >= seats[place].seenCommit, "\(id) took back its commit index")
+    invariants.demand(status.committed >= seats[place].seenCommit, "\(id) took back its commit index")
     let isLeading = status.role == .leader
     if isLeading && !seats[place].wasLeading, let node = seats[place].node {
       counts.elections += 1
-      laws.elected(node)
+      invariants.elected(node)
     }
     seats[place].wasLeading = isLeading
-    while seats[place].seenCommit < status.committed, laws.breach == nil, let node = seats[place].node {
+    while seats[place].seenCommit < status.committed, invariants.breach == nil, let node = seats[place].node {
       seats[place].seenCommit += 1
-      laws.knowsCommitted(seats[place].seenCommit, node)
+      invariants.knowsCommitted(seats[place].seenCommit, node)
     }
   }
 
@@ -267,9 +267,9 @@ struct Storm {
 
   /// Takes the next `RaftReady`, if there is one, and begins to save it.
   private mutating func proceed(_ place: Int) {
-    while laws.breach == nil, seats[place].saving == nil, let ready = seats[place].node?.takeReady() {
+    while invariants.breach == nil, seats[place].saving == nil, let ready = seats[place].node?.takeReady() {
       for entry in ready.entries {
-        laws.saved(entry, after: seats[place].node?.term(at: entry.index - 1) ?? nil, by: seats[place].id)
+        invariants.saved(entry, after: seats[place].node?.term(at: entry.index - 1) ?? nil, by: seats[place].id)
       }
       RaftWAL.append(ready.records, to: &seats[place].unsynced)
       seats[place].saving = ready
@@ -298,14 +298,14 @@ struct Storm {
   /// Sends the messages and applies the entries of a `RaftReady` that has been saved.
   private mutating func carryOut(_ place: Int, _ ready: RaftReady<Op>) {
     for message in ready.messages {
-      if case .voteReply(true) = message.kind { laws.voted(message.from, for: message.to, term: message.term) }
+      if case .voteReply(true) = message.kind { invariants.voted(message.from, for: message.to, term: message.term) }
       post(message)
     }
     if let snapshot = ready.snapshot {
       counts.snapshotsLoaded += 1
       seats[place].appliedIndex = snapshot.index
       seats[place].digest = snapshot.payload?.value.value ?? 0
-      laws.applied(snapshot.index, digest: seats[place].digest, by: seats[place].id)
+      invariants.applied(snapshot.index, digest: seats[place].digest, by: seats[place].id)
     }
     for entry in ready.committed { apply(entry, place) }
     seats[place].saving = nil
@@ -329,7 +329,7 @@ struct Storm {
   }
 
   private mutating func apply(_ entry: RaftEntry<Op>, _ place: Int) {
-    laws.demand(
+    invariants.demand(
       entry.index == seats[place].appliedIndex + 1, "\(seats[place].id) applied \(entry.index) out of order")
     seats[place].appliedIndex = entry.index
     var hasher = TraceHasher()
@@ -337,7 +337,7 @@ struct Storm {
     hasher.mix(entry.payload?.value.value ?? 0)
     hasher.mix(entry.term)
     seats[place].digest = hasher.digest
-    laws.applied(entry.index, digest: hasher.digest, by: seats[place].id)
+    invariants.applied(entry.index, digest: hasher.digest, by: seats[place].id)
     trace.mix(hasher.digest)
   }
 
@@ -468,10 +468,10 @@ struct Storm {
     }
     for _ in 0..<60 {
       run(until: now + .seconds(Int64(config.electionTicks)))
-      if laws.breach != nil || disagreement() == nil { break }
+      if invariants.breach != nil || disagreement() == nil { break }
     }
-    if laws.breach == nil && disagreement() != nil && waitsForTheRemoved { rescue() }
-    return laws.breach ?? disagreement()
+    if invariants.breach == nil && disagreement() != nil && waitsForTheRemoved { rescue() }
+    return invariants.breach ?? disagreement()
   }
 
   /// Whether a member waits for the vote of a member that was removed and has stopped.
@@ -498,8 +498,8 @@ struct Storm {
     guard var durable = try? RaftWAL.read(seats[best].file, of: Op.self).durable else { return }
     let records = durable.forceNewCluster(payload: Shared(Op(seats[best].id.raw)), size: 10)
     RaftWAL.append(records, to: &seats[best].file)
-    laws = RaftSafetyChecker()
-    laws.isSuspended = true
+    invariants = RaftSafetyChecker()
+    invariants.isSuspended = true
     start(best)
     run(until: now + .seconds(Int64(2 * config.electionTicks + 2)))
   }
@@ -515,6 +515,6 @@ struct Storm {
       if node.status.applied + 30 < leader.status.applied { return "\(voter) lags behind" }
       if node.voters != leader.voters { return "\(voter) has other voters" }
     }
-    return laws.committedIndex > 0 || laws.isSuspended ? nil : "nothing was ever committed"
+    return invariants.committedIndex > 0 || invariants.isSuspended ? nil : "nothing was ever committed"
   }
 }
