@@ -62,8 +62,8 @@ struct LinkConditions {
 extension Storm {
   /// Injects one fault, and schedules the next.
   mutating func injectRandomFault() {
-    if weather.isOver { return }
-    queue.plan(.chaos, at: now + rng.duration(in: .milliseconds(100)..<weather.pause))
+    if conditions.isOver { return }
+    queue.plan(.chaos, at: now + rng.duration(in: .milliseconds(100)..<conditions.pause))
     let place = rng.int(in: 0..<seats.count)
     let length = rng.duration(in: .milliseconds(200)..<Duration.seconds(30))
     let everybody = UInt64.max
@@ -83,13 +83,13 @@ extension Storm {
     case 6, 7:
       let side = rng.next()
       for (from, to) in [(side, ~side), (~side, side)] {
-        queue.plan(.calm(weather.cut(from: from, to: to)), at: now + length)
+        queue.plan(.calm(conditions.cut(from: from, to: to)), at: now + length)
       }
-    case 8: queue.plan(.calm(weather.cut(from: one, to: everybody)), at: now + length)
-    case 9: queue.plan(.calm(weather.cut(from: everybody, to: one)), at: now + length)
-    case 10: weather.lossPercent = rng.pick([0, 0, 2, 20, 50]) ?? 0
-    case 11: weather.repeatPercent = rng.pick([0, 5, 30]) ?? 0
-    case 12: weather.jitter = rng.pick([.zero, .milliseconds(10), .seconds(1), .seconds(5)]) ?? .zero
+    case 8: queue.plan(.calm(conditions.cut(from: one, to: everybody)), at: now + length)
+    case 9: queue.plan(.calm(conditions.cut(from: everybody, to: one)), at: now + length)
+    case 10: conditions.lossPercent = rng.pick([0, 0, 2, 20, 50]) ?? 0
+    case 11: conditions.repeatPercent = rng.pick([0, 5, 30]) ?? 0
+    case 12: conditions.jitter = rng.pick([.zero, .milliseconds(10), .seconds(1), .seconds(5)]) ?? .zero
     case 13: seats[place].diskDelay = rng.pick([.microseconds(20), .milliseconds(5), .milliseconds(800)]) ?? .zero
     case 14: seats[place].frozenUntil = now + length
     case 15, 16: if seats[place].node != nil { step(place, .campaign) }
@@ -120,7 +120,7 @@ extension Storm {
   private mutating func removeMember() {
     guard let leader = anyLeader(), let node = seats[leader].node, let target = rng.pick(node.voters) else { return }
     let reachable = node.voters.filter { id in
-      place(of: id).map { seats[$0].node != nil } == true && !weather.isCut(from: node.id, to: id)
+      place(of: id).map { seats[$0].node != nil } == true && !conditions.isCut(from: node.id, to: id)
     }
     if !node.canRemove(target, reachable: reachable) || (target == node.id && node.voters.count < 3) { return }
     if case .appended = step(leader, .proposeChange(RaftMembershipChange(.remove, target), nil, size: 10)) {

@@ -55,7 +55,7 @@ struct Storm {
   var queue = StormQueue<Event>()
   var invariants = RaftSafetyChecker()
   var trace = TraceHasher()
-  var weather: LinkConditions
+  var conditions: LinkConditions
   var rng: SeededRNG
   var mail: [RaftMessage<Op>?] = []
   var freeMail: [Int] = []
@@ -96,7 +96,7 @@ struct Storm {
   init(seed: UInt64, plantedBug: RaftPlantedBug? = nil) {
     self.seed = seed
     rng = SeededRNG(seed: seed, label: "storm")
-    weather = LinkConditions(seed: seed)
+    conditions = LinkConditions(seed: seed)
     config.plantedBug = plantedBug
     config.electionTicks = rng.pick([3, 4, 10]) ?? 10
     config.maxInflightMessages = rng.pick([1, 2, 8, 256]) ?? 256
@@ -221,7 +221,7 @@ struct Storm {
     case .restart(let place): start(place)
     case .propose: propose()
     case .chaos: injectRandomFault()
-    case .calm(let number): weather.end(number)
+    case .calm(let number): conditions.end(number)
     }
   }
 
@@ -368,7 +368,7 @@ struct Storm {
   // MARK: The network
 
   private mutating func post(_ message: RaftMessage<Op>) {
-    let delays = weather.delays(from: message.from, to: message.to, &rng)
+    let delays = conditions.delays(from: message.from, to: message.to, &rng)
     for delay in delays { queue.plan(.deliver(keep(message)), at: now + delay) }
     // Messages may be lost in silence, but a snapshot's fate is always reported: its sender has stopped for it.
     if delays.isEmpty, case .snapshot = message.kind { queue.plan(.bounce(keep(message)), at: now + .seconds(2)) }
@@ -393,7 +393,7 @@ struct Storm {
   /// Returns whether one member can reach another.
   private func isReachable(_ other: RaftID, from id: RaftID) -> Bool {
     guard let place = place(of: other), seats[place].node != nil else { return false }
-    return !weather.isCut(from: id, to: other)
+    return !conditions.isCut(from: id, to: other)
   }
 
   private mutating func deliver(_ slot: Int) {
@@ -434,7 +434,7 @@ struct Storm {
   func anyLeader() -> Int? { seats.indices.last { seats[$0].node?.isLeader == true } }
 
   private mutating func propose() {
-    queue.plan(.propose, at: now + rng.duration(in: .milliseconds(20)..<weather.workPause))
+    queue.plan(.propose, at: now + rng.duration(in: .milliseconds(20)..<conditions.workPause))
     guard let place = anyLeader() else { return }
     for _ in 0..<rng.int(in: 1..<4) {
       nextOp += 1
@@ -460,7 +460,7 @@ struct Storm {
 
   /// Heals all faults, starts all members and waits for them to converge. Returns a description of any failure.
   mutating func healAndSettle() -> String? {
-    weather.clear()
+    conditions.clear()
     for place in seats.indices {
       seats[place].frozenUntil = now
       seats[place].diskDelay = .microseconds(20)
