@@ -95,7 +95,9 @@ import Testing
   func fullHistory() throws {
     let result = try run(
       """
-      head -c 70000000 /dev/zero >large; docker create --name box alpine; docker cp large box:/; docker rm box
+      head -c 70000000 /dev/zero >large; docker create --name box alpine; state=$(ls -i $F/disks); docker cp large box:/
+      # The state is rewritten with the large file in it. Only the removal can lead to the next rewrite.
+      eventually '[ "$(ls -i $F/disks)" != "$state" ]'; docker rm box
       eventually '[ $(du -sm $F | cut -f 1) -le 5 ]'
       docker service create -d --name later nginx; swarmlab replay; signal KILL; swarmlab up; services
       """)

@@ -122,11 +122,14 @@ package final class Bodies {
   package func path(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
+/// Stands for an array's storage. An unoptimised build copies an `AnyObject` before it tests it, so that is never unique.
+private final class ArrayStorage {}
+
 extension [UInt8] {
   /// Whether no other array has the same storage. An array consists of one reference, to its storage.
   fileprivate mutating func isUnshared() -> Bool {
     withUnsafeMutablePointer(to: &self) {
-      $0.withMemoryRebound(to: AnyObject.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
+      $0.withMemoryRebound(to: ArrayStorage.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
     }
   }
 }
