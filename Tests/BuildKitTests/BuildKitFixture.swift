@@ -118,7 +118,8 @@ final class BuildKitFixture: BuildEngine {
 
   func schedule(_ duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
-  func sendRequest(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> () -> Void
+  func sendRequest(_ request: EngineRequest, hear: @escaping ([UInt8]) -> Void, end: @escaping (String?) -> Void) -> ()
+    -> Void
   {
     requests.append(request)
     let (id, limit) = (lab.open(request, at: HostID(0)), lab.now + .seconds(60))

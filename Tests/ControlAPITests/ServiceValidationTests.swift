@@ -64,10 +64,13 @@ private struct InvalidSpecCase: Sendable, CustomTestStringConvertible {
     InvalidSpecCase("config references 'a' and 'b' have a conflicting target: 'f'") { spec in
       spec.container { $0.configs = [config("c", "a", file: "f"), config("d", "b", file: "f")] }
     },
-    InvalidSpecCase("CredentialSpec references config 'c1', but that config isn't in config references with RuntimeTarget") {
+    InvalidSpecCase(
+      "CredentialSpec references config 'c1', but that config isn't in config references with RuntimeTarget"
+    ) {
       $0.container { $0.privileges = #"{"CredentialSpec":{"Config":"c1","File":"","Registry":""}}"# }
     },
-    InvalidSpecCase(#"expanding env failed: expanding env "A={{.Task": template: expansion:1: unclosed action"#) { spec in
+    InvalidSpecCase(#"expanding env failed: expanding env "A={{.Task": template: expansion:1: unclosed action"#) {
+      spec in
       spec.container { $0.env = ["A={{.Task"] }
     },
     InvalidSpecCase(
@@ -99,7 +102,9 @@ private struct InvalidSpecCase: Sendable, CustomTestStringConvertible {
       spec.container { $0.healthcheck = health { $0.retries = -1 } }
     },
     InvalidSpecCase("Number of replicas must be non-negative") { $0.mode = .replicated(replicas: .max) },
-    InvalidSpecCase("TaskSpec: update-delay cannot be negative") { spec in spec.update = update { $0.delay = .seconds(-1) } },
+    InvalidSpecCase("TaskSpec: update-delay cannot be negative") { spec in
+      spec.update = update { $0.delay = .seconds(-1) }
+    },
     InvalidSpecCase("TaskSpec: update-monitor cannot be negative") { spec in
       spec.update = update { $0.monitor = .seconds(-1) }
     },
@@ -169,7 +174,9 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
     #expect(leader.store.services.isEmpty)
   }
 
-  @Test("a spec with two invalid fields reports the one that is validated first", arguments: 0..<InvalidSpecCase.all.count - 1)
+  @Test(
+    "a spec with two invalid fields reports the one that is validated first",
+    arguments: 0..<InvalidSpecCase.all.count - 1)
   func order(place: Int) {
     let (earlier, later) = (InvalidSpecCase.all[place], InvalidSpecCase.all[place + 1])
     // The earlier fault may write over the later one's place, never the other way round.

@@ -7,7 +7,9 @@ import Testing
 
 /// Dockerfiles and contexts in all the forms that a real engine takes.
 @Suite struct BuildLanguageTests {
-  private static func build(_ bench: inout EngineAPIFixture, _ file: String, named name: String = "Dockerfile", cut: Int = 0)
+  private static func build(
+    _ bench: inout EngineAPIFixture, _ file: String, named name: String = "Dockerfile", cut: Int = 0
+  )
     throws -> [JSON]
   {
     var archive = TarArchive()

@@ -28,7 +28,9 @@ import Testing
     return JSON.parseStream(answer.body)
   }
 
-  private static func output(_ bench: inout EngineAPIFixture, _ image: String, _ command: JSON = .null, on node: Int = 0) throws
+  private static func output(
+    _ bench: inout EngineAPIFixture, _ image: String, _ command: JSON = .null, on node: Int = 0
+  ) throws
     -> String
   {
     var config: JSON = ["Image": .string(image)]

@@ -6,7 +6,9 @@ import Testing
 
 /// Tests the containers that engines create for a service's tasks.
 @Suite struct TaskContainerTests {
-  private static func service(_ bench: inout EngineAPIFixture, _ name: String, _ container: JSON, ports: JSON = []) throws {
+  private static func service(_ bench: inout EngineAPIFixture, _ name: String, _ container: JSON, ports: JSON = [])
+    throws
+  {
     let spec: JSON = [
       "Name": .string(name), "TaskTemplate": ["ContainerSpec": container], "EndpointSpec": ["Ports": ports],
     ]

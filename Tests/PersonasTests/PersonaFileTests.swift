@@ -92,7 +92,9 @@ struct PersonaFileTests {
     #expect(try entry("image: a\nat-hand: true\n").atHand.map(\.familiar) == ["a:latest"])
     let catalog = try PersonaCatalog([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
     #expect(catalog.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
-    #expect(throws: PersonaLibrary.LookupError.self) { try catalog.engine.library.value.persona(for: ImageReference("b")) }
+    #expect(throws: PersonaLibrary.LookupError.self) {
+      try catalog.engine.library.value.persona(for: ImageReference("b"))
+    }
   }
 
   @Test(

@@ -18,7 +18,9 @@ import Testing
     }
   }
 
-  private func log(of twin: ReferenceLog) -> RaftLog<TextPayload> { RaftLog(snapshot: nil, entries: entries(1, twin.terms)) }
+  private func log(of twin: ReferenceLog) -> RaftLog<TextPayload> {
+    RaftLog(snapshot: nil, entries: entries(1, twin.terms))
+  }
 
   @Test(
     "the Raft log's append, truncate, commit, compact and restore agree with a simple array model",

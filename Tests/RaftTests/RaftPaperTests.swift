@@ -350,7 +350,8 @@ import Testing
   func installSnapshot() {
     let list = RaftMembership<TextPayload>(members: [])
     func snapshot(_ index: UInt64, _ term: UInt64) -> Message.Kind {
-      .snapshot(Snapshot(index: index, term: term, voters: [1, 2, 3], membership: list, payload: Shared(TextPayload("s"))))
+      .snapshot(
+        Snapshot(index: index, term: term, voters: [1, 2, 3], membership: list, payload: Shared(TextPayload("s"))))
     }
     var agreeing = SingleMemberRig(of: 3, terms: [1, 1, 2, 2], term: 3)
     #expect(agreeing.hear(snapshot(2, 1), from: 2).map(\.gist) == ["AppendReply index=2 term=3"])

@@ -13,11 +13,15 @@ import Testing
   /// One record of every kind, in an order that a member could have written.
   private static let records: [Record] = [
     .owner(7),
-    .snapshot(Snapshot(index: 3, term: 2, voters: [1, 7], membership: list, size: 5, payload: Shared(TextPayload("state")))),
+    .snapshot(
+      Snapshot(index: 3, term: 2, voters: [1, 7], membership: list, size: 5, payload: Shared(TextPayload("state")))),
     .hardState(RaftHardState(term: 2, vote: 1, commit: 3)),
     .entry(Entry(4, 2, "a")), .entry(Entry(5, 2, "b")), .entry(Entry(6, 2)),
     .hardState(RaftHardState(term: 3, vote: nil, commit: 4)),
-    .entry(RaftEntry(term: 3, index: 5, kind: .change(RaftMembershipChange(.remove, 1)), size: 4, payload: Shared(TextPayload("bye")))),
+    .entry(
+      RaftEntry(
+        term: 3, index: 5, kind: .change(RaftMembershipChange(.remove, 1)), size: 4, payload: Shared(TextPayload("bye"))
+      )),
     .truncation(after: 4),
     .entry(Entry(5, 3, "c")),
   ]

@@ -39,7 +39,9 @@ import Testing
     let stages: [(wait: Int, sights: [ExpectedObservation])]
     var testDescription: String { fault }
 
-    init(_ fault: String, _ stages: (wait: Int, sights: [ExpectedObservation])...) { (self.fault, self.stages) = (fault, stages) }
+    init(_ fault: String, _ stages: (wait: Int, sights: [ExpectedObservation])...) {
+      (self.fault, self.stages) = (fault, stages)
+    }
   }
 
   private static let manager = "[root@manager1 ~]# "

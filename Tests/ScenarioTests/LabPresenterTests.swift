@@ -58,7 +58,9 @@ import Testing
       isOver = waits && input.isEmpty
       return input.popFirst()
     }
-    let stage = PresenterTerminal(hasStyles: false, columns: { columns }, read: read) { if !isOver { show.written += $0 } }
+    let stage = PresenterTerminal(hasStyles: false, columns: { columns }, read: read) {
+      if !isOver { show.written += $0 }
+    }
     var presenter = LabPresenter(performance, on: stage)
     show.ending = try presenter.play()
     return show

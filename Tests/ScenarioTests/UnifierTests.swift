@@ -41,7 +41,9 @@ private final class Unification {
 
   @Test("randomly generated names are recognised, and nothing else is", arguments: variables)
   func finds(line: String, found: [String]) {
-    let names = GeneratedIDScanner.pieces(of: line).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+    let names = GeneratedIDScanner.pieces(of: line).compactMap {
+      if case .variable(let name) = $0 { name } else { nil }
+    }
     #expect(names == found)
   }
 

@@ -123,7 +123,8 @@ struct DockerdTests {
     let (first, second) = (try Daemon(command, "a"), try Daemon(Command(), "b"))
     try first.found()
     let request: JSON = ["ListenAddr": .string(first.address)]
-    #expect(try second.ask("POST", "/swarm/init", request)["message"].string?.hasSuffix("address already in use") == true)
+    #expect(
+      try second.ask("POST", "/swarm/init", request)["message"].string?.hasSuffix("address already in use") == true)
     #expect(second.swarm["LocalNodeState"] == "inactive")
     try first.post("/swarm/leave?force=true")
     try second.post("/swarm/init", request)

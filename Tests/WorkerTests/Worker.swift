@@ -101,7 +101,9 @@ struct Worker {
       var notices = Outbox<EngineNotice>()
       engine.advance(to: now, into: &notices)
       var out = Outbox<AgentAction>()
-      for notice in notices.drain() { agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out) }
+      for notice in notices.drain() {
+        agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out)
+      }
       agent.wakeTasks(at: now, engine: &engine, into: &out)
       agent.wakeSession(at: now, rng: &rng, into: &out)
       perform(&out)

@@ -80,7 +80,9 @@ struct MadeImageTests {
     let words = ["./accountservice-linux-amd64"]
     let accounts = try self.made(on: "iron/base", words, [("/accountservice-linux-amd64", "")], exposing: [6_767])
     #expect(accounts.behaviour == .program("accountservice-linux-amd64", like: "accountservice"))
-    guard case .program(let program) = try accounts.persona.resolveCommand(words) else { throw LaunchError.notOnPath("") }
+    guard case .program(let program) = try accounts.persona.resolveCommand(words) else {
+      throw LaunchError.notOnPath("")
+    }
     #expect(program.value.prologue.first == .print("Starting accountservice"))
   }
 

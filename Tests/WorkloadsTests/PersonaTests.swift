@@ -197,7 +197,8 @@ import Workloads
 
   @Test("the curl image fetches a given URL, and runs the commands that it contains") func curlImage() throws {
     let curl = try persona("curlimages/curl")
-    #expect(try curl.resolveCommand(["/entrypoint.sh", "-s", "http://web/"]) == .command(["curl", "-s", "http://web/"]))
+    #expect(
+      try curl.resolveCommand(["/entrypoint.sh", "-s", "http://web/"]) == .command(["curl", "-s", "http://web/"]))
     #expect(try curl.resolveCommand(["/entrypoint.sh", "http://web/"]) == .command(["curl", "http://web/"]))
     #expect(try curl.resolveCommand(["/entrypoint.sh", "sh", "-c", "date"]) == .command(["sh", "-c", "date"]))
   }

@@ -62,9 +62,8 @@ extension InProcessBackend {
     defer { simulation.close(id) }
     while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
     {
-      let (hasEnded, report) = (
-        simulation.hasEnded(id), exchange(&simulation[response: id].report, with: CommandReport())
-      )
+      let hasEnded = simulation.hasEnded(id)
+      let report = exchange(&simulation[response: id].report, with: CommandReport())
       for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
       for (path, bytes) in report.saved where !program.save(bytes, to: path) { return 1 }
       if hasEnded { return report.status ?? 1 }

@@ -12,9 +12,11 @@ import World
 
 extension InProcessBackend: Testbed {
   /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
-  package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError) {
+  package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError)
+  {
     try self.init(
-      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog, recorder: recorder)
+      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog,
+      recorder: recorder)
   }
 
   package var faultContext: any FaultContext { simulation.world }
@@ -56,7 +58,10 @@ private final class SimulatedProbe: RunningProbe {
   private let id: RequestID
   private let backend: InProcessBackend
 
-  init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
+  init(_ id: RequestID, on backend: InProcessBackend) {
+    self.id = id
+    self.backend = backend
+  }
 
   func takeLosses() -> [(number: Int, outcome: ProbeOutcome)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }

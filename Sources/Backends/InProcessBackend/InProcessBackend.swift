@@ -27,7 +27,9 @@ package final class InProcessBackend: ClusterBackend {
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
-  package convenience init(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog? = nil) throws(SwarmSetupError) {
+  package convenience init(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog? = nil)
+    throws(SwarmSetupError)
+  {
     let nodes = document.nodes.all.map {
       WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
@@ -38,19 +40,24 @@ package final class InProcessBackend: ClusterBackend {
   }
 
   package init(
-    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, catalog: PersonaCatalog, checker: InvariantChecker? = nil,
+    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, catalog: PersonaCatalog,
+    checker: InvariantChecker? = nil,
     recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) {
     var plan = WorldPlan(seed: seed, nodes: nodes)
     plan.engine = catalog.engine
     plan.engine.commands = .docker
-    (simulation, firstNodeNames) = (Simulation(plan, checker: checker), nodes.map(\.name))
+    simulation = Simulation(plan, checker: checker)
+    firstNodeNames = nodes.map(\.name)
     simulation.recorder = recorder
     if managers > 0 { try simulation.setUpSwarm(managers: managers) }
   }
 
   /// Restores a snapshot of the simulation, and resumes the clock.
-  package func reset(to snapshot: Simulation) { (simulation, isPaused) = (snapshot, false) }
+  package func reset(to snapshot: Simulation) {
+    simulation = snapshot
+    isPaused = false
+  }
 
   package var now: Instant { simulation.now }
   package var elapsed: Instant { now + timeInPauses }
@@ -78,7 +85,9 @@ package final class InProcessBackend: ClusterBackend {
     return summary
   }
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
       throw EngineUnreachableError(reason: "there is no node \(place.name)")
     }
@@ -101,7 +110,10 @@ private final class SimulatedExchange: EngineExchange {
   /// The response as it was when the exchange was closed.
   private var last: ResponseBuffer?
 
-  init(_ id: RequestID, on backend: InProcessBackend) { (self.id, self.backend) = (id, backend) }
+  init(_ id: RequestID, on backend: InProcessBackend) {
+    self.id = id
+    self.backend = backend
+  }
 
   private var response: ResponseBuffer { last ?? backend.simulation[response: id] }
 

@@ -49,7 +49,8 @@ package enum SeedRunner {
   package static func run(_ words: [String], atPrompt host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try PromptExperiment.parse(words).command
-      let code = try command.runAndReport(in: host, reading: InputReader(host), opening: { _, _ in "" }) { plans, seeds in
+      let code = try command.runAndReport(in: host, reading: InputReader(host), opening: { _, _ in "" }) {
+        plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
           throw ExperimentError.badInput(
             "at a lab's prompt an experiment has 1000 runs at most; type it in your own terminal.")

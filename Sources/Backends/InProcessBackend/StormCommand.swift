@@ -48,10 +48,13 @@ package struct StormCommand: ParsableArguments {
 
   /// Runs the storms, and returns the exit code. `say` prints a line; `keep` gets each failing storm's shrunk report.
   package func runStorms(say: (String) -> Void, keep: (StormReport) throws -> Void) throws -> Int32 {
-    var (failed, idle) = (0, 0)
+    var failed = 0
+    var idle = 0
     for number in seed..<(seed + count) {
       var plan = StormPlan(seed: number)
-      (plan.managers, plan.workers, plan.only) = (managers, workers, steps)
+      plan.managers = managers
+      plan.workers = workers
+      plan.only = steps
       if let breadth { plan.isWide = breadth == .wide }
       say("\(plan)")
       var report = try runStorm(plan)

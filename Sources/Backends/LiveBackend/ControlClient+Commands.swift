@@ -46,7 +46,8 @@ extension ControlClient {
   }
 
   private func run(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
-    var (code, isSaved) = (Int64?.none, true)
+    var code = Int64?.none
+    var isSaved = true
     let node: JSON = place == .laptop ? .null : .string(place.name)
     try follow("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }

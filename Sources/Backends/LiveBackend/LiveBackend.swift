@@ -50,9 +50,13 @@ package final class LiveBackend: ClusterBackend {
 
   // MARK: Requests
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
     // Check the node's name first, so that an unknown name never becomes a socket path.
-    if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil, let lack = place.unknownNodeMessage(among: nodeNames) {
+    if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
+      let lack = place.unknownNodeMessage(among: nodeNames)
+    {
       throw EngineUnreachableError(reason: lack)
     }
     let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
@@ -60,7 +64,9 @@ package final class LiveBackend: ClusterBackend {
   }
 
   private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineExchange {
-    if plan.isConfined, !folder.sockets.belong(to: folder) { throw EngineUnreachableError(reason: "the lab does not run") }
+    if plan.isConfined, !folder.sockets.belong(to: folder) {
+      throw EngineUnreachableError(reason: "the lab does not run")
+    }
     let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
     exchanges = exchanges.filter { $0.end == nil } + [exchange]
     return exchange
@@ -73,7 +79,10 @@ package final class LiveBackend: ClusterBackend {
     }
     let changesClock = if case .clock = command { 1 } else { 0 }
     clockChanges += changesClock
-    defer { (clockChanges, clock.readAt) = (clockChanges - changesClock, .zero) }
+    defer {
+      clockChanges = clockChanges - changesClock
+      clock.readAt = .zero
+    }
     let client = BlockingClient(program) { [self] request throws(EngineUnreachableError) in
       try open(request, socket: folder.sockets.control)
     }
@@ -106,7 +115,8 @@ package final class LiveBackend: ClusterBackend {
   private func fetchStatus(_ path: String) -> JSON {
     do {
       let answer = try control.get(path)
-      (clock, failure) = ((answer, wall), nil)
+      clock = (answer, wall)
+      failure = nil
       return answer
     } catch {
       (clock.readAt, failure) = (wall, error)

@@ -41,7 +41,8 @@ package struct BackendFile {
   ]
 
   package init(_ text: String, path: String) throws(YAMLFileError) {
-    (self.path, folder) = (path, Files.folder(of: Files.absolute(path)))
+    self.path = path
+    folder = Files.folder(of: Files.absolute(path))
     let documents = try YAMLField.documents(of: text, file: path)
     if documents.count > 1 { throw documents[1].validationError("a second document begins here; a backend is one.") }
     var common: [String: FaultCommands] = [:]
@@ -123,7 +124,9 @@ package struct BackendFile {
   private static func faults(_ field: YAMLField) throws(YAMLFileError) -> [String: FaultCommands] {
     var faults: [String: FaultCommands] = [:]
     for (kind, value) in try field.pairs() {
-      guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else { throw value.unknownKeyError(faultKinds.keys) }
+      guard let known = faultKinds[kind].map({ ["node", "address"] + $0 }) else {
+        throw value.unknownKeyError(faultKinds.keys)
+      }
       var lines: [String: String] = [:]
       for (key, line) in try value.pairs() where !line.isNull {
         if key != "inject", key != "undo" { throw line.unknownKeyError(["inject", "undo"]) }

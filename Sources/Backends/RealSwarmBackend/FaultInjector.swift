@@ -141,7 +141,8 @@ final class FaultInjector {
       throw .refused("the command `\(command.inject)` of \(backend.file.path) failed")
     }
     count += 1
-    let (id, until) = (FaultID(number: count), order.duration.map { backend.now + $0 })
+    let id = FaultID(number: count)
+    let until = order.duration.map { backend.now + $0 }
     active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
     undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }
@@ -159,14 +160,16 @@ final class FaultInjector {
       let fault = active.remove(at: index)
       guard let failed = undoCommands[fault.id]?.filter({ !run($0) }).first else { continue }
       active.append(fault)
-      throw .refused("the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
+      throw .refused(
+        "the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
     }
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
   }
 
   /// Waits until a node's engine responds. Labs do not wait themselves, since a simulated engine responds at once.
   private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
-    let (engine, deadline) = (backend.members[host.index].engine, backend.now + limit)
+    let engine = backend.members[host.index].engine
+    let deadline = backend.now + limit
     while engine.swarm.isNull {
       if backend.now >= deadline { throw .refused("the engine of \(engine.name) does not answer; start it yourself") }
       backend.scheduler.wait(atMost: .milliseconds(250))

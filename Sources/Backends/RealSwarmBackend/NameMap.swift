@@ -56,7 +56,9 @@ final class TranslatedExchange: EngineExchange {
   private(set) var answer: JSON = .null
 
   init(_ inner: any EngineExchange, by map: NameMap, outlivesClient: Bool) {
-    (self.inner, self.map, self.outlivesClient) = (inner, map, outlivesClient)
+    self.inner = inner
+    self.map = map
+    self.outlivesClient = outlivesClient
   }
 
   var head: EngineResponse? { inner.head }
@@ -75,7 +77,8 @@ final class TranslatedExchange: EngineExchange {
   func close() { if !outlivesClient { inner.close() } }
 
   private func fill() -> Result<Void, EngineUnreachableError>? {
-    let (end, bytes) = (inner.end, inner.takeBytes())
+    let end = inner.end
+    let bytes = inner.takeBytes()
     guard inner.head?.header("Content-Type")?.hasPrefix("application/json") == true else {
       ready += bytes
       return end

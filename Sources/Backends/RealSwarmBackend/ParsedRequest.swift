@@ -13,9 +13,9 @@ struct ParsedRequest {
 
   init(_ request: EngineRequest) {
     let target = RequestTarget(request.target)
-    (method, path, query) = (
-      request.method.uppercased(), target.path.split(separator: "/").map(String.init), target.query
-    )
+    method = request.method.uppercased()
+    path = target.path.split(separator: "/").map(String.init)
+    query = target.query
     let isJSON = request.headers.contains {
       $0.name.lowercased() == "content-type" && $0.value.lowercased().includes("json")
     }

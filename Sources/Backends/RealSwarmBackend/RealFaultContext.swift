@@ -13,7 +13,9 @@ final class RealFaultContext: FaultContext {
   private let stopped: [HostID]
 
   init(_ backend: RealSwarmBackend, lastingFaults: [ActiveFault], draws: UInt32) {
-    (members, stopped, self.activeFaults) = (backend.members, backend.faults.stoppedHosts, lastingFaults)
+    members = backend.members
+    stopped = backend.faults.stoppedHosts
+    self.activeFaults = lastingFaults
     targetRNG = SeededRNG(seed: backend.summary.seed, label: "fault/\(draws)")
   }
 

@@ -29,7 +29,10 @@ package final class RealSwarmBackend: ClusterBackend {
   /// The longest wait on real engines. Labs may wait for days of virtual time, which is skipped here.
   private static let longestWait: Duration = .seconds(900)
 
-  init(_ file: BackendFile, seed: UInt64) { (self.file, summary) = (file, RunSummary(seed: seed)) }
+  init(_ file: BackendFile, seed: UInt64) {
+    self.file = file
+    summary = RunSummary(seed: seed)
+  }
 
   package var now: Instant { Instant(nanoseconds: WallClock.system.monotonic() - start) }
   package var elapsed: Instant { now }
@@ -65,7 +68,9 @@ package final class RealSwarmBackend: ClusterBackend {
     return map
   }
 
-  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
     func refusal(_ reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
     }
@@ -104,7 +109,9 @@ package final class RealSwarmBackend: ClusterBackend {
     case .explain: throw skip("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
     case .clock(.rewind): throw skip("a real swarm cannot go back", changesCluster: true)
     case .wait(let duration), .clock(.advance(let duration)):
-      if duration > Self.longestWait { throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true) }
+      if duration > Self.longestWait {
+        throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true)
+      }
       program.sleep(duration)
     case .clock(.status), .clock(.resume): break
     case .clock(.pause), .clock(.speed), .clock(.step):

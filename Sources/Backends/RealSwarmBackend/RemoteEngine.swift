@@ -15,7 +15,8 @@ final class RemoteEngine {
   private var apiVersion: APIVersion?
 
   init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
-    (self.settings, self.scheduler) = (settings, scheduler)
+    self.settings = settings
+    self.scheduler = scheduler
     endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
   }
 

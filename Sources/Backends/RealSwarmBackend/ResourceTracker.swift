@@ -26,7 +26,8 @@ final class ResourceTracker {
   var joined: Set<String> = []
 
   init(_ engines: [RemoteEngine], allowsHostAccess: Bool) throws(EngineUnreachableError) {
-    (self.engines, self.allowsHostAccess) = (engines, allowsHostAccess)
+    self.engines = engines
+    self.allowsHostAccess = allowsHostAccess
     for engine in engines {
       do { before[engine.name] = try Inventory(of: engine) } catch {
         throw EngineUnreachableError(reason: "\(engine.name): \(error.reason)")
@@ -144,7 +145,9 @@ final class ResourceTracker {
 
   /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
   private static func complete(_ steps: [Step], on scheduler: CooperativeScheduler) -> [String] {
-    var (steps, left, deadline) = (steps, [String](), ContinuousClock.now + .seconds(30))
+    var steps = steps
+    var left = [String]()
+    var deadline = ContinuousClock.now + .seconds(30)
     repeat {
       if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }
       left = []
@@ -161,7 +164,9 @@ final class ResourceTracker {
 
   private func removals(of kinds: [Inventory.Kind]) -> [Step] {
     kinds.flatMap { kind in creations.reversed().filter { $0.kind == kind } }.compactMap { creation -> Step? in
-      let (engine, kind, answer) = (creation.engine, creation.kind, creation.exchange?.answer ?? .null)
+      let engine = creation.engine
+      let kind = creation.kind
+      let answer = creation.exchange?.answer ?? .null
       guard let name = creation.name ?? answer.field("ID").string ?? answer["Name"].string,
         find(kind, name, at: engine) == nil
       else { return nil }
@@ -176,10 +181,13 @@ final class ResourceTracker {
     let owners = try engine.call("GET", "/containers/json?all=1").array?.compactMap {
       $0["Labels"]["com.docker.swarm.service.id"].string
     }
-    if owners?.contains(where: services.contains) == true { throw EngineUnreachableError(reason: "they have not stopped") }
+    if owners?.contains(where: services.contains) == true {
+      throw EngineUnreachableError(reason: "they have not stopped")
+    }
   }
 
-  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError) {
+  private func remove(_ kind: Inventory.Kind, _ name: String, from engine: RemoteEngine) throws(EngineUnreachableError)
+  {
     let path = "/\(kind)/" + DateRewriting.percentEncoded(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25

@@ -23,7 +23,8 @@ package final class ShardJob {
     do { file = try BackendFile("nodes: {swarm: {context: \(JSON.string(context).text)}}", path: "--on") } catch {
       throw .undecided("--on: " + (error.message.split(separator: ": ", maxSplits: 1).last ?? ""))
     }
-    (self.context, backend) = (context, RealSwarmBackend(file, seed: 0))
+    self.context = context
+    backend = RealSwarmBackend(file, seed: 0)
     do {
       engine = try RemoteEngine(file.nodes[0], backend.scheduler)
       try engine.connect()
@@ -73,13 +74,17 @@ package final class ShardJob {
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
   }
 
-  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String? {
-    var (read, lastError, lastActivity) = (Set<String>(), String?.none, backend.now)
+  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String?
+  {
+    var read = Set<String>()
+    var lastError = String?.none
+    var lastActivity = backend.now
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
       if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
       for task in try engine.call("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
-        let (id, state) = (task["ID"].string ?? "", task["Status"]["State"].string ?? "")
+        let id = task["ID"].string ?? ""
+        let state = task["Status"]["State"].string ?? ""
         lastError = task["Status"]["Err"].string ?? lastError
         // A task on a node that went down stays "running", but its desired state is "shutdown".
         if ["preparing", "starting", "running"].contains(state), task["DesiredState"] != "shutdown" {

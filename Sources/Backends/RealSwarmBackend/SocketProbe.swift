@@ -11,7 +11,8 @@ final class SocketProbe: RunningProbe {
   private let task: RepeatedTask
 
   init(_ probe: Probe, address: String) {
-    let (loop, sent) = (MultiThreadedEventLoopGroup.singleton.next(), NIOLockedValueBox(0))
+    let loop = MultiThreadedEventLoopGroup.singleton.next()
+    let sent = NIOLockedValueBox(0)
     let losses = NIOLockedValueBox<[(number: Int, outcome: ProbeOutcome)]>([])
     let began = NIODeadline.now()
     self.losses = losses
@@ -33,9 +34,8 @@ final class SocketProbe: RunningProbe {
   /// Sends one request. The future holds the way in which it was lost, or nil if it succeeded.
   private static func send(_ probe: Probe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
   {
-    let (outcome, timeout) = (
-      loop.makePromise(of: ProbeOutcome?.self), TimeAmount.nanoseconds(probe.timeout.nanoseconds)
-    )
+    let outcome = loop.makePromise(of: ProbeOutcome?.self)
+    let timeout = TimeAmount.nanoseconds(probe.timeout.nanoseconds)
     loop.scheduleTask(in: timeout) { outcome.succeed(.timedOut) }
     let bootstrap = ClientBootstrap(group: loop).connectTimeout(timeout).channelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
@@ -64,7 +64,8 @@ private final class StatusReader: ChannelInboundHandler {
   private let lowestLostStatus: UInt
 
   init(outcome: EventLoopPromise<ProbeOutcome?>, lowestLostStatus: UInt) {
-    (self.outcome, self.lowestLostStatus) = (outcome, lowestLostStatus)
+    self.outcome = outcome
+    self.lowestLostStatus = lowestLostStatus
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -70,7 +70,9 @@ import World
 
   private static func storms(_ seeds: ClosedRange<UInt64>) throws {
     var failures: [UInt64] = []
-    var (events, recovery, seconds) = (UInt64(0), Duration.zero, Int64(0))
+    var events = UInt64(0)
+    var recovery = Duration.zero
+    var seconds = Int64(0)
     let took = try Clock.time {
       for seed in seeds {
         var storm = try Storm(StormPlan(seed: seed))

@@ -20,8 +20,12 @@ import World
 /// The benchmarks: one for each row of the result tables.
 enum Benchmarks {
   static var simulation: [BenchmarkTable.Row] {
-    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double) -> BenchmarkTable.Row {
-      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) { try measure() / per }
+    func timed(_ key: String, _ what: String, per: Double = 1, _ measure: @escaping () throws -> Double)
+      -> BenchmarkTable.Row
+    {
+      BenchmarkTable.Row(key: key, what: what, unit: .seconds, counting: .timedSections(per: per)) {
+        try measure() / per
+      }
     }
     func ready(_ managers: Int, _ workers: Int) throws -> Double {
       try Clock.time { _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil) }.wall
@@ -65,7 +69,9 @@ enum Benchmarks {
 
   static var served: [BenchmarkTable.Row] {
     [("commands", "10,000 commands"), ("week", "a virtual week"), ("polls", "50,000 polls")].map { key, age in
-      BenchmarkTable.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) { try figure(of: "resume.py", key) }
+      BenchmarkTable.Row(key: key, what: "`up` after a kill, \(age) old", unit: .seconds) {
+        try figure(of: "resume.py", key)
+      }
     } + traffic + page
   }
 

@@ -35,7 +35,8 @@ enum Clock {
   /// Runs `body` and returns its result with the wall and CPU seconds that it took.
   static func time<Result>(_ body: () throws -> Result) throws -> (result: Result, wall: Double, cpu: Double) {
     sections += 1
-    let (wall, cpu) = (Clock.wall, Clock.cpu)
+    let wall = Clock.wall
+    let cpu = Clock.cpu
     var result: Result?
     try timed { result = try body() }
     guard let result else { preconditionFailure("the work did not run") }

@@ -36,7 +36,10 @@ final class RealSwarmRunner {
   private var isConfirmed: Bool
   private var last: RealSwarmBackend?
 
-  init(_ file: BackendFile, isConfirmed: Bool) { (self.file, self.isConfirmed) = (file, isConfirmed) }
+  init(_ file: BackendFile, isConfirmed: Bool) {
+    self.file = file
+    self.isConfirmed = isConfirmed
+  }
 
   /// Connects to the engines without changing them, to run checks.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {

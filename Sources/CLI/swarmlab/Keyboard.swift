@@ -9,7 +9,9 @@ enum Keyboard {
   // Signal handlers can use only globals. Both are set before a handler is installed.
   nonisolated(unsafe) private static var originalSettings = termios()
   nonisolated(unsafe) private static var rawSettings = termios()
-  private static let fatalSignals = [SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS]
+  private static let fatalSignals = [
+    SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGILL, SIGTRAP, SIGABRT, SIGSEGV, SIGBUS,
+  ]
 
   /// Puts the terminal in raw mode while `body` runs. Input that was typed ahead is preserved.
   static func withRawMode<T>(for body: () throws -> T) rethrows -> T {
@@ -18,7 +20,10 @@ enum Keyboard {
     rawSettings.c_lflag &= ~tcflag_t(ICANON | ECHO | IEXTEN)
     // A stray ^S would freeze the screen.
     rawSettings.c_iflag &= ~tcflag_t(IXON)
-    withUnsafeMutableBytes(of: &rawSettings.c_cc) { ($0[Int(VMIN)], $0[Int(VTIME)]) = (1, 0) }
+    withUnsafeMutableBytes(of: &rawSettings.c_cc) {
+      $0[Int(VMIN)] = 1
+      $0[Int(VTIME)] = 0
+    }
     for number in fatalSignals { signal(number) { Keyboard.restoreAndRaise(at: $0) } }
     signal(SIGCONT) { _ in Keyboard.enterRawMode() }
     enterRawMode()

@@ -38,7 +38,8 @@ struct LabGrowth {
   /// A machine that an interrupted run left outside the swarm joins too. A new one that cannot join is removed again.
   func grow(managers: Int, workers: Int) throws -> [String] {
     let planned = Set(try folder.plan().nodes.map(\.name))
-    let (existing, responsive) = (Set(nodes.compactMap { $0["name"].string }), Set(responsive))
+    let existing = Set(nodes.compactMap { $0["name"].string })
+    let responsive = Set(responsive)
     let missing = try LabPlan.names(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
@@ -97,7 +98,9 @@ struct LabGrowth {
     try BlockingClient(host: folder.sockets.host(name), observer: PausedClockNotice.observer(of: folder))
   }
 
-  private func swarmInfo(of name: String) throws -> JSON { try sendRequest(client(of: name), "GET", "/v1.51/info")["Swarm"] }
+  private func swarmInfo(of name: String) throws -> JSON {
+    try sendRequest(client(of: name), "GET", "/v1.51/info")["Swarm"]
+  }
 
   private func create(_ name: String, at address: String) throws {
     // An interrupted run may have created the container without starting it.
@@ -121,7 +124,9 @@ struct LabGrowth {
     }
   }
 
-  private func sendRequest(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws -> JSON {
+  private func sendRequest(_ client: BlockingClient, _ method: String, _ path: String, _ body: JSON? = nil) throws
+    -> JSON
+  {
     let headers = [commandHeader] + (body == nil ? [] : [HTTPHeader("Content-Type", "application/json")])
     let answer: EngineResponse
     do {

@@ -22,7 +22,8 @@ extension LabOption {
     let folder = try folder()
     if !folder.exists {
       try Up.parse(["--name", name, "--empty"]).start { _, _, _ in
-        Terminal.writeError("Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
+        Terminal.writeError(
+          "Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
       }
     }
     try folder.checkRunning()

@@ -9,6 +9,7 @@ enum QuickBuild {
   /// Suggests the optimised build on standard error. Each command that computes for long calls it once.
   static func suggestOptimising() {
     guard isThisBuild else { return }
-    Terminal.writeError("swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")
+    Terminal.writeError(
+      "swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")
   }
 }

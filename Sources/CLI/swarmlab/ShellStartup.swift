@@ -14,7 +14,8 @@ struct ShellStartup {
   ]
 
   init(of shell: String, label: String, host: String, in folder: String) throws {
-    let (bin, stray) = ((folder + "/bin").shellQuoted, ShellStartup.conflictingVariables.joined(separator: " "))
+    let bin = (folder + "/bin").shellQuoted
+    let stray = ShellStartup.conflictingVariables.joined(separator: " ")
     let last = ShellPrograms.ownFolder.shellQuoted
     let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {

@@ -14,8 +14,10 @@ package struct ClassLesson: Sendable {
       throw .refused(
         "\(lesson.path) has \(plan.nodes.count) nodes, and a student's lab has \(StudentLimits.nodes) at most.")
     }
-    (self.lesson, self.plan) = (lesson, plan)
-    (self.plan.isConfined, self.plan.real) = (true, nil)
+    self.lesson = lesson
+    self.plan = plan
+    self.plan.isConfined = true
+    self.plan.real = nil
   }
 
   var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }

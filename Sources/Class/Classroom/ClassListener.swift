@@ -22,7 +22,8 @@ final class ClassListener {
   private var clients: [String: [ObjectIdentifier: any Channel]] = [:]
 
   init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
-    (self.classroom, gateway) = (classroom, Gateway(classroom))
+    self.classroom = classroom
+    gateway = Gateway(classroom)
     // Each client may need a second file descriptor, for the connection to its lab.
     limiter = ConnectionLimiter(fileLimit: CurrentProcess.descriptorLimit / 2, log: CurrentProcess.log)
     do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(.webServer, own) } } catch
@@ -33,7 +34,8 @@ final class ClassListener {
 
   /// Binds the port and persists its number, so that the links stay valid after a restart.
   func open() -> EventLoopFuture<Void> {
-    let (address, own) = (classroom.record.listen, NIOLoopBound(self, eventLoop: classroom.loop))
+    let address = classroom.record.listen
+    let own = NIOLoopBound(self, eventLoop: classroom.loop)
     let bootstrap = ServerBootstrap(group: classroom.loop)
       .serverChannelOption(.backlog, value: ListeningSocket.backlog)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -69,9 +71,12 @@ final class ClassListener {
   }
 
   private func accept(_ channel: any Channel) throws {
-    let (peer, id) = (channel.remoteAddress?.ipAddress ?? "", ObjectIdentifier(channel))
+    let peer = channel.remoteAddress?.ipAddress ?? ""
+    let id = ObjectIdentifier(channel)
     // The limit admits a whole class behind one IP address without exhausting this process's file descriptors.
-    if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats { throw ClassRequestError(429, "too many connections") }
+    if clients[peer]?.count ?? 0 >= 64 + 16 * classroom.record.seats {
+      throw ClassRequestError(429, "too many connections")
+    }
     clients[peer, default: [:]][id] = channel
     channel.closeFuture.assumeIsolated().whenComplete { [self] _ in
       clients[peer]?[id] = nil
@@ -81,7 +86,8 @@ final class ClassListener {
       try channel.pipeline.syncOperations.addHandler(TLSHandler(Result { () throws(TLSError) in try TLSSession(tls) }))
     }
     var policy = ListenerPolicy(node: nil, pages: nil, folder: classroom.folder.server.absolutePath)
-    (policy.bodyLimit, policy.idleLimit) = (1 << 20, .seconds(60))
+    policy.bodyLimit = 1 << 20
+    policy.idleLimit = .seconds(60)
     try HTTPConnection.install(on: channel, endpoint: policy, service: gateway)
   }
 }

@@ -19,7 +19,9 @@ package struct ClassProcess {
   private let credentials: DockerCredentials?
 
   package init(_ folder: ClassFolder, lessons: [ClassLesson], credentials: DockerCredentials?) {
-    (self.folder, self.lessons, self.credentials) = (folder, lessons, credentials)
+    self.folder = folder
+    self.lessons = lessons
+    self.credentials = credentials
   }
 
   /// Runs the server, blocking the process's only thread so far. Calls `ready` once students can connect.

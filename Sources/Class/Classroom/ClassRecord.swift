@@ -75,7 +75,9 @@ package struct ClassRecord: Sendable {
     guard let listen = stored["listen"].string.flatMap(ListenAddress.init), let seats = stored["seats"].int,
       let lastNumber = stored["lastNumber"].int, let students = stored["students"].array
     else { throw damage }
-    (self.listen, self.seats, self.lastNumber) = (listen, Int(seats), Int(lastNumber))
+    self.listen = listen
+    self.seats = Int(seats)
+    self.lastNumber = Int(lastNumber)
     (joinKey, teacherKey) = (try key(stored["joinKey"]), try key(stored["teacherKey"]))
     (url, isOpen) = (stored["url"].string, stored["open"] == true)
     (lessonPaths, lesson) = (stored["lessonPaths"].strings, stored["lesson"].string ?? "")

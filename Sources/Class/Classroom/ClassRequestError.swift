@@ -5,7 +5,10 @@ struct ClassRequestError: Error, CustomStringConvertible {
   let status: Int
   let description: String
 
-  init(_ status: Int, _ description: String) { (self.status, self.description) = (status, description) }
+  init(_ status: Int, _ description: String) {
+    self.status = status
+    self.description = description
+  }
 
   static let notFound: ClassRequestError = ClassRequestError(404, "page not found")
 }

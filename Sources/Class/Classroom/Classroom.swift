@@ -60,10 +60,13 @@ final class Classroom {
   func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
   func join(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
-    if !record.isOpen { throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.") }
+    if !record.isOpen {
+      throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
+    }
     let name = try Self.checkedName(typedName)
     if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
-      throw ClassRequestError(409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
+      throw ClassRequestError(
+        409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
     }
     if record.students.count >= record.seats {
       throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
@@ -78,7 +81,8 @@ final class Classroom {
   func remove(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
     try update { $0.students.removeAll { $0.number == lab.student.number } }
     labs[lab.student.number] = nil
-    (byKey, bySiteKey) = (byKey.filter { $0.value !== lab }, bySiteKey.filter { $0.value !== lab })
+    byKey = byKey.filter { $0.value !== lab }
+    bySiteKey = bySiteKey.filter { $0.value !== lab }
     return lab.remove()
   }
 
@@ -99,7 +103,9 @@ final class Classroom {
     if name.count > longestName || name.utf8.count > 10 * longestName {
       throw ClassRequestError(400, "A name has \(longestName) characters at most.")
     }
-    if name.printable != name { throw ClassRequestError(400, "This name has control characters. Type it instead of pasting it.") }
+    if name.printable != name {
+      throw ClassRequestError(400, "This name has control characters. Type it instead of pasting it.")
+    }
     return name
   }
 

@@ -46,9 +46,12 @@ extension Gateway {
   }
 
   /// Forwards a service's response, rewriting its links and redirects from `/` to `root`.
-  private static func forwardResponse(_ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection) {
+  private static func forwardResponse(
+    _ answer: EngineResponse, of host: String, root: String, to client: HTTPConnection
+  ) {
     let type = answer.header("Content-Type") ?? "text/plain"
-    var (headers, body) = (sandboxHeaders + [HTTPHeader("Content-Type", type)], answer.body)
+    var headers = sandboxHeaders + [HTTPHeader("Content-Type", type)]
+    var body = answer.body
     if let location = answer.header("Location") {
       // Compare only the host, because a server knows only the port inside its container.
       let isOwn = location.urlParts.host.split(separator: ":").first == host.split(separator: ":").first

@@ -26,11 +26,15 @@ extension Gateway {
       ])
     case ("POST", "lesson"):
       let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : lesson(in: request)
-      if !lab.renewalLimit.tryConsume() { throw ClassRequestError(429, "This lab was reset too often. Try again in 20 seconds.") }
+      if !lab.renewalLimit.tryConsume() {
+        throw ClassRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
+      }
       client.answer(after: lab.renew(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
-      if isPage, lab.pageCount >= Self.maxOpenPages { throw ClassRequestError(429, "this lab is open in too many pages") }
+      if isPage, lab.pageCount >= Self.maxOpenPages {
+        throw ClassRequestError(429, "this lab is open in too many pages")
+      }
       let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
       relay(EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isPage, to: lab, client)
     default: throw .notFound
@@ -38,7 +42,9 @@ extension Gateway {
   }
 
   func checkRateLimits(_ request: EngineRequest, to lab: StudentLab) throws(ClassRequestError) {
-    if lab.requestCount >= Self.maxConcurrentRequests || !lab.requestLimit.tryConsume() || !lab.byteLimit.tryConsume(request.body.count) {
+    if lab.requestCount >= Self.maxConcurrentRequests || !lab.requestLimit.tryConsume()
+      || !lab.byteLimit.tryConsume(request.body.count)
+    {
       throw ClassRequestError(429, "too many requests for this lab. Close some of its pages")
     }
   }

@@ -19,7 +19,9 @@ extension Gateway {
         client.answer(head, Array(report.csv.utf8))
       }
     case ("POST", "joins"):
-      guard let isOpen = try request.object["open"].bool else { throw ClassRequestError(400, "send `open`: true or false") }
+      guard let isOpen = try request.object["open"].bool else {
+        throw ClassRequestError(400, "send `open`: true or false")
+      }
       try classroom.update { $0.isOpen = isOpen }
       client.answer(json: [:])
     case ("POST", "lesson"): try assignToAllStudents(lesson(in: request), client)
@@ -40,7 +42,8 @@ extension Gateway {
   }
 
   private func withReport(for client: HTTPConnection, _ use: @escaping (ClassReport) -> Void) {
-    let (record, folder) = (classroom.record, classroom.folder)
+    let record = classroom.record
+    let folder = classroom.folder
     classroom.loop.offload { ClassReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
   }
 

@@ -31,7 +31,9 @@ final class Gateway: HTTPService {
 
   private func route(_ request: EngineRequest, _ client: HTTPConnection) throws(ClassRequestError) {
     var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
-    let (area, key, rest) = (parts.popFirst() ?? "", parts.popFirst() ?? "", parts.popFirst())
+    let area = parts.popFirst() ?? ""
+    let key = parts.popFirst() ?? ""
+    let rest = parts.popFirst()
     let isDocument = request.method == "GET" && rest?.isEmpty != false
     try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
     let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
@@ -51,7 +53,8 @@ final class Gateway: HTTPService {
     case ("teacher", _) where isKeyless || key.isKey(classroom.record.teacherKey):
       if isDocument { show(DashboardPage.teacher) } else { try serveTeacher(request, rest ?? "", client) }
     default:
-      throw ClassRequestError(403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
+      throw ClassRequestError(
+        403, "This link is not, or no longer, one of this class. Ask your teacher for the join link.")
     }
   }
 
@@ -128,7 +131,9 @@ extension String {
 extension EngineRequest {
   var object: JSON {
     get throws(ClassRequestError) {
-      guard let body = try? JSON.parse(body), body.fields != nil else { throw ClassRequestError(400, "send a JSON object") }
+      guard let body = try? JSON.parse(body), body.fields != nil else {
+        throw ClassRequestError(400, "send a JSON object")
+      }
       return body
     }
   }

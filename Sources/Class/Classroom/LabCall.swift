@@ -26,7 +26,8 @@ final class LabCall: ChannelInboundHandler {
 
   private func end(isWhole: Bool) {
     let onEnd = onEnd
-    (self.onEnd, onBytes) = (nil, { _ in })
+    self.onEnd = nil
+    onBytes = { _ in }
     channel.close(promise: nil)
     onEnd?(isWhole)
   }
@@ -34,7 +35,8 @@ final class LabCall: ChannelInboundHandler {
   /// Sends a request and reads the complete response.
   func fetch(_ request: EngineRequest) -> EventLoopFuture<EngineResponse> {
     let promise = channel.eventLoop.makePromise(of: EngineResponse.self)
-    var (answer, failure) = (EngineResponse(status: 0), ClassRequestError(502, "the lab closed the connection"))
+    var answer = EngineResponse(status: 0)
+    var failure = ClassRequestError(502, "the lab closed the connection")
     let timer = channel.eventLoop.assumeIsolated().scheduleTask(in: Self.timeout) { [self] in
       failure = ClassRequestError(504, "no answer came in time. Is the lab's clock paused, or the node cut off?")
       end(isWhole: false)

@@ -16,7 +16,8 @@ package struct ListenAddress: Sendable, CustomStringConvertible {
     var host = text[...]
     if let colon = text.lastIndex(of: ":"), !Self.isIP(text), !text.hasSuffix("]") {
       guard let port = UInt16(text[text.index(after: colon)...]) else { return nil }
-      (host, self.port) = (text[..<colon], Int(port))
+      host = text[..<colon]
+      self.port = Int(port)
     }
     if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
     self.host = ["": "0.0.0.0", "localhost": "127.0.0.1"][String(host)] ?? String(host)

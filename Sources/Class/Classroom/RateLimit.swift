@@ -7,7 +7,11 @@ struct RateLimit {
   private var tokens: Double
   private var updatedAt: NIODeadline = .now()
 
-  init(burst: Double, perSecond: Double) { (self.burst, self.perSecond, tokens) = (burst, perSecond, burst) }
+  init(burst: Double, perSecond: Double) {
+    self.burst = burst
+    self.perSecond = perSecond
+    tokens = burst
+  }
 
   private func tokens(at now: NIODeadline) -> Double {
     min(burst, tokens + Double((now - updatedAt).nanoseconds) / 1e9 * perSecond)
@@ -19,7 +23,8 @@ struct RateLimit {
   /// Consumes tokens if enough are available, and returns whether it did.
   mutating func tryConsume(_ count: Int = 1) -> Bool {
     let now = NIODeadline.now()
-    (tokens, updatedAt) = (tokens(at: now), now)
+    tokens = tokens(at: now)
+    updatedAt = now
     if tokens < Double(count) { return false }
     tokens -= Double(count)
     return true

@@ -64,7 +64,9 @@ final class StudentLab {
     }
     return idle.assumeIsolated().flatMap { connect() }
       .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
-      .flatMapErrorThrowing { throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again") }
+      .flatMapErrorThrowing {
+        throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again")
+      }
       .flatMapThrowing { try LabCall(on: $0) }
   }
 

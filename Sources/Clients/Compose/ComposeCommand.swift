@@ -56,7 +56,11 @@ struct ComposeInvocation {
     _ command: String, _ session: Session, _ globals: Flags, _ flags: Flags, _ arguments: [String],
     _ form: ComposeCommandLine.InvocationStyle
   ) throws(CLIError) {
-    (self.command, self.session, self.flags, self.arguments, self.form) = (command, session, flags, arguments, form)
+    self.command = command
+    self.session = session
+    self.flags = flags
+    self.arguments = arguments
+    self.form = form
     notices = WarningPrinter(session, isLegacy: form == .standalone)
     let ansi = globals.given("ansi") ?? session.host.environment("COMPOSE_ANSI") ?? "auto"
     let progress = globals.given("progress") ?? session.host.environment("COMPOSE_PROGRESS") ?? ""

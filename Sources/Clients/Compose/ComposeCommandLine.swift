@@ -86,7 +86,8 @@ public enum ComposeCommandLine {
 
 extension ComposeCommandLine {
   /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
-  package static func services(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field] {
+  package static func services(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON.Field]
+  {
     let session = Session(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(ProjectOptions(name: project, files: [file]), session, WarningPrinter(session))
     let services = try loader.load().services

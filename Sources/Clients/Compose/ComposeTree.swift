@@ -4,8 +4,10 @@ import SimBase
 /// The commands of `docker compose`.
 enum ComposeTree {
   static let commands: [ComposeCommand] = [
-    DelegatedCommands.attach, Build.command, DelegatedCommands.commit, Config.command, Copy.command, Create.command, Down.command,
-    Events.command, Exec.command, DelegatedCommands.export, Images.command, Kill.command, Logs.command, Projects.command,
+    DelegatedCommands.attach, Build.command, DelegatedCommands.commit, Config.command, Copy.command, Create.command,
+    Down.command,
+    Events.command, Exec.command, DelegatedCommands.export, Images.command, Kill.command, Logs.command,
+    Projects.command,
     Pause.pause, Port.command, Ps.command, Pull.command, Push.command, Restart.command, Remove.command, Run.command,
     Scale.command, Start.command, DelegatedCommands.stats, Stop.command, Top.command, Pause.unpause, Up.command,
     Version.command, DelegatedCommands.volumes, Wait.command,

@@ -14,6 +14,9 @@ public struct DockerPlugin: Sendable {
   package init(
     name: String, summary: String, version: String, run: @escaping @Sendable ([String], Session) -> Int32
   ) {
-    (self.name, self.summary, self.version, self.run) = (name, summary, version, run)
+    self.name = name
+    self.summary = summary
+    self.version = version
+    self.run = run
   }
 }

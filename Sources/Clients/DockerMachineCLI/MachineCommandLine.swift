@@ -34,7 +34,8 @@ public enum MachineCommandLine {
   }
 
   private static func dispatch(
-    _ words: [String], _ program: String, _ engine: String?, _ endpoint: @escaping (String) -> String?, _ host: any CLIHost
+    _ words: [String], _ program: String, _ engine: String?, _ endpoint: @escaping (String) -> String?,
+    _ host: any CLIHost
   ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
@@ -42,7 +43,8 @@ public enum MachineCommandLine {
     let flags: MachineFlags
     let rest: [String]
     do throws(GoFlagParser.UsageError) {
-      (flags, rest) = try GoFlagParser(flags: MachineSession.flags(in: host), environment: host.environment).parse(words)
+      (flags, rest) = try GoFlagParser(flags: MachineSession.flags(in: host), environment: host.environment).parse(
+        words)
     } catch {
       write((error.isTwice ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
       throw CLIError(error.reason, status: 0)

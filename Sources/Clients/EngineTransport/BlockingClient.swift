@@ -8,7 +8,10 @@ package final class BlockingClient: EngineClient {
   private let waiter: any Waiter
   private let begin: Opener
 
-  package init(_ waiter: any Waiter, open: @escaping Opener) { (self.waiter, begin) = (waiter, open) }
+  package init(_ waiter: any Waiter, open: @escaping Opener) {
+    self.waiter = waiter
+    begin = open
+  }
 
   package var now: Timestamp { waiter.date }
 

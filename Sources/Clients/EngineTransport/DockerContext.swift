@@ -12,13 +12,12 @@ package struct DockerContext {
   /// Loads the named context, or returns nil if it does not exist.
   package init?(named name: String) {
     let id = SHA256.hex(name)
-    let (endpoint, tls) = (
-      Self.file("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"], "\(Self.folder)/contexts/tls/\(id)/docker"
-    )
+    let endpoint = Self.file("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"]
+    let tls = "\(Self.folder)/contexts/tls/\(id)/docker"
     guard let host = name == "default" ? "unix:///var/run/docker.sock" : endpoint["Host"].string else { return nil }
-    (self.host, tlsFolder, verifiesTLS) = (
-      host, Files.isFolder(tls) ? tls : nil, endpoint["SkipTLSVerify"].bool != true
-    )
+    self.host = host
+    tlsFolder = Files.isFolder(tls) ? tls : nil
+    verifiesTLS = endpoint["SkipTLSVerify"].bool != true
   }
 
   /// The name of the context that `docker context use` selected.

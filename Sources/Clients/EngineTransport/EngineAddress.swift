@@ -12,7 +12,8 @@ package enum EngineAddress: Sendable, Equatable {
   package init(_ text: String) throws(EngineUnreachableError) {
     let error = EngineUnreachableError(reason: "unable to parse docker host `\(text)`")
     guard let slashes = text.firstRange(of: "://") else { throw error }
-    let (scheme, rest) = (text[..<slashes.lowerBound], text[slashes.upperBound...])
+    let scheme = text[..<slashes.lowerBound]
+    let rest = text[slashes.upperBound...]
     if scheme == "unix" {
       self = .unix(String(rest))
       return

@@ -21,7 +21,8 @@ package final class SocketEndpoint: @unchecked Sendable {
 
   /// The event loop shared by all clients. Its thread blocks every signal, leaving them to the threads that await them.
   static let loop: any EventLoop = {
-    var (all, before) = (sigset_t(), sigset_t())
+    var all = sigset_t()
+    var before = sigset_t()
     sigfillset(&all)
     pthread_sigmask(SIG_BLOCK, &all, &before)
     defer { pthread_sigmask(SIG_SETMASK, &before, nil) }
@@ -126,11 +127,15 @@ private final class CommandErrorHandler: ChannelInboundHandler {
   init(errors: Int32) { self.errors = errors }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .inputClosed? = event as? ChannelEvent, let words = lastStandardErrorLine() { context.fireErrorCaught(words) }
+    if case .inputClosed? = event as? ChannelEvent, let words = lastStandardErrorLine() {
+      context.fireErrorCaught(words)
+    }
     context.fireUserInboundEventTriggered(event)
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.fireErrorCaught(lastStandardErrorLine() ?? error) }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    context.fireErrorCaught(lastStandardErrorLine() ?? error)
+  }
 
   private func lastStandardErrorLine() -> EngineUnreachableError? {
     let text = String(decoding: (try? Files.readSome(errors)) ?? [], as: UTF8.self)

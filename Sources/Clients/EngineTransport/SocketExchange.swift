@@ -25,7 +25,8 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   private var retry: EngineRequest?
 
   init(_ request: EngineRequest, to endpoint: SocketEndpoint, waking wakeup: BinarySemaphore) {
-    (self.endpoint, self.wakeup) = (endpoint, wakeup)
+    self.endpoint = endpoint
+    self.wakeup = wakeup
     SocketEndpoint.loop.execute { [self] in
       guard let kept = endpoint.takeIdleConnection() else { return connect(for: request) }
       retry = request
@@ -47,7 +48,9 @@ final class SocketExchange: EngineExchange, @unchecked Sendable {
   func write(_ bytes: [UInt8]) {
     state.withLockedValue { $0.unsent += bytes.count }
     onChannel { [self] channel in
-      channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in self.updateStateAndWake { $0.unsent -= bytes.count } }
+      channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in
+        self.updateStateAndWake { $0.unsent -= bytes.count }
+      }
     }
   }
 

@@ -35,10 +35,13 @@ struct CommandProgram: NetProgram {
   private var thread: CommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping Body) {
-    (self.command, self.hasTerminal, self.body) = (command, hasTerminal, body)
+    self.command = command
+    self.hasTerminal = hasTerminal
+    self.body = body
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started: return advance(in: context, at: now, into: &out)
     case .due:
@@ -81,15 +84,19 @@ struct CommandProgram: NetProgram {
     let date = Epoch.fixed.date(now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
-      (thread.host.replies, thread.host.streams, thread.host.interruption) = (replies, streams, interruption)
-      (thread.host.place, thread.host.date) = (context, date)
+      thread.host.replies = replies
+      thread.host.streams = streams
+      thread.host.interruption = interruption
+      thread.host.place = context
+      thread.host.date = date
       thread.resume()
       return thread.host
     }
     let host = ReplayingCLIHost(
       command, context, replies: replies, interruption: interruption, hasTerminal: hasTerminal, date: date,
       streams: streams)
-    let (words, body) = (Array(command.arguments.dropFirst()), body)
+    let words = Array(command.arguments.dropFirst())
+    let body = body
     let fresh = CommandThread(host) { [unowned host] in body(words, host) }
     thread = fresh
     fresh.resume()
@@ -100,10 +107,12 @@ struct CommandProgram: NetProgram {
     while true {
       nextDeadline = nil
       let host = runUntilBlocked(in: context, at: now)
-      (replies, streams) = (host.replies, host.streams)
+      replies = host.replies
+      streams = host.streams
       for order in host.actions.dropFirst(postedActionCount) { out.post(order) }
       postedActionCount = max(postedActionCount, host.actions.count)
-      (wanted, replyCountWhenBlocked) = (host.wanted, replies.count)
+      wanted = host.wanted
+      replyCountWhenBlocked = replies.count
       switch host.wanted {
       case nil:
         thread = nil

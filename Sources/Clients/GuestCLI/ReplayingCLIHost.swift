@@ -33,12 +33,17 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ context: ProgramContext, replies: [CommandReply], interruption: Int?, hasTerminal: Bool,
+    _ command: ExternalCommand, _ context: ProgramContext, replies: [CommandReply], interruption: Int?,
+    hasTerminal: Bool,
     date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {
     self.streams = streams
-    (self.command, self.place, self.replies, self.interruption) = (command, context, replies, interruption)
-    (self.hasTerminal, self.date) = (hasTerminal, date)
+    self.command = command
+    self.place = context
+    self.replies = replies
+    self.interruption = interruption
+    self.hasTerminal = hasTerminal
+    self.date = date
   }
 
   // MARK: Replies
@@ -80,7 +85,9 @@ final class ReplayingCLIHost: CLIHost {
 
   // MARK: CLIHost
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) { recordAction(.write(stream == .error ? .error : .output, bytes)) }
+  func write(_ bytes: [UInt8], to stream: CLIStream) {
+    recordAction(.write(stream == .error ? .error : .output, bytes))
+  }
 
   func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(.input) { bytes } else { nil } }
 
@@ -97,7 +104,9 @@ final class ReplayingCLIHost: CLIHost {
     return bytes
   }
 
-  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) { recordAction(.save(path: absolute(path), bytes)) }
+  func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
+    recordAction(.save(path: absolute(path), bytes))
+  }
   func makeFolder(_ path: String) throws(HostFileError) {}
   func mode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
@@ -163,7 +172,9 @@ private final class ReplayingStream: EngineStream {
   let head: EngineResponse
 
   init(_ host: ReplayingCLIHost, _ socket: Int, _ head: EngineResponse) {
-    (self.host, self.socket, self.head) = (host, socket, head)
+    self.host = host
+    self.socket = socket
+    self.head = head
   }
 
   func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(.bytes(socket)) { bytes } else { nil } }

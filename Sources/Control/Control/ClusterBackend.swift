@@ -59,7 +59,9 @@ package struct ClusterNode: Equatable {
   package let isUp: Bool
 
   package init(name: String, address: String, isUp: Bool = true) {
-    (self.name, self.address, self.isUp) = (name, address, isUp)
+    self.name = name
+    self.address = address
+    self.isUp = isUp
   }
 }
 
@@ -73,7 +75,10 @@ package struct RunSummary: Sendable, Equatable {
   /// The commands that the backend does not support and has skipped, oldest first.
   package var skips: [Skip] = []
 
-  package init(seed: UInt64, traceHash: String? = nil) { (self.seed, self.traceHash) = (seed, traceHash) }
+  package init(seed: UInt64, traceHash: String? = nil) {
+    self.seed = seed
+    self.traceHash = traceHash
+  }
 
   package struct Skip: Sendable, Equatable {
     package let reason: String
@@ -81,7 +86,8 @@ package struct RunSummary: Sendable, Equatable {
     package let changesCluster: Bool
 
     package init(_ reason: String, changesCluster: Bool) {
-      (self.reason, self.changesCluster) = (reason, changesCluster)
+      self.reason = reason
+      self.changesCluster = changesCluster
     }
   }
 }

@@ -77,8 +77,10 @@ package final class CooperativeScheduler {
 
   private func next() -> BinarySemaphore {
     while true {
-      let (alarm, timeout) = (queue.compactMap(\.alarm).min(), queue.compactMap(\.timeout).min())
-      let (now, elapsed) = (alarm == nil ? .zero : clock.now, clock.elapsed)
+      let alarm = queue.compactMap(\.alarm).min()
+      let timeout = queue.compactMap(\.timeout).min()
+      let now = alarm == nil ? .zero : clock.now
+      let elapsed = clock.elapsed
       let ready = queue.firstIndex { task in
         task.alarm.map { $0 <= now } == true || task.timeout.map { $0 <= elapsed } == true || task.condition()
       }

@@ -66,7 +66,8 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
 
   /// Passes decompressed chunks to `take` until it returns false.
   private func decode(_ bytes: [UInt8], take: (ArraySlice<UInt8>) -> Bool) throws(DecompressionError) {
-    var (rest, buffer) = (bytes[...], [UInt8](repeating: 0, count: 1 << 18))
+    var rest = bytes[...]
+    var buffer = [UInt8](repeating: 0, count: 1 << 18)
     var decoder = try SystemDecoder(self)
     while true {
       let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.step(input, $0) } }

@@ -29,7 +29,8 @@ final class SystemDecoder {
       throw DecompressionError(
         message: "\(format): this machine has no \(name): install it (\(package)), or use a plain tar")
     }
-    (self.format, self.library) = (format, library)
+    self.format = format
+    self.library = library
     if format != .zstd { stream = calloc(1, 256) }
     // A decoder that could not be set up fails its first step.
     switch format {
@@ -74,7 +75,8 @@ final class SystemDecoder {
       let code = decode(stream, &target, &source)
       return (source[2], target[2], code == 0 ? .finished : code > 0 ? .more : .failed)
     }
-    let (availableIn, availableOut) = (stream + 8, stream + 32)
+    let availableIn = stream + 8
+    let availableOut = stream + 32
     stream.storeBytes(of: input.baseAddress, as: UnsafeRawPointer?.self)
     availableIn.storeBytes(of: UInt32(input.count), as: UInt32.self)
     stream.storeBytes(of: output.baseAddress, toByteOffset: 24, as: Pointer?.self)

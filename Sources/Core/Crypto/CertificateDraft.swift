@@ -23,9 +23,13 @@ public struct CertificateDraft {
     serial: [UInt8], issuer: [UInt8], subject: [UInt8], notBefore: Timestamp, notAfter: Timestamp, publicKey: [UInt8],
     extensions: [[UInt8]]
   ) {
-    (self.serial, self.issuer, self.subject) = (serial, issuer, subject)
-    (self.notBefore, self.notAfter) = (notBefore, notAfter)
-    (self.publicKey, self.extensions) = (publicKey, extensions)
+    self.serial = serial
+    self.issuer = issuer
+    self.subject = subject
+    self.notBefore = notBefore
+    self.notAfter = notAfter
+    self.publicKey = publicKey
+    self.extensions = extensions
   }
 
   /// Signs the certificate and returns it as PEM.

@@ -54,7 +54,8 @@ public enum P256 {
   public static func isValid(
     r rBytes: [UInt8], s sBytes: [UInt8], ofDigest digest: [UInt8], by publicKey: [UInt8]
   ) -> Bool {
-    let (r, s) = (UInt256(bigEndian: rBytes), UInt256(bigEndian: sBytes))
+    let r = UInt256(bigEndian: rBytes)
+    let s = UInt256(bigEndian: sBytes)
     guard rBytes.count <= 32, sBytes.count <= 32, !r.isZero, !s.isZero, r.isBelow(order.value), s.isBelow(order.value),
       let key = Point(uncompressed: publicKey)
     else { return false }
@@ -99,7 +100,8 @@ extension SHA256 {
   static func hmac(_ message: [UInt8], key: [UInt8]) -> [UInt8] {
     precondition(key.count <= 64, "a key of \(key.count) bytes would have to be hashed first")
     let padded = key + [UInt8](repeating: 0, count: 64 - key.count)
-    var (inner, outer) = (SHA256(), SHA256())
+    var inner = SHA256()
+    var outer = SHA256()
     inner.update(padded.lazy.map { $0 ^ 0x36 })
     inner.update(message)
     outer.update(padded.lazy.map { $0 ^ 0x5C })

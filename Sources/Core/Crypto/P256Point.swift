@@ -27,7 +27,8 @@ extension P256 {
     /// Parses an uncompressed public key; nil if it is malformed or not on the curve.
     init?(uncompressed bytes: [UInt8]) {
       guard bytes.count == 65, bytes[0] == 4 else { return nil }
-      let (plainX, plainY) = (UInt256(bigEndian: bytes[1..<33]), UInt256(bigEndian: bytes[33...]))
+      let plainX = UInt256(bigEndian: bytes[1..<33])
+      let plainY = UInt256(bigEndian: bytes[33...])
       guard plainX.isBelow(field.value), plainY.isBelow(field.value) else { return nil }
       x = field.montgomery(plainX)
       y = field.montgomery(plainY)
@@ -75,11 +76,14 @@ extension P256 {
     static func + (a: Point, b: Point) -> Point {
       if a.isInfinity { return b }
       if b.isInfinity { return a }
-      let (z1z1, z2z2) = (field.product(a.z, a.z), field.product(b.z, b.z))
-      let (u1, u2) = (field.product(a.x, z2z2), field.product(b.x, z1z1))
+      let z1z1 = field.product(a.z, a.z)
+      let z2z2 = field.product(b.z, b.z)
+      let u1 = field.product(a.x, z2z2)
+      let u2 = field.product(b.x, z1z1)
       let s1 = field.product(field.product(a.y, b.z), z2z2)
       let s2 = field.product(field.product(b.y, a.z), z1z1)
-      let (h, r) = (field.difference(u2, u1), field.difference(s2, s1))
+      let h = field.difference(u2, u1)
+      let r = field.difference(s2, s1)
       if h.isZero { return r.isZero ? a.doubled() : .infinity }
       let hh = field.product(h, h)
       let hhh = field.product(h, hh)

@@ -25,7 +25,11 @@ public enum SHA1 {
       let mixed = schedule[index - 3] ^ schedule[index - 8] ^ schedule[index - 14] ^ schedule[index - 16]
       schedule.append(mixed.rotated(by: 1))
     }
-    var (a, b, c, d, e) = (state[0], state[1], state[2], state[3], state[4])
+    var a = state[0]
+    var b = state[1]
+    var c = state[2]
+    var d = state[3]
+    var e = state[4]
     for (round, word) in schedule.enumerated() {
       let (mixed, constant): (UInt32, UInt32) =
         switch round {

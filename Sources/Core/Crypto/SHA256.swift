@@ -21,7 +21,9 @@ public struct SHA256: Sendable {
 
   /// Adds bytes to the hash.
   public mutating func update(_ bytes: some Sequence<UInt8>) {
-    if bytes.withContiguousStorageIfAvailable({ absorb($0) }) == nil { Array(bytes).withUnsafeBufferPointer { absorb($0) } }
+    if bytes.withContiguousStorageIfAvailable({ absorb($0) }) == nil {
+      Array(bytes).withUnsafeBufferPointer { absorb($0) }
+    }
   }
 
   /// The 32 bytes of the digest.
@@ -71,13 +73,26 @@ public struct SHA256: Sendable {
   }
 
   private static func compress(_ blocks: UnsafeBufferPointer<UInt8>, into state: inout [UInt32]) {
-    var (s0, s1, s2, s3) = (state[0], state[1], state[2], state[3])
-    var (s4, s5, s6, s7) = (state[4], state[5], state[6], state[7])
+    var s0 = state[0]
+    var s1 = state[1]
+    var s2 = state[2]
+    var s3 = state[3]
+    var s4 = state[4]
+    var s5 = state[5]
+    var s6 = state[6]
+    var s7 = state[7]
     constants.withUnsafeBufferPointer { constants in
       withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { words in
         for start in stride(from: 0, to: blocks.count, by: 64) {
           schedule(blocks, start, constants, words)
-          var (a, b, c, d, e, f, g, h) = (s0, s1, s2, s3, s4, s5, s6, s7)
+          var a = s0
+          var b = s1
+          var c = s2
+          var d = s3
+          var e = s4
+          var f = s5
+          var g = s6
+          var h = s7
           for i in stride(from: 0, to: 64, by: 8) {
             round(a, b, c, &d, e, f, g, &h, words[i])
             round(h, a, b, &c, d, e, f, &g, words[i &+ 1])
@@ -88,8 +103,14 @@ public struct SHA256: Sendable {
             round(c, d, e, &f, g, h, a, &b, words[i &+ 6])
             round(b, c, d, &e, f, g, h, &a, words[i &+ 7])
           }
-          (s0, s1, s2, s3) = (s0 &+ a, s1 &+ b, s2 &+ c, s3 &+ d)
-          (s4, s5, s6, s7) = (s4 &+ e, s5 &+ f, s6 &+ g, s7 &+ h)
+          s0 = s0 &+ a
+          s1 = s1 &+ b
+          s2 = s2 &+ c
+          s3 = s3 &+ d
+          s4 = s4 &+ e
+          s5 = s5 &+ f
+          s6 = s6 &+ g
+          s7 = s7 &+ h
         }
       }
     }
@@ -105,7 +126,8 @@ public struct SHA256: Sendable {
     let block = UnsafeRawBufferPointer(rebasing: UnsafeRawBufferPointer(blocks)[start..<start &+ 64])
     for i in 0..<16 { words[i] = UInt32(bigEndian: block.loadUnaligned(fromByteOffset: i &* 4, as: UInt32.self)) }
     for i in 16..<64 {
-      let (early, late) = (words[i &- 15], words[i &- 2])
+      let early = words[i &- 15]
+      let late = words[i &- 2]
       let s0 = rotate(early, 7) ^ rotate(early, 18) ^ (early &>> 3)
       let s1 = rotate(late, 17) ^ rotate(late, 19) ^ (late &>> 10)
       words[i] = words[i &- 16] &+ s0 &+ words[i &- 7] &+ s1

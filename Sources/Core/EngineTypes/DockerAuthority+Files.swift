@@ -46,6 +46,8 @@ extension DockerAuthority {
 
 extension DockerAuthority.File {
   fileprivate init(_ path: String, _ text: String, mode: UInt16 = 0o644) {
-    (self.path, self.text, self.mode) = (path, text, mode)
+    self.path = path
+    self.text = text
+    self.mode = mode
   }
 }

@@ -117,6 +117,8 @@ public struct DockerCredentials: Sendable, Equatable {
   public var privateKey: String
 
   public init(authority: String, certificate: String, privateKey: String) {
-    (self.authority, self.certificate, self.privateKey) = (authority, certificate, privateKey)
+    self.authority = authority
+    self.certificate = certificate
+    self.privateKey = privateKey
   }
 }

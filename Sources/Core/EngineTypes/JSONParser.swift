@@ -118,7 +118,9 @@ private struct JSONParser {
       }
       offset += 1
       fields.append(JSON.Field(key, try value()))
-      if try !consumeSeparator(closing: UInt8(ascii: "}"), context: "after object key:value pair") { return .object(fields) }
+      if try !consumeSeparator(closing: UInt8(ascii: "}"), context: "after object key:value pair") {
+        return .object(fields)
+      }
     }
   }
 

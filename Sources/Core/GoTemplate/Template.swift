@@ -114,7 +114,8 @@ private struct TemplateRun {
     guard let nodes = definitions[called] else { throw error("template \(called.goQuoted) not defined") }
     let value = try pipeline.map { (pipeline) throws(TemplateError) in try evaluate(pipeline, dot: dot) } ?? nil
     let outer = (name, variables)
-    (name, variables) = (called, [("$", value ?? .none)])
+    name = called
+    variables = [("$", value ?? .none)]
     _ = try walk(nodes, dot: value ?? .none)
     (name, variables) = outer
   }

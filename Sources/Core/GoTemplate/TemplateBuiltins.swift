@@ -67,7 +67,9 @@ enum TemplateBuiltins {
     guard let place = key.integer else {
       throw TemplateFunctionError(message: "cannot index slice/array with type \(key.typeName)")
     }
-    guard place >= 0, place < elements.count else { throw TemplateFunctionError(message: "index out of range: \(place)") }
+    guard place >= 0, place < elements.count else {
+      throw TemplateFunctionError(message: "index out of range: \(place)")
+    }
     return elements[Int(place)]
   }
 
@@ -96,7 +98,9 @@ enum TemplateBuiltins {
   private static func compare(_ call: TemplateCall) throws(TemplateFunctionError) -> GoValue {
     let arguments = call.arguments
     guard arguments.count >= 2 else {
-      if arguments.count == 1 && call.name == "eq" { throw TemplateFunctionError(message: "missing argument for comparison") }
+      if arguments.count == 1 && call.name == "eq" {
+        throw TemplateFunctionError(message: "missing argument for comparison")
+      }
       throw call.argumentCountError(atLeast: 2)
     }
     let first = arguments[0]

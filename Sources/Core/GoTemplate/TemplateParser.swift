@@ -111,7 +111,8 @@ struct TemplateParser {
     let context = "define clause"
     let name = try templateName(context)
     try expect(.rightDelimiter, context)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list()
+    }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
   }
@@ -120,9 +121,14 @@ struct TemplateParser {
   private mutating func withFreshScope<Result>(
     _ read: (inout TemplateParser) throws(TemplateError) -> Result
   ) throws(TemplateError) -> Result {
-    let (outer, depth) = (variables, rangeDepth)
-    defer { (variables, rangeDepth) = (outer, depth) }
-    (variables, rangeDepth) = (["$"], 0)
+    let outer = variables
+    let depth = rangeDepth
+    defer {
+      variables = outer
+      rangeDepth = depth
+    }
+    variables = ["$"]
+    rangeDepth = 0
     return try read(&self)
   }
 
@@ -224,7 +230,8 @@ struct TemplateParser {
     let context = "block clause"
     let name = try templateName(context)
     let argument = try pipeline(context, end: .rightDelimiter)
-    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list() }
+    let (nodes, ending) = try withFreshScope { (parser: inout TemplateParser) throws(TemplateError) in try parser.list()
+    }
     if ending != .end { throw parseError("unexpected {{else}} in \(context)") }
     definitions[name] = nodes
     return .call(name, argument, offset: place)
@@ -328,7 +335,8 @@ struct TemplateParser {
 
   private mutating func term() throws(TemplateError) -> TemplateNode.Operand? {
     let token = nextNonSpace()
-    let (text, place) = (token.text, token.offset)
+    let text = token.text
+    let place = token.offset
     switch token.kind {
     case .identifier:
       guard functions.contains(text) else { throw parseError("function \(text.goQuoted) not defined") }

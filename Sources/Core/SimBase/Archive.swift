@@ -43,7 +43,8 @@ public struct Archive: Sendable {
   /// Moves on to the next piece once this one is read. No field lies across two pieces.
   private mutating func loadPiece() {
     while offset == bytes.count, let next = sealed.popLast() {
-      (bytes, offset) = (next, 0)
+      bytes = next
+      offset = 0
       sealedCount -= next.count
     }
   }

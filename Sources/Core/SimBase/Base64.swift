@@ -51,10 +51,13 @@ public enum Base64 {
   /// Source: Go `encoding/base64` (`decodeQuantum`).
   public static func strictBytes(_ text: String) throws(CorruptInputError) -> [UInt8] {
     let isBreak = { (byte: UInt8) in byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") }
-    let (text, pad) = (Array(text.utf8), UInt8(ascii: "="))
+    let text = Array(text.utf8)
+    let pad = UInt8(ascii: "=")
     var bytes: [UInt8] = []
     bytes.reserveCapacity(text.count / 4 * 3)
-    var (word, held, next) = (UInt32(0), 0, 0)
+    var word = UInt32(0)
+    var held = 0
+    var next = 0
     while next < text.count {
       let digit = text[next]
       next += 1
@@ -64,7 +67,8 @@ public enum Base64 {
         held += 1
         if held == 4 {
           for shift in [UInt32(16), 8, 0] { bytes.append(UInt8(truncatingIfNeeded: word >> shift)) }
-          (word, held) = (0, 0)
+          word = 0
+          held = 0
         }
         continue
       }

@@ -54,7 +54,8 @@ extension ID: CustomStringConvertible {
     let twelve: UInt128 = 4_738_381_338_321_616_896  // 36^12
     let (digits, last) = raw.quotientAndRemainder(dividingBy: 15)
     let halves = digits.quotientAndRemainder(dividingBy: twelve)
-    var (upper, lower) = (UInt64(halves.quotient), UInt64(halves.remainder))
+    var upper = UInt64(halves.quotient)
+    var lower = UInt64(halves.remainder)
     return String(unsafeUninitializedCapacity: 25) { text in
       for place in stride(from: 11, through: 0, by: -1) {
         text[place] = base36Digits[Int(upper % 36)]

@@ -11,14 +11,18 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
 
   /// The address written as four decimal numbers; nil for anything else, leading zeros included.
   public init?(_ text: String) {
-    var (number, octet) = (UInt32(0), UInt32(0))
-    var (digits, dots) = (0, 0)
+    var number = UInt32(0)
+    var octet = UInt32(0)
+    var digits = 0
+    var dots = 0
     for byte in text.utf8 {
       switch byte {
       case UInt8(ascii: "."):
         if digits == 0 { return nil }
         number = number << 8 | octet
-        (octet, digits, dots) = (0, 0, dots + 1)
+        octet = 0
+        digits = 0
+        dots = dots + 1
       case UInt8(ascii: "0")...UInt8(ascii: "9"):
         if digits > 0 && octet == 0 { return nil }
         octet = octet * 10 + UInt32(byte - UInt8(ascii: "0"))

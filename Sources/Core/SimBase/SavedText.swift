@@ -59,7 +59,8 @@ public struct SavedText: Sendable, Equatable {
 
   /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
   private static func split(_ bytes: ArraySlice<UInt8>, _ form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
-    let (feed, back) = (form.bytes(of: "\n") ?? [], form.bytes(of: "\r") ?? [])
+    let feed = form.bytes(of: "\n") ?? []
+    let back = form.bytes(of: "\r") ?? []
     let width = feed.count
     func places(of unit: [UInt8]) -> [Int] {
       stride(from: bytes.startIndex, through: bytes.endIndex - width, by: width).filter {

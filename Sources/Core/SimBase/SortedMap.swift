@@ -194,8 +194,10 @@ extension SortedMap {
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
   public func changes(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if isShared(with: old) { return }
-    let (places, formerPlaces) = (SortedMap.storageAddresses(of: chunks), SortedMap.storageAddresses(of: old.chunks))
-    let (current, former) = (Set(places), Set(formerPlaces))
+    let places = SortedMap.storageAddresses(of: chunks)
+    let formerPlaces = SortedMap.storageAddresses(of: old.chunks)
+    let current = Set(places)
+    let former = Set(formerPlaces)
     for (place, chunk) in zip(formerPlaces, old.chunks) where !current.contains(place) {
       for entry in chunk where !contains(entry.key) { body(entry.key, entry.value, nil) }
     }
@@ -205,9 +207,13 @@ extension SortedMap {
   }
 
   /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
-  public func isShared(with other: SortedMap) -> Bool { SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks) }
+  public func isShared(with other: SortedMap) -> Bool {
+    SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks)
+  }
 
-  private static func storageAddresses(of chunks: [[Entry]]) -> [UnsafeRawPointer?] { chunks.map { storageAddress(of: $0) } }
+  private static func storageAddresses(of chunks: [[Entry]]) -> [UnsafeRawPointer?] {
+    chunks.map { storageAddress(of: $0) }
+  }
 
   /// Returns the address of an array's storage. Two live arrays have the same address only if they share storage.
   private static func storageAddress<Element>(of list: [Element]) -> UnsafeRawPointer? {

@@ -43,7 +43,8 @@ extension StringProtocol {
   /// Where `needle` first occurs, or nil. An empty needle is found at the start.
   public func firstRange(of needle: String) -> Range<Index>? {
     if needle.isEmpty { return startIndex..<startIndex }
-    let (pattern, bytes) = (Array(needle.utf8), Substring(self).utf8)
+    let pattern = Array(needle.utf8)
+    let bytes = Substring(self).utf8
     let found =
       bytes.withContiguousStorageIfAvailable { $0.firstOffset(of: pattern) }
       ?? Array(bytes).withUnsafeBufferPointer { $0.firstOffset(of: pattern) }

@@ -19,7 +19,10 @@ public struct Firewall: Sendable, Equatable {
     public var source: IPv4Subnet?
 
     public init(_ action: Action, ports: ClosedRange<UInt16>, isForDatagrams: Bool?, source: IPv4Subnet?) {
-      (self.action, self.ports, self.isForDatagrams, self.source) = (action, ports, isForDatagrams, source)
+      self.action = action
+      self.ports = ports
+      self.isForDatagrams = isForDatagrams
+      self.source = source
     }
 
     public func covers(_ port: UInt16, datagrams: Bool) -> Bool {
@@ -30,7 +33,10 @@ public struct Firewall: Sendable, Equatable {
   private let rules: [Rule]
   private let fallback: Action
 
-  public init(_ rules: [Rule], otherwise fallback: Action) { (self.rules, self.fallback) = (rules, fallback) }
+  public init(_ rules: [Rule], otherwise fallback: Action) {
+    self.rules = rules
+    self.fallback = fallback
+  }
 
   func action(on port: UInt16, datagrams: Bool, from source: IPv4Address?) -> Action {
     rules.first { rule in

@@ -58,7 +58,8 @@ extension SimNetwork {
     /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
     private mutating func extraDelay(at host: HostID) -> Duration {
       guard let cable = impairments[host] else { return .zero }
-      var (extra, wait) = (cable.slowness, SimNetwork.resendDelay)
+      var extra = cable.slowness
+      var wait = SimNetwork.resendDelay
       while cable.lossPercent > 0, wait < SimNetwork.resendLimit, rng.chance(cable.lossPercent, in: 100) {
         lost[host, default: 0] += 1
         extra += wait
@@ -80,12 +81,14 @@ extension SimNetwork {
 
     /// Sends one side's queued messages until the send window is full.
     mutating func flush(
-      _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Connectivity, at now: Instant
+      _ id: ConnectionID, _ connection: inout Connection, fromDialler: Bool, through cables: Connectivity,
+      at now: Instant
     ) {
       while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].inFlight < SimNetwork.window,
         cables.allowsTraffic(connection), connection.isEstablished || !fromDialler
       {
-        let (message, other) = (connection[fromDialler].waiting.removeFirst(), connection[!fromDialler].host)
+        let message = connection[fromDialler].waiting.removeFirst()
+        let other = connection[!fromDialler].host
         transmit(message, on: id, &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
       }
     }

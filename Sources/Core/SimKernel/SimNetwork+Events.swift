@@ -24,7 +24,8 @@ extension SimNetwork {
       let message = transport.messages.remove(place)
       guard connections.contains(id) else { return nil }
       let host = SimNetwork.deliver(
-        message, on: id, &connections[existing: id], toDialler: toDialler, &connectivity, &transport, poweredOffHosts, at: now)
+        message, on: id, &connections[existing: id], toDialler: toDialler, &connectivity, &transport, poweredOffHosts,
+        at: now)
       return host.map { ($0, .received(id, message)) }
     case .reset(let id, let toDialler):
       guard let connection = drop(id) else { return nil }
@@ -38,7 +39,8 @@ extension SimNetwork {
     _ id: ConnectionID, at now: Instant
   ) -> (host: HostID, notice: NetworkNotice<Message>)? {
     guard let connection = connections[id], !connection.isAccepted, !connection.dialler.isClosed else { return nil }
-    let (dialler, acceptor) = (connection.dialler.host, connection.acceptor.host)
+    let dialler = connection.dialler.host
+    let acceptor = connection.acceptor.host
     guard connectivity.allowsTraffic(connection) else { return nil }
     if poweredOffHosts.contains(acceptor) {
       connections[existing: id].isRoutable = false
@@ -119,7 +121,8 @@ extension SimNetwork {
       return
     }
     if connection.dialler.isClosed || connection.acceptor.isClosed {
-      transport.schedule.append((.reset(id, toDialler: connection.acceptor.isClosed), now + transport.delay(on: connection)))
+      transport.schedule.append(
+        (.reset(id, toDialler: connection.acceptor.isClosed), now + transport.delay(on: connection)))
       return
     }
     for fromDialler in [true, false] {

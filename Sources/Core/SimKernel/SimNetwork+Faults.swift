@@ -33,7 +33,9 @@ extension SimNetwork {
     func directedPairKey(_ a: HostID, _ b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
 
     func allowsTraffic(_ connection: Connection) -> Bool {
-      let (from, to, port) = (connection.dialler.host, connection.acceptor.host, connection.address.port)
+      let from = connection.dialler.host
+      let to = connection.acceptor.host
+      let port = connection.address.port
       if !canInitiate(from, to) || action(on: port, from: from, to: to, datagrams: false) != .allow { return false }
       return blockedPorts.isEmpty
         || !(blockedPorts.contains(portKey(to, port)) || blockedPorts.contains(portKey(from, port)))

@@ -20,19 +20,27 @@ extension SimNetwork {
 
   /// Records a connection that timed out in a partition while its dialler still had data to send.
   mutating func recordStall(of connection: Connection, at now: Instant) {
-    let (a, b) = (connection.dialler, connection.acceptor)
-    guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty, !connectivity.isConnected(a.host, b.host) else {
+    let a = connection.dialler
+    let b = connection.acceptor
+    guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty,
+      !connectivity.isConnected(a.host, b.host)
+    else {
       return
     }
-    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(dialler: a.host, acceptor: b.host, since: now - Self.timeout)
+    stalls[connectivity.directedPairKey(a.host, b.host)] = Stall(
+      dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
   /// Sets the next retransmission time of each stalled connection whose link has healed.
   mutating func scheduleRetransmissions(at now: Instant) {
     for (key, stall) in stalls where stall.end == nil && connectivity.isConnected(stall.dialler, stall.acceptor) {
-      var (next, wait, tries) = (stall.since, Self.resendDelay, 0)
+      var next = stall.since
+      var wait = Self.resendDelay
+      var tries = 0
       while next < now, tries < 36 {
-        (next, wait, tries) = (next + wait, min(wait * 2, Self.longestRetransmissionWait), tries + 1)
+        next = next + wait
+        wait = min(wait * 2, Self.longestRetransmissionWait)
+        tries = tries + 1
       }
       stalls[existing: key].end = next
     }

@@ -5,7 +5,8 @@ extension SimNetwork {
   /// Returns whether TCP or UDP traffic from `a` reaches a port of `b`. A blocked port applies in both directions, so
   /// blocking it on either host stops the traffic.
   public func isOpen(_ port: UInt16, from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
-    connectivity.canInitiate(a, b) && !isBlocked(port, at: a, datagrams: datagrams) && !isBlocked(port, at: b, datagrams: datagrams)
+    connectivity.canInitiate(a, b) && !isBlocked(port, at: a, datagrams: datagrams)
+      && !isBlocked(port, at: b, datagrams: datagrams)
   }
 
   /// Returns whether a host's port is blocked.

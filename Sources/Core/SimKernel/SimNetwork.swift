@@ -105,7 +105,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     } else {
       connectivity.recordBlockedTraffic(from, to)
       let action =
-        connectivity.canInitiate(from, to) ? connectivity.action(on: address.port, from: from, to: to, datagrams: false) : .drop
+        connectivity.canInitiate(from, to)
+        ? connectivity.action(on: address.port, from: from, to: to, datagrams: false) : .drop
       if rejects(address.port, from: from, at: to) || action == .refuse || action == .prohibit {
         connection.isRoutable = action == .refuse
         transport.schedule.append((.refused(id), now + transport.delay(on: connection)))
@@ -162,7 +163,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     removeFromHostIndex(id, host)
     if connectivity.allowsTraffic(connection), connection.isEstablished || isDialler {
       let last = connection[isDialler].lastArrival
-      transport.schedule.append((.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.delay(on: connection))))
+      transport.schedule.append(
+        (.reset(id, toDialler: !isDialler), Swift.max(last, now + transport.delay(on: connection))))
     } else {
       // The peer is unreachable and will time out by itself.
       transport.startTimer(id, &connections[existing: id], at: now)

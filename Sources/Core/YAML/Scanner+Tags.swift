@@ -111,7 +111,8 @@ extension Scanner {
   }
 
   private mutating func version(since start: Mark) throws(YAMLError) -> Int {
-    var (number, length) = (0, 0)
+    var number = 0
+    var length = 0
     while let digit = source.digit() {
       length += 1
       if length > 2 { throw scanError("found extremely long version number", since: start) }

@@ -121,7 +121,8 @@ struct Source {
 
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
   private static func check(_ bytes: [UInt8]) throws(YAMLError) {
-    var (line, place) = (1, 0)
+    var line = 1
+    var place = 0
     while place < bytes.count {
       let lead = bytes[place]
       if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLError("invalid leading UTF-8 octet", line: line) }

@@ -53,7 +53,9 @@ package struct YAMLField {
   /// `true` or `false`, in any of YAML's three spellings.
   package func flag() throws(YAMLFileError) -> Bool {
     let word = try text()
-    guard case .bool(let value) = YAMLScalar(plain: word) else { throw validationError("'\(word)' is none of true, false.") }
+    guard case .bool(let value) = YAMLScalar(plain: word) else {
+      throw validationError("'\(word)' is none of true, false.")
+    }
     return value
   }
 
@@ -122,7 +124,9 @@ package struct YAMLField {
   /// The keys and values of a mapping, in order.
   package func pairs() throws(YAMLFileError) -> [(key: String, value: YAMLField)] {
     if isNull { return [] }
-    guard case .mapping(let mapping) = node.content else { throw validationError("expected a mapping of keys to values.") }
+    guard case .mapping(let mapping) = node.content else {
+      throw validationError("expected a mapping of keys to values.")
+    }
     var pairs: [(key: String, value: YAMLField)] = []
     for pair in mapping {
       guard let key = pair.key.text else { throw validationError("a key must be a string.") }

@@ -6,7 +6,9 @@ public struct YAMLFileError: Error, Equatable, CustomStringConvertible {
   public let message: String
 
   package init(_ file: String, line: Int?, _ message: String) {
-    (self.file, self.line, self.message) = (file, line, message)
+    self.file = file
+    self.line = line
+    self.message = message
   }
 
   /// `web.yml:7: …`.

@@ -52,7 +52,8 @@ public struct IDSpace: Sendable {
   }
 
   /// Allocates the lowest free number in `part` (default: the whole range), or if `isSerial`, the next from the cursor.
-  public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32 {
+  public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32
+  {
     let part = (part ?? range).clamped(to: range)
     var free: UInt32?
     if isSerial, let cursor, part.contains(cursor) { free = firstFree(in: cursor...part.upperBound) }

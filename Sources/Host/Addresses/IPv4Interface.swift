@@ -15,7 +15,9 @@ public struct IPv4Interface: Hashable, Sendable, CustomStringConvertible {
   public init?(_ text: String) {
     // Parse in a single pass: the allocator parses a million of these, and splitting would cost ten times as much.
     var (raw, part): (UInt32, UInt32) = (0, 0)
-    var (digits, dots, slashes) = (0, 0, 0)
+    var digits = 0
+    var dots = 0
+    var slashes = 0
     for byte in text.utf8 {
       switch byte {
       case UInt8(ascii: "0")...UInt8(ascii: "9"):
@@ -27,7 +29,8 @@ public struct IPv4Interface: Hashable, Sendable, CustomStringConvertible {
         let isDot = byte == UInt8(ascii: ".")
         if digits == 0 || slashes > 0 || isDot != (dots < 3) { return nil }
         raw = raw << 8 | part
-        (part, digits) = (0, 0)
+        part = 0
+        digits = 0
         if isDot { dots += 1 } else { slashes += 1 }
       default: return nil
       }

@@ -31,7 +31,9 @@ public struct Balancer: Sendable {
   public init() {}
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
-  public mutating func next(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView.KnownEndpoint? {
+  public mutating func next(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView
+    .KnownEndpoint?
+  {
     let key = CursorKey(node: node, network: network, service: rotation.service)
     let places = rotation.places
     let start = last[key].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0

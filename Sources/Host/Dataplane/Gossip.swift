@@ -204,12 +204,20 @@ public struct Gossip: Sendable {
 
   /// Returns 1000 times the base-10 logarithm, computed in integers so that it is identical on every platform.
   static func thousandthsOfLog10(_ number: Int) -> Int64 {
-    var (rest, whole) = (UInt64(max(1, number)) * 1_000_000, Int64(0))
-    while rest >= 10_000_000 { (rest, whole) = (rest / 10, whole + 1) }
-    var (fraction, bit) = (Int64(0), Int64(1 << 19))
+    var rest = UInt64(max(1, number)) * 1_000_000
+    var whole = Int64(0)
+    while rest >= 10_000_000 {
+      rest = rest / 10
+      whole = whole + 1
+    }
+    var fraction = Int64(0)
+    var bit = Int64(1 << 19)
     while bit > 0 {
       rest = rest * rest / 1_000_000
-      if rest >= 10_000_000 { (rest, fraction) = (rest / 10, fraction + bit) }
+      if rest >= 10_000_000 {
+        rest = rest / 10
+        fraction = fraction + bit
+      }
       bit >>= 1
     }
     return whole * 1_000 + (fraction * 1_000 + 1 << 19) >> 20

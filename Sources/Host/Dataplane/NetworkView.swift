@@ -41,7 +41,8 @@ public struct NetworkView: Sendable {
           ?? false
       }
       if !hasHeard(of: entry.joined, 0) || hasHeard(of: entry.left, 1) { continue }
-      places.append(KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasHeard(of: entry.disabled, 2)))
+      places.append(
+        KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasHeard(of: entry.disabled, 2)))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
     // Gossip order is unpredictable, so this approximates it by the distance between node indexes.

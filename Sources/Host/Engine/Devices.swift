@@ -8,7 +8,9 @@ public struct DeviceMapping: Equatable, Sendable {
   public var permissions: String
 
   public init(hostPath: String, containerPath: String, permissions: String) {
-    (self.hostPath, self.containerPath, self.permissions) = (hostPath, containerPath, permissions)
+    self.hostPath = hostPath
+    self.containerPath = containerPath
+    self.permissions = permissions
   }
 
   /// The devices that exist on a simulated machine.
@@ -24,7 +26,10 @@ public struct DeviceRate: Equatable, Sendable {
   /// Bytes or operations per second.
   public var rate: UInt64
 
-  public init(path: String, rate: UInt64) { (self.path, self.rate) = (path, rate) }
+  public init(path: String, rate: UInt64) {
+    self.path = path
+    self.rate = rate
+  }
 }
 
 /// A container's block I/O rate limits. A nil list represents JSON null.

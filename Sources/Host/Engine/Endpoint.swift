@@ -132,7 +132,8 @@ extension EndpointID {
   /// other nodes can compute the same ID.
   public init(of container: ContainerID, on network: EngineNetworkID) {
     var endpoint = Endpoint(network)
-    (endpoint.generation, endpoint.isUp) = (1, true)
+    endpoint.generation = 1
+    endpoint.isUp = true
     self = endpoint.id(in: container) ?? EndpointID()
   }
 }

@@ -84,7 +84,8 @@ extension Engine {
   /// Adds a ready task's container to its service's load balancer and announces its DNS names.
   ///
   /// - Parameter services: the service's record on each swarm network.
-  public mutating func activateServiceBinding(_ id: ContainerID, as services: SortedMap<EngineNetworkID, ServiceRecord>) {
+  public mutating func activateServiceBinding(_ id: ContainerID, as services: SortedMap<EngineNetworkID, ServiceRecord>)
+  {
     guard let number = disk.numbers[id] else { return }
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }
@@ -114,7 +115,9 @@ extension Engine {
   }
 
   /// Queues an endpoint event for other nodes. An engine outside a lab has no peers and discards it.
-  mutating func queueEndpointEvent(_ event: EndpointEvent) { if config.isConnectedToLab { memory.endpointEvents.append(event) } }
+  mutating func queueEndpointEvent(_ event: EndpointEvent) {
+    if config.isConnectedToLab { memory.endpointEvents.append(event) }
+  }
 }
 
 extension Container {

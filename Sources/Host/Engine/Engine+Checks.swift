@@ -19,7 +19,8 @@ extension Engine {
       if !Engine.targetsLocalhost(words) { return nil }
       if words.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
       let prefix = "/var/run/postgresql:5432 - "
-      return BuiltinCommandResult(code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
+      return BuiltinCommandResult(
+        code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
       if !Engine.targetsLocalhost(words) { return nil }
       return answer(

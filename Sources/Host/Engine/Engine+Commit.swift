@@ -38,7 +38,9 @@ extension Engine {
   /// Infers the persona of an imported image from its names, or else from its files.
   public func persona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
-      if let known = config.library.value.matchingPersona(of: name) { return (known.name, name.tag ?? known.tags.first) }
+      if let known = config.library.value.matchingPersona(of: name) {
+        return (known.name, name.tag ?? known.tags.first)
+      }
     }
     if files.exists("/etc/alpine-release") { return ("alpine", nil) }
     if files.exists("/bin/busybox") { return ("busybox", nil) }

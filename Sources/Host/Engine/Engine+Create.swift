@@ -101,7 +101,8 @@ extension Engine {
   }
 
   private func validate(_ spec: ContainerSpec) throws(EngineError) {
-    let (config, host) = (spec.config.value, spec.host.value)
+    let config = spec.config.value
+    let host = spec.host.value
     try validateNetworkMode(config, host)
     let directory = config.workingDirectory
     if !directory.isEmpty && !directory.hasPrefix("/") { throw .invalidConfig(.relativeWorkingDirectory(directory)) }

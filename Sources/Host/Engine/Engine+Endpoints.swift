@@ -276,7 +276,8 @@ extension Engine {
       for index in container.endpoints.indices {
         let endpoint = container.endpoints[index]
         let isMeant =
-          endpoint.pendingNetworkName.map { $0 == record.name || id.description.hasPrefix($0) } ?? (endpoint.network == id)
+          endpoint.pendingNetworkName.map { $0 == record.name || id.description.hasPrefix($0) }
+          ?? (endpoint.network == id)
         if !isMeant { continue }
         var settings = endpoint.settings?.value ?? EndpointSettings()
         if settings.address == nil { settings.isAddressSwarmAssigned = true }

@@ -54,7 +54,10 @@ extension Engine {
   /// The host's file system, which is the source of bind mounts.
   public var machineFiles: FileTree {
     get { disk.machineFiles }
-    set { (disk.machineFiles, memory.fileUse) = (newValue, nil) }
+    set {
+      disk.machineFiles = newValue
+      memory.fileUse = nil
+    }
   }
 
   /// Mounts secret and config files into a container. Call this before the container starts.
@@ -86,7 +89,8 @@ extension Engine {
     let image = freshFiles(of: number)
     let container = disk.containers[existing: number]
     let own = ownFiles(of: number).map { $0.changes(since: image, where: container.owns) } ?? []
-    var changes = SortedMap((mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
+    var changes = SortedMap(
+      (mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
     FileTree.markDirectories(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
@@ -114,7 +118,9 @@ extension Engine {
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normalized(path)
-    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) { return file.bytes }
+    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) {
+      return file.bytes
+    }
     let container = disk.containers[existing: number]
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
@@ -138,7 +144,8 @@ extension Engine {
       }
     }
     let prefix = path == "/" ? path : path + "/"
-    let added = (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalized($0.path) })
+    let added =
+      (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalized($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }

@@ -9,7 +9,10 @@ public struct SimulationGap: Sendable, Hashable {
   public let subject: String
   public let text: String
 
-  public init(_ subject: String, _ text: String) { (self.subject, self.text) = (subject, text) }
+  public init(_ subject: String, _ text: String) {
+    self.subject = subject
+    self.text = text
+  }
 
   public static let standIn: String = "a generic stand-in for its image answers every request"
 }
@@ -30,7 +33,8 @@ extension Engine {
       all += record.gaps.map { SimulationGap("network " + record.name, $0) }
     }
     for volume in volumes where volume.options?["type"] != nil && storage(ofVolume: volume.name) == .own {
-      all.append(SimulationGap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
+      all.append(
+        SimulationGap("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
     }
     return all
   }

@@ -79,10 +79,13 @@ extension Engine {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
         let verdict = Shared(Program(ending: .exit(fallbackHealthExitCode(of: number))))
-        if case .program(let program) = launch, setting.persona.value.isServer(by: program) { launch = .program(verdict) }
+        if case .program(let program) = launch, setting.persona.value.isServer(by: program) {
+          launch = .program(verdict)
+        }
         setting.persona = Shared(setting.persona.value.replacingServers(verdict))
       }
-      (setting.isInit, setting.isMain) = (false, false)
+      setting.isInit = false
+      setting.isMain = false
       setting.processID = 7
       memory.running[existing: number].probe?.process = Process(launch, setting, at: now)
       requestRealExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)

@@ -54,26 +54,31 @@ extension Engine {
     }
     if own.isEmpty {
       rows.append(
-        ProcessRow(containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
+        ProcessRow(
+          containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
       let inside = process.processID + shift
       rows.append(
-        ProcessRow(containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started))
+        ProcessRow(containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started)
+      )
     }
     for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
         rows.append(
           ProcessRow(
-            containerPID: process.processID, pid: exec.pid, command: process.command, started: exec.startedAt ?? started,
+            containerPID: process.processID, pid: exec.pid, command: process.command,
+            started: exec.startedAt ?? started,
             user: Int(exec.process?.user ?? 0)))
       }
     }
     return rows
   }
 
-  mutating func runBuiltinCommand(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant) -> BuiltinCommandResult? {
+  mutating func runBuiltinCommand(_ command: ExternalCommand, of number: ContainerNumber, at now: Instant)
+    -> BuiltinCommandResult?
+  {
     let words = command.arguments
     let container = disk.containers[existing: number]
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -120,7 +125,9 @@ extension Engine {
       }
       var files = checkOutFiles(number, at: now)
       defer { checkInFiles(files, number, at: now) }
-      do throws(FileError) { return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now)) } catch {
+      do throws(FileError) {
+        return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now))
+      } catch {
         return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":

@@ -51,7 +51,8 @@ extension Engine {
 
   /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
   func networkCommandError(_ words: [String], of number: ContainerNumber) -> String? {
-    let (name, plain) = (words[0].split(separator: "/").last ?? "", words.dropFirst().filter { !$0.hasPrefix("-") })
+    let name = words[0].split(separator: "/").last ?? ""
+    let plain = words.dropFirst().filter { !$0.hasPrefix("-") }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
     let changes =
       switch name {
@@ -82,7 +83,8 @@ extension Engine {
     guard words.first?.split(separator: "/").last == "ip", plain.count == 3,
       "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
     else { return nil }
-    let (container, name) = (disk.containers[existing: number], plain[2])
+    let container = disk.containers[existing: number]
+    let name = plain[2]
     if (interfaces(of: container, number).map(\.name) + ["lo", "up"]).contains(name) { return nil }
     return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
@@ -102,7 +104,8 @@ extension Engine {
   /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
   private func oneLineFormat(_ listing: String, ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
-    var (text, device) = ("", "")
+    var text = ""
+    var device = ""
     for line in listing.replacing("\n       ", with: "\\       ").split(separator: "\n") {
       if line.hasPrefix("    inet") { text += "\(device)\(line)\n" }
       if line.first != " " { device = line.split { $0 == ":" || $0 == "@" }.prefix(2).joined(separator: ":") }

@@ -134,7 +134,10 @@ extension Engine {
     public var isUp: Bool
 
     public init(name: String, address: IPv4Address?, flags: [String], isUp: Bool) {
-      (self.name, self.address, self.flags, self.isUp) = (name, address, flags, isUp)
+      self.name = name
+      self.address = address
+      self.flags = flags
+      self.isUp = isUp
     }
   }
 

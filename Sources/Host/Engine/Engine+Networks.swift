@@ -107,18 +107,25 @@ extension Engine {
     try validateNetwork(spec)
     if !spec.isConfigOnly { try checkDriver(spec) }
     if let template = networks.first(where: { $0.isConfigOnly && $0.name == spec.configFrom }) {
-      (spec.hasIPv4, spec.hasIPv6) = (template.hasIPv4, template.hasIPv6)
-      (spec.ipamOptions, spec.subnets) = (template.ipamOptions, template.subnets)
-      (spec.options, spec.labels) = (template.options, template.labels)
+      spec.hasIPv4 = template.hasIPv4
+      spec.hasIPv6 = template.hasIPv6
+      spec.ipamOptions = template.ipamOptions
+      spec.subnets = template.subnets
+      spec.options = template.options
+      spec.labels = template.labels
     }
     // A config-only network has no driver.
     if spec.isConfigOnly { spec.driver = "null" }
     var record = NetworkRecord(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
-    (record.hasIPv4, record.hasIPv6) = (spec.hasIPv4, spec.hasIPv6)
+    record.hasIPv4 = spec.hasIPv4
+    record.hasIPv6 = spec.hasIPv6
     record.ipamOptions = spec.ipamOptions
-    (record.isInternal, record.isAttachable) = (spec.isInternal, spec.isAttachable)
-    (record.configFrom, record.isConfigOnly) = (spec.configFrom, spec.isConfigOnly)
-    (record.options, record.labels) = (spec.options, spec.labels)
+    record.isInternal = spec.isInternal
+    record.isAttachable = spec.isAttachable
+    record.configFrom = spec.configFrom
+    record.isConfigOnly = spec.isConfigOnly
+    record.options = spec.options
+    record.labels = spec.labels
     record.hasOwnSubnet = !spec.subnets.isEmpty
     if spec.isConfigOnly {
       record.subnets = spec.subnets

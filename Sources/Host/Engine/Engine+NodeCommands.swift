@@ -10,7 +10,9 @@ public struct NodeCommandReply: Sendable, Error {
   public var code: Int32? = 0
 
   public init(output: String = "", error: String = "", code: Int32? = 0) {
-    (self.output, self.error, self.code) = (output, error, code)
+    self.output = output
+    self.error = error
+    self.code = code
   }
 }
 

@@ -41,7 +41,8 @@ extension Engine {
 
   /// OOM-kills the largest process if a container's processes together exceed its memory limit. Each process checks its
   /// own usage against the limit separately.
-  private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
+  {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
     guard process(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = process(of: owner) else { return }
     var owners = [ProcessOwner.main(number), .probe(number)]
@@ -223,7 +224,8 @@ extension Engine {
     if !exec.spec.workingDirectory.isEmpty { setting.directory = exec.spec.workingDirectory }
     if exec.spec.isPrivileged, setting.user.userID == 0 { setting.user.capabilities = .all }
     setting.processID = 7 + number % 30_000
-    (setting.isInit, setting.isMain) = (false, false)
+    setting.isInit = false
+    setting.isMain = false
     setting.isTerminal = exec.spec.tty && exec.spec.attachStdin
     return setting
   }

@@ -158,7 +158,8 @@ extension Engine {
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = stepProgram(add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
+      _ = stepProgram(
+        add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
       return [.ended(external, 0)]
     }
     let id = add(
@@ -328,5 +329,6 @@ extension Engine {
 /// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
 struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {}
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {}
 }

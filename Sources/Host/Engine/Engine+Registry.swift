@@ -174,7 +174,9 @@ extension Engine {
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
   public mutating func serveRegistry(_ id: ContainerID, port: ContainerPort, _ call: RegistryCall) -> RegistryReply? {
     if !hasRegistry(id, port: port) { return nil }
-    if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) { return .unauthorized }
+    if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) {
+      return .unauthorized
+    }
     return disk.registries[id, default: RegistryCatalog()].handle(call)
   }
 

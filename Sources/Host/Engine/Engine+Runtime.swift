@@ -19,7 +19,8 @@ extension Engine {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
     }
-    for mount in container.mounts where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.normalizedSubpath) {
+    for mount in container.mounts
+    where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.normalizedSubpath) {
       throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }

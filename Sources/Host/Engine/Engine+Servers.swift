@@ -35,7 +35,10 @@ extension Engine {
   public mutating func resolveStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
     let due = instant + randomDelay(config.costs.start) + gossipDelay(of: number)
-    memory.running.update(number) { ($0.phase, $0.startFailure) = (.starting(due), failure?.message) }
+    memory.running.update(number) {
+      $0.phase = .starting(due)
+      $0.startFailure = failure?.message
+    }
     reschedule(number)
   }
 }

@@ -56,7 +56,8 @@ extension Engine {
   /// Returns the startup error of the official nginx in a hardened container, unless its temp paths are reconfigured.
   private func nginxStartError(in number: ContainerNumber) -> String? {
     let container = disk.containers[existing: number]
-    let (host, user) = (container.host.value, container.config.value.user)
+    let host = container.host.value
+    let user = container.config.value.user
     guard host.isReadOnly || !host.capabilities.contains(.changeOwner), knownPersona(of: number).name == "nginx",
       ["", "0", "root"].contains(user),
       contents(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
@@ -84,7 +85,10 @@ extension Engine {
       proxyConfiguration(of: number)?.error == nil
     else { return }
     endPrograms { if case .server = $0.role { $0.container == number } else { false } }
-    memory.running.update(number) { ($0.servers, $0.hasStartedWorkers) = ([:], false) }
+    memory.running.update(number) {
+      $0.servers = [:]
+      $0.hasStartedWorkers = false
+    }
     findServices(of: number, isReloading: true, at: now)
     startWorkers(of: number, isReloading: true, at: now, into: &out)
   }

@@ -70,7 +70,8 @@ extension Engine {
         if let reason = disk.containers[existing: number].host.value.logStartError { throw .logDriver(reason) }
       }
       try checkRuntimeSettings(of: number, at: now)
-      launch = try isReal(number) ? Engine.standIn : checkingDaemonPrivileges(resolveCommand(of: number, at: now), in: number)
+      launch =
+        try isReal(number) ? Engine.standIn : checkingDaemonPrivileges(resolveCommand(of: number, at: now), in: number)
     } catch {
       leaveNetworks(number, at: now, into: &out)
       var code: Int32 = 128
@@ -118,7 +119,9 @@ extension Engine {
     disk.containers[existing: number].state.error = error.message
     out.post(.startFailed(disk.containers[existing: number].id, error))
     // A client that signalled the container in the meantime is waiting for it to exit.
-    if !memory.running[existing: number].pendingSignals.isEmpty { return handleExit(number, code: code, at: now, into: &out) }
+    if !memory.running[existing: number].pendingSignals.isEmpty {
+      return handleExit(number, code: code, at: now, into: &out)
+    }
     memory.running[number] = nil
     cancelRestart(number, at: now)
     leaveNetworks(number, at: now, into: &out)
@@ -259,7 +262,9 @@ extension Engine {
     return adaptPersona(&persona, of: image, named: names)
   }
 
-  private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
+  private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage
+    .Behaviour?
+  {
     for step in image.history { persona.install(by: step.createdBy) }
     let names = names + self.names(of: image.id).tags.compactMap { try? ImageReference($0) }
     return persona.adapt(

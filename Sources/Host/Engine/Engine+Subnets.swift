@@ -110,7 +110,9 @@ extension SubnetConfig {
     if address != block.base { problems.append("invalid subnet \(subnet): it should be \(block)") }
     if !range.isEmpty { problems += rangeErrors(in: block) }
     if !gateway.isEmpty { problems += addressErrors(of: gateway, as: "gateway \(gateway)", in: block) }
-    for (name, address) in auxiliary { problems += addressErrors(of: address, as: "auxiliary address \(name)", in: block) }
+    for (name, address) in auxiliary {
+      problems += addressErrors(of: address, as: "auxiliary address \(name)", in: block)
+    }
     return problems
   }
 

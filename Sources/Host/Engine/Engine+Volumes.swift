@@ -45,7 +45,9 @@ extension Engine {
     } else if name.utf8.count > 255 {
       throw .longVolumeName(name)
     }
-    if driver == "local", let problem = Volume.validationError(of: options ?? [:]) { throw .volumeOptions(problem, volume: name) }
+    if driver == "local", let problem = Volume.validationError(of: options ?? [:]) {
+      throw .volumeOptions(problem, volume: name)
+    }
     try checkDiskSpace(for: "create \(name): mkdir /var/lib/docker/volumes/\(name)")
     var volume = Volume(name, created: now)
     volume.driver = driver

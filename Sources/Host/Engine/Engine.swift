@@ -40,7 +40,8 @@ public struct Engine: Sendable {
   var processRNG: SeededRNG
 
   /// Creates an engine on an empty or existing disk. Call `boot` to restore its containers.
-  public init(hostname: String, rng: SeededRNG, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk()) {
+  public init(hostname: String, rng: SeededRNG, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk())
+  {
     self.hostname = hostname
     self.config = config
     self.disk = disk

@@ -98,7 +98,10 @@ public struct EngineCosts: Sendable, Hashable {
   public static var none: EngineCosts {
     var costs = EngineCosts()
     let nothing = Duration.zero..<Duration.zero
-    (costs.start, costs.exit, costs.exec, costs.manifest) = (nothing, nothing, nothing, nothing)
+    costs.start = nothing
+    costs.exit = nothing
+    costs.exec = nothing
+    costs.manifest = nothing
     costs.downloadRate = .max
     costs.unpackRate = .max
     return costs

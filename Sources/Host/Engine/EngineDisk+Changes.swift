@@ -18,7 +18,8 @@ extension EngineDisk: Archivable {
   public func isUntouched(since old: EngineDisk) -> Bool {
     images.isShared(with: old.images) && imageNames.isShared(with: old.imageNames) && tagged.isShared(with: old.tagged)
       && containers.isShared(with: old.containers) && volumes.isShared(with: old.volumes)
-      && networks.isShared(with: old.networks) && links.isShared(with: old.links) && registries.isShared(with: old.registries)
+      && networks.isShared(with: old.networks) && links.isShared(with: old.links)
+      && registries.isShared(with: old.registries)
       && machineFiles == old.machineFiles && nextContainer == old.nextContainer && nextHostPort == old.nextHostPort
       && boots == old.boots
   }
@@ -102,7 +103,11 @@ extension Container {
   }
 
   private mutating func archiveCreationFields(_ a: inout Archive) {
-    var (id, created, image, mounts, config) = (id, created, image, mounts, config)
+    var id = id
+    var created = created
+    var image = image
+    var mounts = mounts
+    var config = config
     var mark = task?.value
     a.field(&id)
     a.field(&created)

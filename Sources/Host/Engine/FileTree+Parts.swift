@@ -56,9 +56,8 @@ extension FileTree {
 
   private func copy(from source: String, into tree: inout FileTree, at target: String) {
     for name in (try? list(source)) ?? [] {
-      let (from, to) = (
-        source == "/" ? "/" + name : source + "/" + name, target == "/" ? "/" + name : target + "/" + name
-      )
+      let from = source == "/" ? "/" + name : source + "/" + name
+      let to = target == "/" ? "/" + name : target + "/" + name
       guard let entry = linkEntry(from) else { continue }
       switch entry.content {
       case .file(let bytes): try? tree.write(to, bytes, mode: entry.mode, at: entry.modified)

@@ -92,7 +92,8 @@ extension Image.Layer: Archivable {
     a.field(&size)
     a.field(&downloadSize)
     // Store the digest too, because recomputing it would dominate an engine's startup time.
-    var (bytes, ownDigest) = (content?.bytes ?? [], content?.digest ?? "")
+    var bytes = content?.bytes ?? []
+    var ownDigest = content?.digest ?? ""
     a.field(&ownDigest)
     a.field(sharing: &bytes)
     if a.isReading { content = ownDigest.isEmpty ? nil : LayerContent(bytes, digest: ownDigest) }

@@ -17,7 +17,8 @@ struct LogChange: Archivable, Equatable {
     if log.endNumber == old.endNumber && log.count == old.count { return }
     lineCount = UInt64(log.count)
     for start in stride(from: max(old.endNumber, log.firstNumber), to: log.endNumber, by: Self.linesPerSegment) {
-      var (archive, lines) = (Archive(), log.elements(in: start..<start + Self.linesPerSegment))
+      var archive = Archive()
+      var lines = log.elements(in: start..<start + Self.linesPerSegment)
       archive.field(lines: &lines)
       segments.append(archive.exactBytes)
     }
@@ -25,7 +26,8 @@ struct LogChange: Archivable, Equatable {
 
   func apply(to log: inout ContainerLog) {
     for segment in segments {
-      var (archive, lines) = (Archive(reading: segment), [LogLine]())
+      var archive = Archive(reading: segment)
+      var lines = [LogLine]()
       archive.field(lines: &lines)
       if archive.isValid { for line in lines { log.append(line) } }
     }

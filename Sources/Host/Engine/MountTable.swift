@@ -17,7 +17,11 @@ struct MountTable {
     let size: Int64
 
     init(_ source: String, _ path: String, _ type: String, _ options: String, size: Int64 = 0) {
-      (self.source, self.path, self.type, self.options, self.size) = (source, path, type, options, size)
+      self.source = source
+      self.path = path
+      self.type = type
+      self.options = options
+      self.size = size
     }
 
     var depth: Int { path.split(separator: "/").count }
@@ -29,7 +33,9 @@ struct MountTable {
 
   init(_ kernel: KernelView) {
     usedPercent = kernel.isDiskFull ? 100 : 15
-    let (host, disk, half) = (kernel.host.value, MountTable.diskSize, Int64(kernel.memory >> 11))
+    let host = kernel.host.value
+    let disk = MountTable.diskSize
+    let half = Int64(kernel.memory >> 11)
     let shared = host.shmSize > 0 ? host.shmSize >> 10 : 65_536
     rows = [
       Row("overlay", "/", "overlay", host.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk),

@@ -79,9 +79,11 @@ public struct NetworkRecord: Equatable, Sendable {
 
   /// Copies the settings of a config-only network.
   mutating func copySettings(_ template: NetworkRecord) {
-    (hasIPv4, hasIPv6) = (template.hasIPv4, template.hasIPv6)
+    hasIPv4 = template.hasIPv4
+    hasIPv6 = template.hasIPv6
     if let options = template.ipamOptions, !options.isEmpty { ipamOptions = options }
-    (subnets, options) = (template.subnets, template.options)
+    subnets = template.subnets
+    options = template.options
     if !template.labels.isEmpty { labels = template.labels }
   }
 
@@ -114,7 +116,8 @@ public struct NetworkRecord: Equatable, Sendable {
     guard let subnet, let range else { return nil }
     // The network and broadcast addresses are reserved, except in /31 and /32 subnets.
     let edge: UInt32 = subnet.prefixLength < 31 ? 1 : 0
-    let (first, last) = (max(range.base.raw, subnet.base.raw + edge), min(range.last.raw, subnet.last.raw - edge))
+    let first = max(range.base.raw, subnet.base.raw + edge)
+    let last = min(range.last.raw, subnet.last.raw - edge)
     guard first <= last, let free = try? used.allocate(in: first...last, isSerial: false) else { return nil }
     return IPv4Address(raw: free)
   }

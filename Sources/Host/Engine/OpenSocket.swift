@@ -10,7 +10,10 @@ public struct OpenSocket: Sendable {
   let program: String
 
   public init(_ port: UInt16, _ transport: Transport, at address: String = "0.0.0.0", of program: String = "") {
-    (self.port, self.transport, self.address, self.program) = (port, transport, address, program)
+    self.port = port
+    self.transport = transport
+    self.address = address
+    self.program = program
   }
 
   /// Returns the output of a `netstat` or `ss` command line for these sockets.

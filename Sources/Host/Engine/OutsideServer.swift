@@ -10,7 +10,8 @@ public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
   public var description: String { "\(host):\(port)" }
 
   init(host: String, port: UInt16) {
-    (self.host, self.port) = (["", "localhost"].contains(host) ? "127.0.0.1" : host, port)
+    self.host = ["", "localhost"].contains(host) ? "127.0.0.1" : host
+    self.port = port
   }
 
   /// Parses `HOST`, `HOST:PORT` or a URL.
@@ -53,7 +54,8 @@ public struct NetworkShare: Sendable, Hashable {
     switch options["type"] {
     case "nfs", "nfs4":
       guard let address, let colon = device.firstIndex(of: ":") else { return nil }
-      (server, path) = (OutsideServer(host: address, port: OutsideServer.nfsPort), String(device[colon...].dropFirst()))
+      server = OutsideServer(host: address, port: OutsideServer.nfsPort)
+      path = String(device[colon...].dropFirst())
     case "cifs", "smb3":
       let parts = device.split(separator: "/")
       guard let host = address ?? parts.first.map(String.init) else { return nil }

@@ -7,7 +7,10 @@ public struct RegistryLogin: Sendable {
   private let user: String
   private let password: String
 
-  public init(user: String, password: String) { (self.user, self.password) = (user, password) }
+  public init(user: String, password: String) {
+    self.user = user
+    self.password = password
+  }
 
   /// Parses an `X-Registry-Auth` header. Returns nil if it has no user name.
   init?(header: String) {

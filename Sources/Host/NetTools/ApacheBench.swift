@@ -37,7 +37,8 @@ struct ApacheBench: NetProgram {
     return earliest(lastActivity + options.timeout, options.duration.map { start + $0 })
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started: open(context, now, &out)
     case .resolved(_, let answer):
@@ -72,7 +73,8 @@ struct ApacheBench: NetProgram {
       }
       report.resets += 1
       finishExchange(number, isKept: false, now, &out)
-    case .signal(let signal): if signal == 2, address != nil { printReportAndExit(now, code: 1, &out) } else { out.exitFromSignal(of: signal) }
+    case .signal(let signal):
+      if signal == 2, address != nil { printReportAndExit(now, code: 1, &out) } else { out.exitFromSignal(of: signal) }
     case .input, .inputEnded, .accepted, .connected, .received, .finished, .reset, .echoed, .answered: break
     }
   }
@@ -107,7 +109,8 @@ struct ApacheBench: NetProgram {
 
   private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
-    (start, lastActivity) = (now, now)
+    start = now
+    lastActivity = now
     for _ in 0..<options.concurrency { connect(now, &out) }
   }
 
@@ -128,7 +131,9 @@ struct ApacheBench: NetProgram {
     out.post(.send(.own(number), request))
   }
 
-  private mutating func handleResponseBytes(_ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleResponseBytes(
+    _ bytes: [UInt8], _ number: Int, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     let isWhole = exchanges.update(number) { exchange in
       exchange.answered = exchange.answered ?? now
       for part in exchange.reader.parseParts(bytes) {
@@ -151,7 +156,9 @@ struct ApacheBench: NetProgram {
     guard let exchange = exchanges.removeValue(number), !isOver else { return }
     recordStatistics(exchange, now)
     if isKept { report.keepAliveCount += 1 }
-    if let interval = progressInterval, report.done % interval == 0 { out.writeError("Completed \(report.done) requests") }
+    if let interval = progressInterval, report.done % interval == 0 {
+      out.writeError("Completed \(report.done) requests")
+    }
     if report.done == options.count { return printReportAndExit(now, code: 0, &out) }
     guard isKept, started < options.count else { return connect(now, &out) }
     started += 1

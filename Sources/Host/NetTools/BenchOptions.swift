@@ -76,7 +76,9 @@ struct BenchOptions {
 
   var isHead: Bool { options.has("i") }
 
-  private static func usageError(_ reason: String) -> ToolUsageError { ToolUsageError("ab: \(reason)\n\(usage)", code: 22) }
+  private static func usageError(_ reason: String) -> ToolUsageError {
+    ToolUsageError("ab: \(reason)\n\(usage)", code: 22)
+  }
 
   private static let usage = """
     Usage: ab [options] [http[s]://]hostname[:port]/path

@@ -95,7 +95,8 @@ struct BenchReport {
     ]
     let microseconds = time.nanoseconds / 1_000
     if microseconds > 0, done > 0 {
-      let (count, width) = (Int64(done), Int64(options.concurrency))
+      let count = Int64(done)
+      let width = Int64(options.concurrency)
       lines += [
         "Requests per second:    \(ratio(count * 100_000_000, microseconds, 2)) [#/sec] (mean)",
         "Time per request:       \(ratio(microseconds * width, count, 3)) [ms] (mean)",
@@ -114,7 +115,8 @@ struct BenchReport {
     ]
     let named = [("initial connection", connect), ("processing", processing), ("waiting", waiting), ("total", total)]
     for (name, times) in named {
-      let (distance, deviation) = (abs(times.mean - times.median), times.deviation)
+      let distance = abs(times.mean - times.median)
+      let deviation = times.deviation
       if distance > 2 * deviation {
         lines.append("ERROR: The median and mean for the \(name) time are more than twice the standard")
         lines.append("       deviation apart. These results are NOT reliable.")

@@ -45,7 +45,9 @@ extension Curl {
 }
 
 extension Curl {
-  mutating func handleResponseBytes(_ bytes: [UInt8], _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func handleResponseBytes(
+    _ bytes: [UInt8], _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
       switch part {
@@ -126,7 +128,9 @@ extension Curl {
     }
     connection = -1
     guard let location else { return finishTransfer(statusError, now, &out) }
-    if facts.redirections == options.followLimit { return finishTransfer(.redirections(options.followLimit), now, &out) }
+    if facts.redirections == options.followLimit {
+      return finishTransfer(.redirections(options.followLimit), now, &out)
+    }
     facts.redirections += 1
     facts.redirected = now
     url = url.resolvingRedirect(location)
@@ -152,7 +156,8 @@ extension Curl {
   }
 
   private mutating func finishTransfer(_ fault: CurlError?, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    (connectDeadline, deadline) = (nil, nil)
+    connectDeadline = nil
+    deadline = nil
     facts.end = now
     if showsMeter { out.writeError(CurlMeter.line(facts, at: now)) }
     if let fault, options.showsErrors { out.writeError("curl: (\(fault.code)) \(fault.text)") }

@@ -74,13 +74,15 @@ struct Curl: NetProgram {
 
   init(_ words: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
     let operations = try CurlOptions.parseOperations(words, version: version)
-    (options, later) = (operations[0], operations.dropFirst())
+    options = operations[0]
+    later = operations.dropFirst()
     self.isTerminal = isTerminal
   }
 
   var nextDeadline: Instant? { earliest(wake, earliest(connectDeadline, deadline)) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started: stage = options.wantsInput ? .readingInput : .between
     case .input(let bytes): if stage == .readingInput { input += bytes }
@@ -95,7 +97,8 @@ struct Curl: NetProgram {
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
-    case .received(.own(connection), let bytes): if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
+    case .received(.own(connection), let bytes):
+      if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
     case .finished(.own(connection)): if stage == .answering { connectionEnded(isReset: false, context, now, &out) }
     case .reset(.own(connection)): if stage == .answering { connectionEnded(isReset: true, context, now, &out) }
     case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
@@ -129,7 +132,8 @@ struct Curl: NetProgram {
   private mutating func beginNext(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
-        (options, urlIndex) = (next, 0)
+        options = next
+        urlIndex = 0
       }
       guard urlIndex < options.urls.count, code == 0 || !options.endsEarly else {
         stage = .over
@@ -165,7 +169,10 @@ struct Curl: NetProgram {
   /// Starts or retries a transfer.
   private mutating func begin(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
-    (fresh.url, fresh.number, fresh.start, fresh.file) = (facts.url, facts.number, now, sink.path ?? "")
+    fresh.url = facts.url
+    fresh.number = facts.number
+    fresh.start = now
+    fresh.file = sink.path ?? ""
     fresh.retries = options.retries - retriesLeft
     fresh.curlVersion = options.version
     facts = fresh
@@ -185,7 +192,8 @@ struct Curl: NetProgram {
   /// Requests the current URL, reusing an idle connection if there is one.
   mutating func open(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
-    (location, statusError) = (nil, nil)
+    location = nil
+    statusError = nil
     if !["", "http"].contains(url.scheme) { return fail(.scheme(url.scheme), now, &out) }
     if facts.url.isEmpty || facts.url.contains(" ") {
       return fail(.url("Malformed input to a URL function"), now, &out)
@@ -197,9 +205,11 @@ struct Curl: NetProgram {
     }
     if let index = idle.firstIndex(where: { $0.place == "\(peer.host):\(port)" }) {
       let kept = idle.remove(at: index)
-      (connection, facts.remote) = (kept.number, kept.remote)
+      connection = kept.number
+      facts.remote = kept.remote
       isReused = true
-      (facts.named, facts.connected) = (now, now)
+      facts.named = now
+      facts.connected = now
       if options.isVerbose { out.writeError("* Reusing existing http: connection with host \(peer.host)") }
       return sendRequest(context, now, &out)
     }

@@ -12,7 +12,8 @@ struct CurlForm {
   init?(_ options: ToolOptions, seed: String) {
     fields = options.given.filter { $0.name == "F" || $0.name == "form-string" }
     if fields.isEmpty { return nil }
-    let (first, second) = (FNV.hash(seed), FNV.hash(seed + "/"))
+    let first = FNV.hash(seed)
+    let second = FNV.hash(seed + "/")
     let digits = hexText((0..<11).map { UInt8(truncatingIfNeeded: ($0 < 8 ? first : second) >> UInt64(8 * ($0 % 8))) })
     boundary = String(repeating: "-", count: 24) + digits
   }

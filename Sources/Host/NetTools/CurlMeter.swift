@@ -23,8 +23,10 @@ enum CurlMeter {
     let fields = [
       percent(facts.downloaded + facts.uploaded, of: total), formatSize(total),
       percent(facts.expected == nil ? 0 : facts.downloaded, of: size), formatSize(facts.downloaded),
-      percent(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down), formatSize(speed.up),
-      formatDuration(all), formatDuration(spent), formatDuration(max(0, all - spent)), formatSize(speed.down + speed.up),
+      percent(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down),
+      formatSize(speed.up),
+      formatDuration(all), formatDuration(spent), formatDuration(max(0, all - spent)),
+      formatSize(speed.down + speed.up),
     ]
     return "\r" + fields.joined(separator: " ")
   }
@@ -36,12 +38,14 @@ enum CurlMeter {
   /// Formats a byte count in six characters.
   private static func formatSize(_ count: Int) -> String {
     if count < 100_000 { return String(count).leftPadded(to: 6) }
-    var (value, unit) = (count, 0)
+    var value = count
+    var unit = 0
     while value / 1_024 >= 1_000 {
       value /= 1_024
       unit += 1
     }
-    let (whole, rest) = (value / 1_024, value % 1_024)
+    let whole = value / 1_024
+    let rest = value % 1_024
     let letter = ["k", "M", "G", "T", "P", "E"][min(unit, 5)]
     let fraction = whole <= 99 ? String(rest * 100 / 1_024).padded(zerosTo: 2) : "\(rest * 10 / 1_024)"
     return ("\(whole).\(fraction)" + letter).leftPadded(to: 6)
@@ -50,7 +54,8 @@ enum CurlMeter {
   /// Formats a duration in seven characters; blank for less than a second.
   private static func formatDuration(_ seconds: Int64) -> String {
     if seconds <= 0 { return "       " }
-    let (hours, minutes) = (seconds / 3_600, String(seconds % 3_600 / 60).padded(zerosTo: 2))
+    let hours = seconds / 3_600
+    let minutes = String(seconds % 3_600 / 60).padded(zerosTo: 2)
     if hours > 9 { return "\(hours)h \(minutes)m" }
     return (hours == 0 ? "  " : "\(hours):") + "\(minutes):" + String(seconds % 60).padded(zerosTo: 2)
   }

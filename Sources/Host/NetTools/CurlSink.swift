@@ -10,16 +10,22 @@ struct CurlSink {
 
   var isStandard: Bool { path == nil }
 
-  init() { (path, warning) = (nil, nil) }
+  init() {
+    path = nil
+    warning = nil
+  }
 
   /// Creates a destination. `words` are the values of the URL's patterns, which replace `#1`, `#2`… in the file name.
   init(_ output: CurlOptions.Output, url: WebURL, words: [String]) {
     switch output {
-    case .standard: (path, warning) = (nil, nil)
+    case .standard:
+      path = nil
+      warning = nil
     case .file(let name):
       var path = name
       for (index, word) in words.enumerated().reversed() { path = path.replacing("#\(index + 1)", with: word) }
-      (self.path, warning) = (path, nil)
+      self.path = path
+      warning = nil
     case .named:
       let name = String(url.target.prefix { $0 != "?" }.split(separator: "/").last ?? "")
       (path, warning) = name.isEmpty ? ("curl_response", "No remote filename, uses \"curl_response\"") : (name, nil)

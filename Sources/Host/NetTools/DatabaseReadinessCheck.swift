@@ -34,13 +34,18 @@ struct DatabaseReadinessCheck: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       deadline = now + .seconds(3)
       if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { dial(first, &out) } else { reportAndExit(isUp: false, &out) }
+      if case .addresses(let all) = answer, let first = all.first {
+        dial(first, &out)
+      } else {
+        reportAndExit(isUp: false, &out)
+      }
     case .connected: reportAndExit(isUp: true, &out)
     case .failed, .due: reportAndExit(isUp: false, &out)
     case .signal(let signal): out.exitFromSignal(of: signal)

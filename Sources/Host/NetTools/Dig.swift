@@ -28,7 +28,8 @@ struct Dig: NetProgram {
       } else if word.hasPrefix("+") {
         Dig.set(word.dropFirst(), in: &shown)
       } else if word == "-x" {
-        (name, type) = (rest.popFirst(), "PTR")
+        name = rest.popFirst()
+        type = "PTR"
       } else if word == "-t" || word == "-q" || word == "-p" || word == "-c" {
         guard let value = rest.popFirst() else { throw ToolUsageError("dig: option '\(word)' requires an argument") }
         if word == "-t" { type = value.uppercased() }
@@ -70,7 +71,8 @@ struct Dig: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       start = now

@@ -98,7 +98,8 @@ struct GNUWget: NetProgram {
       return out.post(.exit(code))
     }
     url = WebURL(text.includes("://") ? text : "http://" + text)
-    (tries, redirections) = (0, 0)
+    tries = 0
+    redirections = 0
     let last = url.target.split(separator: "/", omittingEmptySubsequences: false).last.map(String.init) ?? ""
     let name = (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
     fileName = options.output ?? name
@@ -113,7 +114,9 @@ struct GNUWget: NetProgram {
   private mutating func open(_ now: Instant, _ out: inout Outbox<NetAction>) {
     tries += 1
     log("--\(date(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out)
-    (head, content, count) = (nil, [], 0)
+    head = nil
+    content = []
+    count = 0
     let end = "\(url.host):\(url.port ?? 80)"
     isReused = idleEndpoint == end
     if isReused {
@@ -143,7 +146,8 @@ struct GNUWget: NetProgram {
     let isNamed = IPv4Address(typed: url.host) == nil
     log("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", &out)
     connection += 1
-    (isUp, self.address) = (false, address)
+    isUp = false
+    self.address = address
     deadline = options.isTimed ? now + options.timeout : nil
     out.post(.dial(.own(connection), to: SocketAddress(address, port)))
   }
@@ -158,7 +162,9 @@ struct GNUWget: NetProgram {
 
   // MARK: The response
 
-  private mutating func handleResponseBytes(_ bytes: [UInt8], _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleResponseBytes(
+    _ bytes: [UInt8], _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     deadline = now + options.timeout
     for part in reader.parseParts(bytes) {
       switch part {
@@ -271,7 +277,9 @@ struct GNUWget: NetProgram {
     wake = now + .seconds(Int64(min(tries, 10)))
   }
 
-  private mutating func finishURL(_ code: Int32, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishURL(
+    _ code: Int32, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     deadline = nil
     if code != 0 { self.code = self.code == 0 ? code : min(self.code, code) }
     startNextURL(place, now, &out)

@@ -30,7 +30,8 @@ enum GNUWgetMeter {
   /// Formats a content length, such as `70000 (68K)`.
   static func length(_ size: Int) -> String {
     if size < 1_024 { return "\(size)" }
-    var (value, unit) = (size * 10 / 1_024, 0)
+    var value = size * 10 / 1_024
+    var unit = 0
     while value >= 10_240, unit < 3 {
       value /= 1_024
       unit += 1

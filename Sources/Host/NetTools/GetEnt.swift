@@ -52,7 +52,9 @@ struct GetEnt: NetProgram {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
-        if let address, database != "hosts" { return handleDNSAnswer(NameLookup(key), .addresses([address]), place, &out) }
+        if let address, database != "hosts" {
+          return handleDNSAnswer(NameLookup(key), .addresses([address]), place, &out)
+        }
         return out.post(.resolve(address.map { NameLookup("\($0)", .pointer) } ?? NameLookup(key)))
       }
       guard let line = lines(place).first(where: { isEntry($0, to: key) }) else { return out.post(.exit(2)) }

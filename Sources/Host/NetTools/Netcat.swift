@@ -38,7 +38,8 @@ struct Netcat: NetProgram {
       options = try ToolOptions(
         words, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
     } catch {
-      throw flavor == .busybox ? BusyboxUsage.usageError("nc", error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
+      throw flavor == .busybox
+        ? BusyboxUsage.usageError("nc", error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
     return options.has("l")
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
@@ -81,7 +82,8 @@ struct Netcat: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -187,7 +189,9 @@ struct Netcat: NetProgram {
     }
     if transport == .udp { return succeed(context, now, &out) }
     out.post(.close(.own(index)))
-    guard flavor == .debian else { return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out) }
+    guard flavor == .debian else {
+      return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out)
+    }
     if verbosity > 0 {
       out.writeError(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")

@@ -47,7 +47,9 @@ struct Ping: NetProgram {
     self.flavor = flavor
     self.host = host
     let numbers = try Ping.numbers(options, flavor: flavor)
-    (count, size, hops) = (numbers.count.flatMap { $0 > 0 ? $0 : nil }, numbers.size ?? 56, numbers.hops ?? 64)
+    count = numbers.count.flatMap { $0 > 0 ? $0 : nil }
+    size = numbers.size ?? 56
+    hops = numbers.hops ?? 64
     // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
     let pause = try Ping.duration(options["i"], flavor: flavor) ?? .seconds(1)
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
@@ -61,7 +63,8 @@ struct Ping: NetProgram {
 
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
@@ -80,7 +83,8 @@ struct Ping: NetProgram {
       }
     case .due: resume(now, &out)
     case .echoed(let number, let from, let trip, let isExpired): handleReply(number, from, trip, isExpired, now, &out)
-    case .signal(let signal): if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
+    case .signal(let signal):
+      if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
     }
   }
@@ -137,7 +141,8 @@ struct Ping: NetProgram {
     if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(&out) }
   }
 
-  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetAction>) {
+  private mutating func printReply(_ number: Int, _ from: IPv4Address, _ trip: Duration, _ out: inout Outbox<NetAction>)
+  {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
       let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
@@ -182,7 +187,9 @@ extension Ping {
   ) throws(ToolUsageError) -> (count: Int?, size: Int?, hops: Int?) {
     func number(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }
-      guard let number = Int(text), (0...Int(Int32.max)).contains(number) else { throw invalidNumberError(text, flavor) }
+      guard let number = Int(text), (0...Int(Int32.max)).contains(number) else {
+        throw invalidNumberError(text, flavor)
+      }
       return number
     }
     return (try number("c"), try number("s"), try number("t"))

@@ -67,7 +67,8 @@ struct RedisClient: NetProgram {
 
   var nextDeadline: Instant? { wake }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if options.has("a"), !options.has("no-auth-warning") {
@@ -143,7 +144,8 @@ struct RedisClient: NetProgram {
       out.writeError("Error: Server closed the connection")
       if !isInteractive { return out.post(.exit(1)) }
     }
-    (isWaiting, isListening) = (false, false)
+    isWaiting = false
+    isListening = false
     queue = []
     if isInputOver { out.post(.exit(0)) }
   }

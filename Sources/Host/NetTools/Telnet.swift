@@ -21,7 +21,8 @@ struct Telnet: NetProgram {
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
     } catch {
-      throw flavor == .busybox ? BusyboxUsage.usageError("telnet", error) : ToolUsageError("telnet: \(error.text)", code: 64)
+      throw flavor == .busybox
+        ? BusyboxUsage.usageError("telnet", error) : ToolUsageError("telnet: \(error.text)", code: 64)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox ? BusyboxUsage.usageError("telnet") : ToolUsageError("telnet> ", code: 0)
@@ -41,7 +42,8 @@ struct Telnet: NetProgram {
 
   var nextDeadline: Instant? { nil }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }

@@ -51,7 +51,8 @@ extension Duration {
 func decimal(_ number: Int64, places: Int) -> String {
   let digits = String(number.magnitude)
   let filled = String(repeating: "0", count: max(0, places + 1 - digits.count)) + digits
-  let (whole, fraction) = (filled.dropLast(places), filled.suffix(places))
+  let whole = filled.dropLast(places)
+  let fraction = filled.suffix(places)
   return (number < 0 ? "-" : "") + whole + (places > 0 ? "." + fraction : "")
 }
 

@@ -35,11 +35,13 @@ struct Traceroute: NetProgram {
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
-      throw flavor == .busybox ? BusyboxUsage.usageError("traceroute", error) : ToolUsageError("traceroute: \(error.text)", code: 2)
+      throw flavor == .busybox
+        ? BusyboxUsage.usageError("traceroute", error) : ToolUsageError("traceroute: \(error.text)", code: 2)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError("traceroute") : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
+        ? BusyboxUsage.usageError("traceroute")
+        : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
     }
     func number(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
       guard let text = options[name] else { return usual }
@@ -62,7 +64,8 @@ struct Traceroute: NetProgram {
 
   var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + timeout } }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) { begin(address, &out) } else { out.post(.resolve(NameLookup(host))) }
@@ -75,7 +78,8 @@ struct Traceroute: NetProgram {
       } else {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.writeError(
-          flavor == .busybox ? "traceroute: bad address '\(host)'" : ToolErrorMessages.badHost(host, answer, flavor) + hint)
+          flavor == .busybox
+            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.badHost(host, answer, flavor) + hint)
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:

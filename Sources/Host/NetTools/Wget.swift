@@ -28,7 +28,8 @@ struct Wget: NetProgram {
 
   var nextDeadline: Instant? { deadline }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started: startNextURL(context, now, &out)
     case .due: if let deadline, deadline <= now { fail("download timed out", &out) }

@@ -15,7 +15,11 @@ struct WgetMeter {
   let isRunning: Bool
 
   init() {
-    (file, size, start, lastSecond, isRunning) = ("", nil, .zero, 0, false)
+    file = ""
+    size = nil
+    start = .zero
+    lastSecond = 0
+    isRunning = false
   }
 
   init(file: String, size: Int?, at now: Instant) {
@@ -55,7 +59,8 @@ struct WgetMeter {
   /// Source: busybox `smart_ulltoa5`.
   private static func formatSize(_ number: Int) -> String {
     if number < 100_000 { return String(number).leftPadded(to: 5) }
-    var (tenths, unit) = (number, -1)
+    var tenths = number
+    var unit = -1
     tenths *= 10
     repeat {
       tenths /= 1_024

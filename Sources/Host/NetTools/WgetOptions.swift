@@ -37,7 +37,8 @@ struct WgetOptions {
     agent = options["U"] ?? (flavor == .busybox ? "Wget" : "Wget/1.21.3")
     headers = options.all("header")
     post = options["post-data"]
-    let (time, count) = (options["T"] ?? "900", options["t"] ?? "20")
+    let time = options["T"] ?? "900"
+    let count = options["t"] ?? "20"
     let duration = flavor == .busybox ? Int64(time).map { .seconds($0) } : Duration(seconds: time)
     guard let duration, duration >= .zero, duration <= .seconds(1_000_000_000) else {
       throw flavor == .busybox
@@ -53,7 +54,9 @@ struct WgetOptions {
 
   // MARK: Parsing
 
-  private static func parseArguments(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(ToolUsageError) -> ToolOptions {
+  private static func parseArguments(_ words: ArraySlice<String>, _ flavor: NetTool.Flavor) throws(ToolUsageError)
+    -> ToolOptions
+  {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
@@ -62,7 +65,8 @@ struct WgetOptions {
         ? try ToolOptions(words, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
         : try ToolOptions(words, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
     } catch {
-      throw flavor == .busybox ? BusyboxUsage.usageError("wget", error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
+      throw flavor == .busybox
+        ? BusyboxUsage.usageError("wget", error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
       throw flavor == .busybox ? BusyboxUsage.usageError("wget") : ToolUsageError("wget: missing URL\(usage)")

@@ -183,7 +183,8 @@ public struct ShellProcess: Sendable {
   ///
   /// The random number generator is used only for `$RANDOM` and `/dev/urandom`.
   public mutating func step(
-    _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG, into out: inout Outbox<ShellAction>
+    _ input: ShellInput, at now: Instant, files: inout FileTree, rng: inout SeededRNG,
+    into out: inout Outbox<ShellAction>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
     var context = ShellContext(now: now, files: FileTree.none, rng: rng, out: Outbox())

@@ -23,7 +23,8 @@ public struct UserIdentity: Sendable, Equatable {
     let name = parts.first ?? ""
     home = "/"
     if let entry = AccountFile.users(files).entry(name) {
-      (userID, groupID) = (entry.number(2), entry.number(3))
+      userID = entry.number(2)
+      groupID = entry.number(3)
       home = entry.field(5).isEmpty ? "/" : entry.field(5)
     } else if let number = Int(name) {
       userID = number

@@ -16,7 +16,8 @@ enum ImageCatalog {
     }
     if text.utf8.count <= 4 { return json(200, "{}") }
     var images: SortedMap<String, SortedMap<String, Bool>> = [:]
-    for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n") {
+    for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n")
+    {
       let words = line.split(separator: " ")
       if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
     }

@@ -35,7 +35,8 @@ public enum KnownServers {
       "nginx": [ImageServer(80, .site(nginx))], "httpd": [ImageServer(80, .site(httpd))],
       "traefik": [ImageServer(80, proxy(.traefik(major: 3)))],
       "whoami": [ImageServer(80, .whoami)], "lab/whoami": [ImageServer(80, .site(labWhoami))],
-      "http-echo": [ImageServer(5678, .httpEcho)], "redis": [ImageServer(6379, .redis)], "registry": [ImageServer(5000, .registry)],
+      "http-echo": [ImageServer(5678, .httpEcho)], "redis": [ImageServer(6379, .redis)],
+      "registry": [ImageServer(5000, .registry)],
       "postgres": [ImageServer(5432, .rows())],
       "visualizer": [ImageServer(8080, .site(titleOnlySite("Visualizer", .express)))],
       "portainer-ce": [ImageServer(8000, .opaque), ImageServer(9000, .site(portainer)), ImageServer(9443, .opaque)],
@@ -69,7 +70,8 @@ public enum KnownServers {
   /// nginx with its image's default configuration: static files, and request bodies of at most 1 MiB.
   public static let nginx: WebSite = {
     var site = WebSite(.nginx, folder: WebFolder("/usr/share/nginx/html"), log: .nginx)
-    (site.bodyLimit, site.proxyKind) = (1 << 20, .nginx)
+    site.bodyLimit = 1 << 20
+    site.proxyKind = .nginx
     return site
   }()
 

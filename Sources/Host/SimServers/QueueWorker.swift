@@ -63,7 +63,8 @@ struct WorkerProgram: Sendable {
 
   var nextDeadline: Instant? { earliest(pausesUntil, caller.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     if event == .started { startNextCall(in: context, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil

@@ -99,7 +99,8 @@ struct RedisRequest {
   ///
   /// It backtracks only to the last `*`, so the time is bounded by the product of the two lengths.
   static func matchesGlob(_ text: [UInt8], _ pattern: [UInt8]) -> Bool {
-    var (at, place) = (0, 0)
+    var at = 0
+    var place = 0
     var star: (pattern: Int, text: Int)?
     while at < text.count {
       if place < pattern.count, pattern[place] == UInt8(ascii: "*") {
@@ -110,7 +111,8 @@ struct RedisRequest {
         place = next
       } else if let back = star {
         star = (back.pattern, back.text + 1)
-        (place, at) = (back.pattern, back.text + 1)
+        place = back.pattern
+        at = back.text + 1
       } else {
         return false
       }

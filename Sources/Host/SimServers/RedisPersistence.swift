@@ -47,7 +47,9 @@ extension RedisServer {
       loggedChanges = -1
       persistence?.appendsOnly = value == "yes"
     case "save":
-      guard let rules = RedisPersistence.parseSaveRules(value.split(separator: " ").map(String.init)) else { throw refusal }
+      guard let rules = RedisPersistence.parseSaveRules(value.split(separator: " ").map(String.init)) else {
+        throw refusal
+      }
       persistence?.saveRules = rules
     default:
       if ignoredSettings.count < 20, !ignoredSettings.contains(name) { ignoredSettings.append(String(name.prefix(40))) }

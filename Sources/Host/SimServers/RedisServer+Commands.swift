@@ -4,7 +4,8 @@ import SimSockets
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceived(
-    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) {
     guard clients.contains(socket) else { return }
     var piece = bytes
@@ -25,7 +26,9 @@ extension RedisServer {
   }
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
-  mutating func runQueuedCommands(_ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func runQueuedCommands(
+    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
     clients[existing: socket].queuedCommands = []
@@ -60,7 +63,9 @@ extension RedisServer {
         throw RedisError("NOAUTH Authentication required.")
       }
       guard let command = RedisCommand.all[name] else { throw RedisServer.unknownCommandError(words) }
-      if !command.acceptsArgumentCount(words.count) { throw RedisError("ERR wrong number of arguments for '\(name)' command") }
+      if !command.acceptsArgumentCount(words.count) {
+        throw RedisError("ERR wrong number of arguments for '\(name)' command")
+      }
       if clients[existing: socket].transaction != nil, !["multi", "exec", "discard", "watch"].contains(name) {
         clients[existing: socket].transaction?.append(words)
         return [.status("QUEUED")]
@@ -79,7 +84,8 @@ extension RedisServer {
     return RedisError("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
 
-  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant) throws(RedisError)
+  mutating func runDataCommand(_ name: String, _ words: [[UInt8]], _ socket: SocketNumber, at now: Instant)
+    throws(RedisError)
     -> RedisReply
   {
     if RedisCommand.all[name]?.brings == true {
@@ -103,7 +109,8 @@ extension RedisServer {
   mutating func popOrWait(
     _ request: RedisRequest, _ socket: SocketNumber, mayWait: Bool
   ) throws(RedisError) -> RedisReply? {
-    guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite, seconds < 1e9
+    guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
+      seconds < 1e9
     else {
       throw RedisError("ERR timeout is not a float or out of range")
     }
@@ -120,7 +127,9 @@ extension RedisServer {
   }
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
-  private mutating func serveBlockedClients(in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func serveBlockedClients(
+    in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     var index = 0
     while index < waiters.count {
       let waiter = waiters[index]

@@ -39,7 +39,8 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramContext) throws(RedisError)
+  mutating func runAdminCommand(_ request: RedisRequest, _ socket: SocketNumber, in context: ProgramContext)
+    throws(RedisError)
     -> RedisReply
   {
     let word = request.words.count > 1 ? request.option(1) : ""

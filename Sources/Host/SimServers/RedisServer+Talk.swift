@@ -59,7 +59,8 @@ extension RedisServer {
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.list([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
-    case "config", "command", "client", "object", "debug", "memory": return [try runAdminCommand(request, socket, in: context)]
+    case "config", "command", "client", "object", "debug", "memory":
+      return [try runAdminCommand(request, socket, in: context)]
     default: return nil
     }
     return [.ok]
@@ -67,7 +68,8 @@ extension RedisServer {
 
   static let version = "8.2.1"
 
-  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext) throws(RedisError)
+  private mutating func authenticate(_ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext)
+    throws(RedisError)
   {
     guard let password = context.redisSetting("requirepass") else {
       throw RedisError(
@@ -98,7 +100,9 @@ extension RedisServer {
             let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
             return try popOrWait(request, socket, mayWait: false) ?? .nullArray
           }
-          if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) { return replies.first ?? .ok }
+          if let replies = try runServerCommand(name, words, socket, in: context, at: now, into: &out) {
+            return replies.first ?? .ok
+          }
           return try runDataCommand(name, words, socket, at: now)
         } catch {
           return .error(error.message)

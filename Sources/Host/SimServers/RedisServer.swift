@@ -57,7 +57,8 @@ struct RedisServer: Sendable {
   private var nextSave: Instant? { persistence?.dumpDelay(after: store.changes).map { lastSave + $0 } }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     load(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
@@ -88,7 +89,8 @@ struct RedisServer: Sendable {
   private mutating func load(from place: ProgramContext, at now: Instant) {
     if persistence != nil { return }
     let settings = RedisPersistence(in: place)
-    (persistence, lastSave) = (settings, now)
+    persistence = settings
+    lastSave = now
     guard let bytes = (settings.appendsOnly ? place.read(settings.logPath) : nil) ?? place.read(settings.dumpPath)
     else { return }
     var reader = RedisReader()
@@ -117,11 +119,13 @@ struct RedisServer: Sendable {
     guard isLogBehind, let persistence else { return }
     let bytes = store.dump(at: now)
     out.post(.save(path: persistence.logPath, bytes))
-    (loggedChanges, nextLog) = (store.changes, bytes.count > Self.smallLog ? now + .seconds(1) : now)
+    loggedChanges = store.changes
+    nextLog = bytes.count > Self.smallLog ? now + .seconds(1) : now
   }
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
-  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func shutDown(saying isSignal: Bool, saves: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]

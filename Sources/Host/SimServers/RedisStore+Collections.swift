@@ -4,7 +4,8 @@ import SimSockets
 extension RedisStore {
   /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
   mutating func runListCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
       if request.name.hasSuffix("x"), entry(request.key(), at: now) == nil { return .integer(0) }
@@ -46,7 +47,8 @@ extension RedisStore {
       let list = try read(.list, request.key(), at: now)
       return .list(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
     case "ltrim":
-      let (first, last) = (try request.integer(2), try request.integer(3))
+      let first = try request.integer(2)
+      let last = try request.integer(3)
       try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
         let kept = list.slice(RedisRequest.range(first, last, of: list.count))
         list = RedisList()
@@ -59,7 +61,8 @@ extension RedisStore {
         try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
           var hits = (0..<list.count).filter { list[$0] == words[3] }
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
-          var (next, place) = (hits[...], -1)
+          var next = hits[...]
+          var place = -1
           list.filter { _ in
             place += 1
             if next.first != place { return true }
@@ -80,7 +83,8 @@ extension RedisStore {
 
   /// Runs a hash command, or returns nil for any other command.
   mutating func runHashCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "hset", "hmset":
       if words.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
@@ -131,7 +135,8 @@ extension RedisStore {
 
   /// Runs a set command, or returns nil for any other command.
   mutating func runSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "sadd":
       return .integer(

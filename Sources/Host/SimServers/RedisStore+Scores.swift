@@ -4,7 +4,8 @@ import SimSockets
 extension RedisStore {
   /// Runs a sorted set command, or returns nil for any other command.
   mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "zadd": return try addScores(request)
     case "zincrby":
@@ -30,7 +31,8 @@ extension RedisStore {
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
     case "zrange", "zrevrange": return try range(request)
     case "zrangebyscore", "zcount":
-      let (low, high) = (try RedisStore.parseScoreBound(words[2]), try RedisStore.parseScoreBound(words[3]))
+      let low = try RedisStore.parseScoreBound(words[2])
+      let high = try RedisStore.parseScoreBound(words[3])
       let found = try ranking(request.key(), at: now, backwards: false).filter {
         (low.isOpen ? $0.score > low.score : $0.score >= low.score)
           && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
@@ -53,7 +55,8 @@ extension RedisStore {
   }
 
   private mutating func range(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    var (withScores, backwards) = (false, request.name == "zrevrange")
+    var withScores = false
+    var backwards = request.name == "zrevrange"
     for place in request.words.indices.dropFirst(4) {
       switch request.option(place) {
       case "WITHSCORES": withScores = true
@@ -94,7 +97,8 @@ extension RedisStore {
     }
     return .integer(
       try updateCollection(.scores, request.key(), at: request.now) { members throws(RedisError) in
-        var (added, changed) = (0, 0)
+        var added = 0
+        var changed = 0
         for (member, score) in scores {
           let old = members[member]
           if old == nil ? options.contains("XX") : options.contains("NX") { continue }

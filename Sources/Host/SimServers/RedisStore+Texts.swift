@@ -4,7 +4,8 @@ import SimSockets
 extension RedisStore {
   /// Runs a string command, or returns nil for any other command.
   mutating func runStringCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "get": return .optional(try text(request.key(), at: now))
     case "set": return try setString(request)
@@ -27,7 +28,8 @@ extension RedisStore {
     case "decrby": return try increment(-(try request.integer(2)), request)
     case "incrbyfloat":
       let old = try text(request.key(), at: now)
-      let sum = RedisRequest.formatNumber((try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(words[2])))
+      let sum = RedisRequest.formatNumber(
+        (try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(words[2])))
       set(request.key(), .text(sum), expiry: entries[request.key()]?.expiry)
       return .bulk(sum)
     case "append":
@@ -62,7 +64,10 @@ extension RedisStore {
   private mutating func setString(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var place = 3
     var expiry: Instant?
-    var (mustBe, mustNotBe, givesOld, keepsTime) = (false, false, false, false)
+    var mustBe = false
+    var mustNotBe = false
+    var givesOld = false
+    var keepsTime = false
     while place < request.words.count {
       let option = request.option(place)
       switch option {
@@ -90,7 +95,8 @@ extension RedisStore {
 
   /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
   mutating func runKeyCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let (words, now) = (request.words, request.now)
+    let words = request.words
+    let now = request.now
     switch request.name {
     case "del", "unlink":
       return .integer(words.indices.dropFirst().count { remove(request.key($0), at: now) })
@@ -148,7 +154,9 @@ extension RedisStore {
     let all = keys(in: request.database, at: request.now)
     let some = all.dropFirst(cursor).prefix(count)
     let next = some.endIndex < all.endIndex && !some.isEmpty ? some.endIndex : 0
-    let found = some.filter { RedisRequest.matchesGlob($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind) }
+    let found = some.filter {
+      RedisRequest.matchesGlob($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind)
+    }
     return .array([.bulk(Array(String(next).utf8)), .list(found.map(\.bytes))])
   }
 }

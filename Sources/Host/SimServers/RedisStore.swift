@@ -70,7 +70,8 @@ struct RedisStore: Sendable {
     } else {
       entries = [:]
     }
-    (estimatedMemory, isFullSince) = (0, nil)
+    estimatedMemory = 0
+    isFullSince = nil
     changes += 1
   }
 

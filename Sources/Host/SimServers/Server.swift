@@ -48,7 +48,9 @@ public struct Server: NetProgram {
   }
 
   /// Handles an event and posts the resulting actions.
-  public mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  public mutating func step(
+    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if web != nil {
       web?.step(event, in: context, at: now, into: &out)
     } else if redis != nil {

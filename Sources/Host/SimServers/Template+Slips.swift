@@ -39,7 +39,8 @@ extension Template {
     case .named(let name), .field(of: let name, _):
       if scope.names.contains(name) { return nil }
       // Make no suggestion for a short name, because it is similar to too many others.
-      return UnknownPlaceholder(word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + builtInNames) : nil)
+      return UnknownPlaceholder(
+        word: name, suggestion: name.utf8.count > 3 ? nearest(to: name, among: scope.names + builtInNames) : nil)
     case .header(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "header:\(name)")
     case .query(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "query:\(name)")
     case .form(let name): return scope.hasRequest ? nil : UnknownPlaceholder(word: "form:\(name)")

@@ -71,9 +71,11 @@ public struct Template: Hashable, Sendable, ExpressibleByStringLiteral {
 
   /// Parses the text between two braces. Returns nil if it is not a placeholder.
   private static func parsePlaceholder(_ bytes: ArraySlice<UInt8>) -> Piece? {
-    var (rest, escaping) = (bytes, Escaping.plain)
+    var rest = bytes
+    var escaping = Escaping.plain
     for (prefix, other) in [("json:", Escaping.json), ("html:", .html)] where bytes.starts(with: prefix.utf8) {
-      (rest, escaping) = (bytes.dropFirst(5), other)
+      rest = bytes.dropFirst(5)
+      escaping = other
     }
     let halves = rest.split(separator: UInt8(ascii: "|"), maxSplits: 1, omittingEmptySubsequences: false)
     var values: [Value] = []

@@ -57,7 +57,9 @@ extension TemplateContext {
 
   /// The request's headers with Go's canonical names, such as `X-Real-Ip`, sorted by name.
   private var goHeaders: [WebMessage.Header] {
-    let named = (request?.headers ?? []).map { WebMessage.Header(TemplateContext.canonicalHeaderName($0.name), $0.value) }
+    let named = (request?.headers ?? []).map {
+      WebMessage.Header(TemplateContext.canonicalHeaderName($0.name), $0.value)
+    }
     return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)
   }
 

@@ -14,7 +14,8 @@ struct WebFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], _ folder: WebFolder, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ path: [UInt8], _ folder: WebFolder, _ context: TemplateContext, _ socket: SocketNumber,
+    into out: inout Outbox<NetAction>
   ) {
     let method = context.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {

@@ -29,7 +29,9 @@ struct WebResponseHead: Sendable {
 
 extension WebServer {
   /// Renders a reply's templates and sends the response.
-  mutating func reply(_ reply: WebReply, _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func reply(
+    _ reply: WebReply, _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+  ) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.own.append((header.name, filling.render(header.value))) }
     if let line = reply.line { out.post(.write(.output, filling.render(line) + [10])) }
@@ -59,7 +61,8 @@ extension WebServer {
 
   /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
   mutating func send(
-    _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber,
+    into out: inout Outbox<NetAction>
   ) {
     guard let request = filling.request else { return }
     let isHead = request.start.utf8.starts(with: "HEAD ".utf8)

@@ -4,7 +4,9 @@ import SimSockets
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
   mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
-    guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else { return false }
+    guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else {
+      return false
+    }
     let accept = WebSocketReader.acceptValue(key)
     let answer = WebMessage(
       start: "HTTP/1.1 101 Switching Protocols",

@@ -38,11 +38,15 @@ struct WebServer: Sendable {
   /// The most recently served file, cached because most sites get repeated requests for it.
   var lastFile: WebFile?
 
-  init(_ site: WebSite) { (self.site, proxy) = (site, site.proxy.map { ProxyState(config: $0) }) }
+  init(_ site: WebSite) {
+    self.site = site
+    proxy = site.proxy.map { ProxyState(config: $0) }
+  }
 
   var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     if proxy != nil, stepProxy(event, in: context, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
@@ -67,7 +71,8 @@ struct WebServer: Sendable {
     case .due:
       handleTimers(in: context, at: now, into: &out)
       handleServiceCallEvent(event, in: context, at: now, into: &out)
-    case .resolved, .connected, .failed, .received, .finished, .reset: handleServiceCallEvent(event, in: context, at: now, into: &out)
+    case .resolved, .connected, .failed, .received, .finished, .reset:
+      handleServiceCallEvent(event, in: context, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .echoed, .answered: break
     }
   }
@@ -112,7 +117,9 @@ struct WebServer: Sendable {
   // MARK: Requests
 
   /// Handles a connection's pending requests until one has to wait.
-  mutating func serve(_ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func serve(
+    _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
       switch next {
       case .request(let request):
@@ -135,7 +142,8 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ request: WebMessage, _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) {
     var filling = TemplateContext(
       place: context, now: now, request: request, remote: connections[existing: socket].remote, number: served)
@@ -158,7 +166,11 @@ struct WebServer: Sendable {
       }
       exchanges[socket] = Exchange(
         request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
-      if pause > .zero { scheduleTimer(socket, now + pause) } else { advanceExchange(socket, in: context, at: now, into: &out) }
+      if pause > .zero {
+        scheduleTimer(socket, now + pause)
+      } else {
+        advanceExchange(socket, in: context, at: now, into: &out)
+      }
       return
     }
     if site.isRegistry {
@@ -245,7 +257,9 @@ struct WebServer: Sendable {
     }
   }
 
-  private mutating func handleServiceCallEvent(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleServiceCallEvent(
+    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]

@@ -36,7 +36,8 @@ extension WebMessage {
   private static func header(_ line: UnsafeBufferPointer<UInt8>) -> Header? {
     guard let colon = line.firstIndex(of: 58), colon > 0, !line[..<colon].contains(where: { $0 <= 32 || $0 == 127 })
     else { return nil }
-    var (start, end) = (colon + 1, line.count)
+    var start = colon + 1
+    var end = line.count
     while start < end, line[start] == 32 || line[start] == 9 { start += 1 }
     while end > start, line[end - 1] == 32 || line[end - 1] == 9 { end -= 1 }
     return Header(

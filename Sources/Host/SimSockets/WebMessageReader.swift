@@ -138,7 +138,11 @@ public struct WebMessageReader: Sendable {
 
   /// Removes and returns the unparsed bytes, for continuing in another protocol.
   public mutating func takeRest() -> [UInt8] {
-    defer { (buffer, readOffset, searched) = ([], 0, 0) }
+    defer {
+      buffer = []
+      readOffset = 0
+      searched = 0
+    }
     return Array(rest)
   }
 
@@ -166,7 +170,10 @@ public struct WebMessageReader: Sendable {
   }
 
   private mutating func dropRead() {
-    if readOffset == buffer.count { (buffer, readOffset) = ([], 0) }
+    if readOffset == buffer.count {
+      buffer = []
+      readOffset = 0
+    }
   }
 
   /// Parses the next part. Returns nil if more input is needed.
@@ -177,10 +184,12 @@ public struct WebMessageReader: Sendable {
         // Reject a TLS handshake immediately, since it would never complete a head.
         if buffer[readOffset...].starts(with: [0x16, 3]) { throw .malformed }
         guard let head = try takeHead() else { return nil }
-        (status, bodySize) = (isAnswer ? head.status ?? 0 : 0, 0)
+        status = isAnswer ? head.status ?? 0 : 0
+        bodySize = 0
         stage = try bodyStage(of: head)
         expectsContinue =
-          !isAnswer && stage != .body(missing: 0) && head.hasToken("100-continue", in: "Expect") && readOffset == buffer.count
+          !isAnswer && stage != .body(missing: 0) && head.hasToken("100-continue", in: "Expect")
+          && readOffset == buffer.count
         return .head(head)
       case .body(let missing):
         if missing == 0 { return finish() }

@@ -25,7 +25,8 @@ struct CounterSource {
 
   /// Returns the string literals in `source`, with adjacent ones concatenated, each with the rest of its line.
   private static func literals(in source: Substring) -> [(text: String, rest: Substring)] {
-    var (found, rest) = ([(text: String, rest: Substring)](), source)
+    var found = [(text: String, rest: Substring)]()
+    var rest = source
     while let start = rest.firstIndex(where: { $0 == "'" || $0 == "\"" }) {
       let isNeighbour = !found.isEmpty && rest[..<start].allSatisfy { $0.isWhitespace || $0 == "\\" || $0 == "f" }
       var text = isNeighbour ? found.removeLast().text : ""
@@ -42,7 +43,8 @@ struct CounterSource {
   /// Converts a format string to a template with named placeholders. Returns nil unless exactly one is the visit count.
   private static func page(_ literal: (text: String, rest: Substring)) -> String? {
     var arguments = literal.rest.split(separator: ",")[...]
-    var (page, rest) = ("", literal.text.replacing("%s", with: "{}").replacing("%d", with: "{}")[...])
+    var page = ""
+    var rest = literal.text.replacing("%s", with: "{}").replacing("%d", with: "{}")[...]
     while let open = rest.firstIndex(of: "{"), let close = rest[open...].firstIndex(of: "}") {
       let written = rest[open..<close].dropFirst()
       let value = written.allSatisfy(\.isNumber) ? arguments.popFirst() ?? "" : written

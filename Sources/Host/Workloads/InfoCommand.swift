@@ -15,7 +15,9 @@ struct InfoCommand {
 
   /// Returns the program that prints the output for this command line; nil if it is not an informational command.
   static func program(_ words: [String], in persona: Persona) -> Program? {
-    guard words.count > 1, let name = words.first.map(LocalImage.baseName), let page = knownPrograms[name] else { return nil }
+    guard words.count > 1, let name = words.first.map(LocalImage.baseName), let page = knownPrograms[name] else {
+      return nil
+    }
     guard let asked = page.inquiries.first(where: { $0.words.contains(words[1]) }) else { return nil }
     let isOwn = LocalImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
@@ -35,7 +37,9 @@ struct InfoCommand {
     var inquiries: [InfoCommand]
 
     init(_ image: String, _ version: String, _ inquiries: InfoCommand...) {
-      (self.image, self.version, self.inquiries) = (image, version, inquiries)
+      self.image = image
+      self.version = version
+      self.inquiries = inquiries
     }
   }
 
@@ -53,7 +57,8 @@ struct InfoCommand {
       InfoCommand(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
     let httpd = ProgramInfo(
       "httpd", "2.4.65",
-      InfoCommand(words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
+      InfoCommand(
+        words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
       InfoCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
     let python = ProgramInfo("python", "3.13.7", version("Python {version}", "-V"))
     let postgres = "(PostgreSQL) {version}"
@@ -71,7 +76,8 @@ struct InfoCommand {
         version("mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
       "mongod": ProgramInfo("mongo", "8.2.1", version("db version v{version}")),
       "memcached": ProgramInfo("memcached", "1.6.39", version("memcached {version}", "-V")),
-      "traefik": ProgramInfo("traefik", "3.5.3", version("Version:      {version}\nCodename:     chabichou", "version")),
+      "traefik": ProgramInfo(
+        "traefik", "3.5.3", version("Version:      {version}\nCodename:     chabichou", "version")),
       "registry": ProgramInfo(
         "registry", "3.0.0", version("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
     ]

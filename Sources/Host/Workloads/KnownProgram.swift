@@ -47,7 +47,8 @@ enum KnownProgram {
       }
     }
     for name in image.names {
-      guard let persona = library.matchingPersona(of: name), !persona.services.isEmpty || !persona.binaries.isEmpty else {
+      guard let persona = library.matchingPersona(of: name), !persona.services.isEmpty || !persona.binaries.isEmpty
+      else {
         continue
       }
       return PersonaMatch(

@@ -24,7 +24,12 @@ struct LineEditor: Sendable {
   /// Returns the current line and clears it. With `remembering`, also adds it to the history.
   mutating func takeLine(remembering: Bool = false) -> [UInt8] {
     if remembering, !line.isEmpty, history.last != line { history = history.suffix(Self.historyLimit - 1) + [line] }
-    defer { (line, cursor, escape, recalled) = ([], 0, [], 0) }
+    defer {
+      line = []
+      cursor = 0
+      escape = []
+      recalled = 0
+    }
     return line.flatMap { $0 }
   }
 

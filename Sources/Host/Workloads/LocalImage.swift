@@ -11,7 +11,9 @@ public struct LocalImage: Sendable {
   public var files: FileTree
 
   public init(config: ImageConfig, names: [ImageReference], files: FileTree) {
-    (self.config, self.names, self.files) = (config, names, files)
+    self.config = config
+    self.names = names
+    self.files = files
   }
 
   /// How the simulated behaviour of the image's containers was chosen.
@@ -103,7 +105,8 @@ extension Persona {
     }
     registerProgram(fallbackProgram.value, for: words)
     usesGenericServer = true
-    addServices(image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })
+    addServices(
+      image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })
     return .generic
   }
 

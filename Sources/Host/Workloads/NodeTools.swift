@@ -10,7 +10,8 @@ public enum NodeTools {
   /// Returns the normalized command line to forward to `World`; nil if it is not a node administration command.
   public static func command(_ words: [String]) -> [String]? {
     guard let path = words.first else { return nil }
-    let (name, rest) = (LocalImage.baseName(path), words.dropFirst())
+    let name = LocalImage.baseName(path)
+    let rest = words.dropFirst()
     if path.hasPrefix("/etc/init.d/") { return ["service", name] + rest }
     let switchesLink =
       ["ip", "ifconfig"].contains(name) && rest.contains("eth0") && ["up", "down"].contains(rest.last)

@@ -25,7 +25,8 @@ public enum PackageManager {
 
   /// Runs a package manager command and returns its output.
   public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
-    let (before, isAlpines) = (installed(in: files), words.first.map(LocalImage.baseName) == "apk")
+    let before = installed(in: files)
+    let isAlpines = words.first.map(LocalImage.baseName) == "apk"
     let new = packages(in: words).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
     for (index, name) in new.enumerated() {

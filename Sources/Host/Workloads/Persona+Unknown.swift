@@ -49,7 +49,9 @@ extension Persona {
   public func replacingServers(_ other: Shared<Program>) -> Persona {
     var persona = self
     persona.fallbackProgram = other
-    for index in binaries.indices where isServer(by: binaries[index].program) { persona.binaries[index].program = other }
+    for index in binaries.indices where isServer(by: binaries[index].program) {
+      persona.binaries[index].program = other
+    }
     return persona
   }
 

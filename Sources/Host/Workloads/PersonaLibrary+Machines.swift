@@ -43,7 +43,8 @@ extension PersonaLibrary {
       .print("/certs/server/cert.pem: OK"), .writeError("Certificate request self-signature ok"),
       .writeError("subject=CN=docker:dind client"), .print("/certs/client/cert.pem: OK"),
       .print("iptables v1.8.11 (nf_tables)"), .writeError("level=info msg=\"Starting up\""),
-      .writeError("level=info msg=\"Docker daemon\" containerd-snapshotter=false storage-driver=overlay2 version=28.5.2"),
+      .writeError(
+        "level=info msg=\"Docker daemon\" containerd-snapshotter=false storage-driver=overlay2 version=28.5.2"),
       .writeError("level=info msg=\"Daemon has completed initialization\""),
       .writeError("level=info msg=\"API listen on /var/run/docker.sock\""),
       .writeError("level=info msg=\"API listen on [::]:2376\""),

@@ -28,7 +28,8 @@ extension PersonaLibrary {
     server(
       "portainer/portainer-ce", [.init("portainer", size: 268_000_000)], port: 9000, entry: ["/portainer"],
       command: nil,
-      ready: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")], more: [8000, 9443],
+      ready: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")],
+      more: [8000, 9443],
       volumes: ["/data"], tools: Persona.Toolbox.none),
     server(
       "dockersamples/visualizer", [.alpine, .init("visualizer", size: 180_000_000)], port: 8080,

@@ -125,8 +125,10 @@ public struct Process: Sendable {
 
   /// Creates a process that starts running at its first `step`.
   public init(_ launch: ResolvedCommand, _ setting: ProcessStartOptions, at now: Instant) {
-    (isInit, isMain) = (setting.isInit, setting.isMain)
-    (stopSignal, signalsSuccessor) = (setting.stopSignal, setting.signalsSuccessor)
+    isInit = setting.isInit
+    isMain = setting.isMain
+    stopSignal = setting.stopSignal
+    signalsSuccessor = setting.signalsSuccessor
     user = UInt32(clamping: setting.user.userID)
     switch launch {
     case .program(let steps): program = ProgramRun(steps, at: now)
@@ -228,7 +230,8 @@ public struct Process: Sendable {
       return
     }
     var inputs = [input.forShell]
-    if case .signal(let signal) = input, signalsSuccessor, let id = commands[0].shell.signalRecipient(for: Int(signal.number))
+    if case .signal(let signal) = input, signalsSuccessor,
+      let id = commands[0].shell.signalRecipient(for: Int(signal.number))
     {
       inputs = self.signal(signal, to: id, isInit: isInit, at: now) ?? inputs
     }

@@ -164,7 +164,9 @@ public struct ProgramRun: Sendable {
     }
   }
 
-  private mutating func performStep(_ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
+  private mutating func performStep(
+    _ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
+  ) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
     case .writeError(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname) + "\n").utf8)))

@@ -11,7 +11,8 @@ public struct ServingCommand: NetProgram {
   /// Creates the program for a command line run in `directory`. Returns nil if it does not start a known server.
   public init?(_ words: [String], in directory: String, isTerminal: Bool) {
     guard let command = CommandServer.recognize(words, in: directory) else { return nil }
-    (self.command, self.isTerminal) = (command, isTerminal)
+    self.command = command
+    self.isTerminal = isTerminal
     server = Server(command.service.server)
   }
 
@@ -23,7 +24,9 @@ public struct ServingCommand: NetProgram {
   public var nextDeadline: Instant? { server.nextDeadline }
 
   /// Exits on a signal, and passes every other event to the server.
-  public mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  public mutating func step(
+    _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if case .signal(let number) = event { return out.post(.exit(Int32(truncatingIfNeeded: 128 + number))) }
     if event == .started, isTerminal, let greeting = command.greeting {
       out.post(.write(.output, Array((greeting + "\n").utf8)))

@@ -25,7 +25,8 @@ package final class ConnectionLimiter {
 
   /// Creates a limiter that logs a warning when the limit is reached.
   package init(fileLimit: Int = CurrentProcess.descriptorLimit, log: @escaping (String) -> Void) {
-    (self.fileLimit, self.log) = (fileLimit, log)
+    self.fileLimit = fileLimit
+    self.log = log
   }
 
   /// The maximum number of client connections.
@@ -40,7 +41,9 @@ package final class ConnectionLimiter {
 
   fileprivate func connectionOpened() {
     count += 1
-    if count >= maxConnections { pauseAccepting("it may have \(fileLimit) files open, and \(count) clients have one each") }
+    if count >= maxConnections {
+      pauseAccepting("it may have \(fileLimit) files open, and \(count) clients have one each")
+    }
   }
 
   fileprivate func connectionClosed() {
@@ -84,7 +87,10 @@ package final class AcceptCounter: ChannelInboundHandler {
   private let staysOpen: Bool
 
   /// Creates the handler. With `staysOpen`, reaching the connection limit does not pause this listener.
-  package init(_ limiter: ConnectionLimiter, staysOpen: Bool) { (self.limiter, self.staysOpen) = (limiter, staysOpen) }
+  package init(_ limiter: ConnectionLimiter, staysOpen: Bool) {
+    self.limiter = limiter
+    self.staysOpen = staysOpen
+  }
 
   package func channelActive(context: ChannelHandlerContext) {
     if !staysOpen { limiter.opened(context.channel) }

@@ -41,7 +41,8 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
     if ["POST", "PUT"].contains(request.method) || !request.body.isEmpty, !headers.contains(name: "Content-Length") {
       headers.add(name: "Content-Length", value: String(request.body.count))
     }
-    (gate.feedsLines, awaitsHead) = (headers.contains(name: "Upgrade"), true)
+    gate.feedsLines = headers.contains(name: "Upgrade")
+    awaitsHead = true
     let head = HTTPRequestHead(
       version: .http1_1, method: HTTPMethod(rawValue: request.method), uri: request.target, headers: headers)
     context?.write(wrapOutboundOut(.head(head)), promise: nil)
@@ -53,13 +54,17 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   package func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
   package func handlerRemoved(context: ChannelHandlerContext) {
-    (self.context, gateContext, onHead, onEnd) = (nil, nil, { _ in }, { _ in })
+    self.context = nil
+    gateContext = nil
+    onHead = { _ in }
+    onEnd = { _ in }
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     switch unwrapInboundIn(data) {
     case .head(let head):
-      (awaitsHead, isHijacked) = (false, head.status == .switchingProtocols)
+      awaitsHead = false
+      isHijacked = head.status == .switchingProtocols
       isKeepAlive = head.isKeepAlive && !gate.feedsLines
       gate.feedsLines = false
       if isHijacked { gate.bypass = { [self] in self.context?.fireChannelRead(wrapInboundOut($0)) } }

@@ -77,12 +77,14 @@ package final class HTTPConnection: ChannelInboundHandler {
   package var peerAddress: String { context?.remoteAddress?.ipAddress ?? "" }
 
   package func handlerAdded(context: ChannelHandlerContext) {
-    (self.context, output.origin) = (context, context)
+    self.context = context
+    output.origin = context
     startIdleTimer()
   }
 
   package func handlerRemoved(context: ChannelHandlerContext) {
-    (self.context, output.origin) = (nil, nil)
+    self.context = nil
+    output.origin = nil
     idleTimer.take()?.cancel()
   }
 

@@ -27,7 +27,8 @@ final class EarlyBytesGate: ChannelInboundHandler {
     guard let context else { return }
     for buffer in held { context.fireChannelRead(NIOAny(buffer)) }
     if !held.isEmpty { context.fireChannelReadComplete() }
-    (held, heldCount) = ([], 0)
+    held = []
+    heldCount = 0
     changed()
     if sawClose { context.fireUserInboundEventTriggered(ChannelEvent.inputClosed) }
     sawClose = false

@@ -21,7 +21,9 @@ package final class OutputQueue {
 
   /// Creates a queue that buffers up to `limit` bytes in a file in `folder`.
   package init(_ channel: any Channel, folder: String, limit: Int) {
-    (self.channel, self.folder, self.limit) = (channel, folder, limit)
+    self.channel = channel
+    self.folder = folder
+    self.limit = limit
   }
 
   /// Whether any output is buffered on disk.

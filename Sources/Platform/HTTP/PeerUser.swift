@@ -44,7 +44,10 @@ enum PeerUser {
       guard Files.writeAll(file, Array(buffer: request)), recv(file, &bytes, bytes.count, Int32(MSG_DONTWAIT)) >= 88
       else { return nil }
       let reply = ByteBuffer(bytes: bytes)
-      let (typeOffset, destinationPortOffset, userOffset, inodeOffset) = (4, 22, 80, 84)
+      let typeOffset = 4
+      let destinationPortOffset = 22
+      let userOffset = 80
+      let inodeOffset = 84
       // If the connection is gone, the kernel returns the listener. It reports root as the owner of a closed socket.
       guard reply.getInteger(at: typeOffset, endianness: .host) == byFamily,
         reply.getInteger(at: destinationPortOffset) == UInt16(destination.port ?? 0),

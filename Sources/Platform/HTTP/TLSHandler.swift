@@ -29,7 +29,10 @@ package final class TLSHandler: ChannelDuplexHandler {
 
   /// Creates a client-side handler. Nothing may be written before `handshake` succeeds.
   package init(client session: TLSSession, handshake: EventLoopPromise<Void>) {
-    (self.session, self.handshake, beginning, isClient) = (.success(session), handshake, nil, true)
+    self.session = .success(session)
+    self.handshake = handshake
+    beginning = nil
+    isClient = true
   }
 
   package func handlerAdded(context: ChannelHandlerContext) {
@@ -86,7 +89,11 @@ package final class TLSHandler: ChannelDuplexHandler {
     guard case .inputClosed? = event as? ChannelEvent else { return context.fireUserInboundEventTriggered(event) }
     if isDiscardingInput { return context.channel.closeAfterFlush(isHalfClosed: true) }
     // A peer that closes before the handshake completes has nothing to read, so close fully.
-    if case .success(let session) = session, session.isOpen { forwardInputClosed(context) } else { context.close(promise: nil) }
+    if case .success(let session) = session, session.isOpen {
+      forwardInputClosed(context)
+    } else {
+      context.close(promise: nil)
+    }
   }
 
   private func forwardInputClosed(_ context: ChannelHandlerContext) {

@@ -40,7 +40,8 @@ public enum CurrentProcess {
   /// The name of the parent process's executable.
   public static var parentName: String {
     #if canImport(Darwin)
-      var (query, process) = ([CTL_KERN, KERN_PROC, KERN_PROC_PID, getppid()], kinfo_proc())
+      var query = [CTL_KERN, KERN_PROC, KERN_PROC_PID, getppid()]
+      var process = kinfo_proc()
       var size = MemoryLayout<kinfo_proc>.size
       sysctl(&query, 4, &process, &size, nil, 0)
       return withUnsafeBytes(of: process.kp_proc.p_comm) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }

@@ -86,7 +86,8 @@ public enum ChildProcess {
   package static func runShell(_ line: String, in folder: String, limit: Duration) -> Bool {
     let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, line]
     guard let child = try? start("/bin/sh", words, files: [nil, nil, STDERR_FILENO]) else { return false }
-    var (status, waited) = (Int32(-1), Duration.zero)
+    var status = Int32(-1)
+    var waited = Duration.zero
     while waitpid(child, &status, WNOHANG) == 0 {
       if waited > limit { kill(-child, SIGKILL) }
       usleep(10_000)

@@ -51,7 +51,8 @@ public enum Files {
   }
 
   /// Runs `body` and converts a system error into a `LabError` that names the file.
-  private static func withPathInErrors<Result>(_ action: String, _ path: String, _ body: () throws -> Result) throws(LabError)
+  private static func withPathInErrors<Result>(_ action: String, _ path: String, _ body: () throws -> Result)
+    throws(LabError)
     -> Result
   {
     do { return try body() } catch { throw .system(doing: action, path, (error as? Errno)?.rawValue ?? EIO) }
@@ -210,7 +211,10 @@ public struct LeftoverFolder: Sendable, Equatable, CustomStringConvertible {
   /// The remaining entries; empty if the lab did not create the folder.
   public var names: [String]
 
-  public init(folder: String, names: [String]) { (self.folder, self.names) = (folder, names) }
+  public init(folder: String, names: [String]) {
+    self.folder = folder
+    self.names = names
+  }
 
   /// Explains to the user why the folder was kept.
   public var description: String {

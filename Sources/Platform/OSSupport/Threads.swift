@@ -27,7 +27,8 @@ package func startThread(_ body: @escaping () -> Void) {
       #endif
       // A second stack, on which a signal handler can report an overflow of the first.
       var spare = stack_t()
-      (spare.ss_sp, spare.ss_size) = (malloc(1 << 17), 1 << 17)
+      spare.ss_sp = malloc(1 << 17)
+      spare.ss_size = 1 << 17
       sigaltstack(&spare, nil)
       start.body()
       spare.ss_flags = Int32(SS_DISABLE)

@@ -32,7 +32,9 @@ package final class TLSSession {
     guard let handle = library.newConnection(context.handle), let incoming = library.newPipe(library.memory()),
       let outgoing = library.newPipe(library.memory())
     else { throw TLSError(reason: "OpenSSL could not create a connection") }
-    (self.handle, self.incoming, self.outgoing) = (handle, incoming, outgoing)
+    self.handle = handle
+    self.incoming = incoming
+    self.outgoing = outgoing
     library.setPipes(handle, incoming, outgoing)
     switch context.role {
     case .server, .webServer: library.accept(handle)

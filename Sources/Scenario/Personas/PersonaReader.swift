@@ -21,7 +21,9 @@ struct PersonaReader {
 
   consuming func entry() throws(YAMLFileError) -> PersonaFile.Entry {
     let pairs = try document.pairs()
-    for (key, value) in pairs where !PersonaReader.keys.contains(key) { throw value.unknownKeyError(PersonaReader.keys) }
+    for (key, value) in pairs where !PersonaReader.keys.contains(key) {
+      throw value.unknownKeyError(PersonaReader.keys)
+    }
     // The fields are read in a fixed order, whatever their order in the file.
     let fields = Fields(pairs: pairs)
     try readIdentity(fields)
@@ -35,7 +37,9 @@ struct PersonaReader {
   // MARK: Name, base image and layers
 
   private mutating func readIdentity(_ fields: Fields) throws(YAMLFileError) {
-    guard let image = fields["image"] else { throw document.validationError("`image` is missing: which name it stands for.") }
+    guard let image = fields["image"] else {
+      throw document.validationError("`image` is missing: which name it stands for.")
+    }
     let reference = try self.reference(image)
     if let base = fields["from"] {
       do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.reference(base)) } catch {
@@ -129,10 +133,13 @@ struct PersonaReader {
       case "start-period": check.startPeriod = try value.duration()
       case "start-interval": check.startInterval = try value.duration()
       case "retries": check.retries = try value.number(in: 1...1_000)
-      default: throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
+      default:
+        throw value.unknownKeyError(["test", "interval", "timeout", "start-period", "start-interval", "retries"])
       }
     }
-    if check.test.isEmpty { throw field.validationError("`test` is missing: the command that tells whether it is well.") }
+    if check.test.isEmpty {
+      throw field.validationError("`test` is missing: the command that tells whether it is well.")
+    }
     return check
   }
 
@@ -181,7 +188,9 @@ struct PersonaReader {
       persona.wrappers.contains($0)
     }
     guard let first = words.first else {
-      if let does = fields["does"] { throw does.validationError("it has no `entrypoint` and no `command`, so nothing runs.") }
+      if let does = fields["does"] {
+        throw does.validationError("it has no `entrypoint` and no `command`, so nothing runs.")
+      }
       return
     }
     let name = String(first.split(separator: "/").last ?? "")

@@ -43,7 +43,9 @@ struct RouteReader {
   // MARK: Paths
 
   /// Parses a route's key, such as `GET /users/{id}`, `GET POST /vote` or `/`, into methods and a path.
-  private func parseRouteKey(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (methods: [String], path: String) {
+  private func parseRouteKey(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (
+    methods: [String], path: String
+  ) {
     var words = key.split { $0 == " " || $0 == "," }.map(String.init)
     guard let path = words.popLast(), path.hasPrefix("/") else {
       throw value.validationError("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")

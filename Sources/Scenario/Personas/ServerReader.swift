@@ -44,7 +44,9 @@ struct ServerReader {
     if let page = values["page"] {
       return .page(Template(try page.text()), type: try values["type"]?.text() ?? RouteReader.plainText)
     }
-    if let type = values["type"] { throw type.validationError("it goes with `page`; under `paths` each answer has its own.") }
+    if let type = values["type"] {
+      throw type.validationError("it goes with `page`; under `paths` each answer has its own.")
+    }
     if values["paths"] == nil, values["folder"] == nil {
       throw field.validationError("it answers nothing yet; write `page: TEXT`, `paths` or `folder`.")
     }

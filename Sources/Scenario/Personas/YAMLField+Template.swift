@@ -15,6 +15,7 @@ extension YAMLField {
     guard let slip = template.firstUnknownPlaceholder(in: scope) else { return }
     if let meant = slip.suggestion { throw validationError("there is no {\(slip.word)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "
-    throw validationError("there is no {\(slip.word)} here; \(names)braces that are to stay need a blank: { \(slip.word) }.")
+    throw validationError(
+      "there is no {\(slip.word)} here; \(names)braces that are to stay need a blank: { \(slip.word) }.")
   }
 }

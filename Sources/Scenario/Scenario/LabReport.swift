@@ -32,7 +32,8 @@ public struct LabStep: Sendable, Equatable {
   /// Whether `lab bless` writes this output into the file: it differs, or is `swarmlab` output that the file omits.
   public var needsBlessing: Bool {
     verdict == .failed
-      || verdict == .passed && OutputMatcher.normalize(expected).isEmpty && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
+      || verdict == .passed && OutputMatcher.normalize(expected).isEmpty
+        && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
   }
 
   /// The step as text for a report: its location, its command, and a diff if it failed.
@@ -82,7 +83,8 @@ enum LineDiff {
   /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
   static func lines(_ expected: [String], _ actual: [String]) -> [String] {
     // Lines that differ only in generated IDs are shown as common.
-    let (wanted, found) = (expected.map(maskingIDs), actual.map(maskingIDs))
+    let wanted = expected.map(maskingIDs)
+    let found = actual.map(maskingIDs)
     var common = Array(repeating: Array(repeating: 0, count: found.count + 1), count: wanted.count + 1)
     for i in wanted.indices.reversed() {
       for j in found.indices.reversed() {
@@ -95,12 +97,14 @@ enum LineDiff {
         one == other ? ["  " + one] : ["- " + one, "+ " + other]
       }
     }
-    var (i, j) = (0, 0)
+    var i = 0
+    var j = 0
     var lines: [String] = []
     while i < wanted.count || j < found.count {
       if i < wanted.count, j < found.count, wanted[i] == found[j] {
         lines.append("  " + actual[j])
-        (i, j) = (i + 1, j + 1)
+        i = i + 1
+        j = j + 1
       } else if j == found.count || (i < wanted.count && common[i + 1][j] >= common[i][j + 1]) {
         lines.append("- " + expected[i])
         i += 1

@@ -50,7 +50,11 @@ package final class LabRunner {
     _ document: LabDocument, file: String, at prompts: PromptSessions, progress: (any ProgressStore)?,
     options: Options = Options()
   ) {
-    (self.document, self.file, self.prompts, self.progress, self.options) = (document, file, prompts, progress, options)
+    self.document = document
+    self.file = file
+    self.prompts = prompts
+    self.progress = progress
+    self.options = options
   }
 
   deinit { close() }
@@ -133,9 +137,8 @@ package final class LabRunner {
   @discardableResult
   package func write(_ file: LabFile) -> String? {
     let session = prompts.session(at: file.place)
-    let (path, text) = (
-      FileTree.absolute(file.path, from: session.directory), bindings(for: file.text).substituted(file.text)
-    )
+    let path = FileTree.absolute(file.path, from: session.directory)
+    let text = bindings(for: file.text).substituted(file.text)
     if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
     progress?.record(.file(file), nil)
     return nil

@@ -7,7 +7,8 @@ extension LabTrial {
   /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.
   static func independenceProblems(of document: LabDocument, fresh: () throws -> LabRunner) rethrows -> [String] {
     let untouched = try fresh()
-    let (file, seed) = (untouched.report.file, untouched.report.summary.seed)
+    let file = untouched.report.file
+    let seed = untouched.report.summary.seed
     var problems = document.checks.filter { untouched.evaluate($0).isPassed }
       .map { "\(file):\($0.line): check \($0.name) passes on a fresh lab (seed \(seed))" }
     untouched.close()

@@ -78,7 +78,9 @@ public struct LabTrial: Sendable, Equatable {
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
   ) throws -> LabTrial {
     var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
-    var (transcript, problems, skipped) = (LabReport?.none, [String](), [String]())
+    var transcript = LabReport?.none
+    var problems = [String]()
+    var skipped = [String]()
     var warnings: [String] = []
     for seed in seeds {
       func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
@@ -98,7 +100,8 @@ public struct LabTrial: Sendable, Equatable {
           defer { other.close() }
           replay(document, before: index, on: other)
           other.perform(wrong)
-          let (head, mistake) = ("\(file):\(check.line):", "the wrong solution of line \(wrong.line) (seed \(seed))")
+          let head = "\(file):\(check.line):"
+          let mistake = "the wrong solution of line \(wrong.line) (seed \(seed))"
           if other.evaluate(check).isPassed {
             problems.append("\(head) check \(check.name) passes after \(mistake)")
           } else if let solution = document.solution(of: check) {
@@ -144,7 +147,8 @@ public struct LabTrial: Sendable, Equatable {
 
   /// Evaluates a check, and returns a message for each goal that is not met.
   static func unmetGoals(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
-    let (file, seed) = (runner.report.file, runner.report.summary.seed)
+    let file = runner.report.file
+    let seed = runner.report.summary.seed
     return runner.evaluate(check).failures.map {
       "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.message)\n\($0.step.text)"
     }

@@ -29,7 +29,8 @@ public struct OutputMatcher: Sendable {
 
   /// Returns whether the output matches. Variables stay bound up to the first line that does not match.
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
-    let (wanted, found) = (OutputMatcher.normalize(expected), OutputMatcher.normalize(actual))
+    let wanted = OutputMatcher.normalize(expected)
+    let found = OutputMatcher.normalize(actual)
     return isUnordered ? agreeUnordered(wanted, found) : agreeOrdered(wanted[...], found[...])
   }
 
@@ -132,6 +133,8 @@ public struct OutputMatcher: Sendable {
 
   /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
   public static func normalize(_ lines: [String]) -> [String] {
-    OutputNoise.normalizedLines(lines).filter { !LineScanner.isProgress($0) }.map { LineScanner.normalize(OutputNoise.normalize($0)) }
+    OutputNoise.normalizedLines(lines).filter { !LineScanner.isProgress($0) }.map {
+      LineScanner.normalize(OutputNoise.normalize($0))
+    }
   }
 }

@@ -72,14 +72,17 @@ final class BuildJob {
   private func stop() {
     fetcher?.session.cancel()
     hangUp()
-    (fetcher, hangUp) = (nil, {})
+    fetcher = nil
+    hangUp = {}
   }
 
   // MARK: Building
 
   private func start(_ frontend: String, _ options: [String: String]) {
     guard let control else { return }
-    do throws(GRPCError) { fetchContext(try BuildRequest(control.request, frontend: frontend, options), all: false) } catch {
+    do throws(GRPCError) {
+      fetchContext(try BuildRequest(control.request, frontend: frontend, options), all: false)
+    } catch {
       conclude(.failure(error))
     }
   }
@@ -97,7 +100,8 @@ final class BuildJob {
   }
 
   private func send(_ order: BuildKitRequest, _ request: BuildRequest) {
-    hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) { [self] lines in
+    hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: order.bytes)) {
+      [self] lines in
       for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handle(news, request) }
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
@@ -152,7 +156,8 @@ extension GRPCError {
       "info": ["filename": .string(filename), "data": .string(Base64.text(Array(text.utf8)))], "ranges": .array(ranges),
     ]
     let detail = PBStatus.Detail.with {
-      ($0.type, $0.json) = ("github.com/moby/buildkit/errdefs.Source+json", source.text)
+      $0.type = "github.com/moby/buildkit/errdefs.Source+json"
+      $0.json = source.text
     }
     status.details = [Data(detail.bytes)]
   }

@@ -36,14 +36,16 @@ public final class BuildKitServer {
   private var waiting: [String: [(GRPCConnection?) -> Void]] = [:]
 
   public init(_ engine: any BuildEngine, limitBytes: Int = InputLimits.buildContextBytes) {
-    (self.engine, self.limitBytes) = (engine, limitBytes)
+    self.engine = engine
+    self.limitBytes = limitBytes
   }
 
   /// Decides how to handle a request. Returns nil if it does not concern BuildKit.
   public static func verdict(on request: EngineRequest) -> Verdict? {
     guard request.method == "POST" else { return nil }
     let query = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
-    let (path, builders) = (path(of: request), "buildx_buildkit_")
+    let path = path(of: request)
+    let builders = "buildx_buildkit_"
     if path == "grpc" || path == "session" { return request.header("Upgrade") == "h2c" ? .upgrade : nil }
     if path == "containers/create" && query.contains(where: { $0.hasPrefix("name=" + builders) })
       || path.hasPrefix("containers/" + builders) && path.hasSuffix("/exec")

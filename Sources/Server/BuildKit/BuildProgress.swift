@@ -47,13 +47,19 @@ final class BuildProgress {
       partsStarted = [:]
       sendStep()
     case .output(let text):
-      send { ($0.log.vertex, $0.log.date, $0.log.stream, $0.log.data) = (step?.digest ?? "", now, 1, Data(text.utf8)) }
+      send {
+        $0.log.vertex = step?.digest ?? ""
+        $0.log.date = now
+        $0.log.stream = 1
+        $0.log.data = Data(text.utf8)
+      }
     case .progress(let name, let current, let total, let isDone):
       let started = partsStarted[name] ?? now
       partsStarted[name] = started
       send {
         ($0.part.id, $0.part.vertex, $0.part.date, $0.part.started) = (name, step?.digest ?? "", now, started)
-        ($0.part.current, $0.part.total) = (Int64(current), Int64(total))
+        $0.part.current = Int64(current)
+        $0.part.total = Int64(total)
         if isDone { $0.part.completed = now }
       }
     case .done(let isCached): sendStep(completed: now, isCached: isCached)
@@ -65,8 +71,11 @@ final class BuildProgress {
   private func sendStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
     guard let (name, digest, started) = step else { return }
     send {
-      ($0.vertex.digest, $0.vertex.name, $0.vertex.started) = (digest, name, started)
-      ($0.vertex.cached, $0.vertex.error) = (isCached, error)
+      $0.vertex.digest = digest
+      $0.vertex.name = name
+      $0.vertex.started = started
+      $0.vertex.cached = isCached
+      $0.vertex.error = error
       if let completed { $0.vertex.completed = completed }
     }
     if completed != nil { step = nil }

@@ -48,7 +48,8 @@ struct BuildRequest {
       upload = String(context.dropFirst(uploads.count))
     }
     var kept = SortedMap<String, String>()
-    for (key, value) in options where key != "context" && BuildRequest.relevantOptions.contains(key.prefix { $0 != ":" }) {
+    for (key, value) in options
+    where key != "context" && BuildRequest.relevantOptions.contains(key.prefix { $0 != ":" }) {
       kept[key] = value
       guard key.hasPrefix("context:"), value.hasPrefix("input:"),
         let metadata = try? JSON.parse(options["input-metadata" + value.drop { $0 != ":" }] ?? ""),
@@ -84,7 +85,8 @@ struct BuildRequest {
     let digest = "sha256:" + hexText(SHA256.digest(source))
     let end = PBOperation.with { $0.input.name = digest }.bytes
     return .with {
-      ($0.result.ref.id, $0.result.metadata) = (id, [configKey: id])
+      $0.result.ref.id = id
+      $0.result.metadata = [configKey: id]
       $0.result.ref.definition.operations = [Data(source), Data(end)]
       $0.result.ref.definition.metadata = [digest: PBEmpty()]
     }

@@ -34,10 +34,11 @@ struct CacheCall {
 
   private func usage(_ record: JSON) -> PBUsageRecord {
     .with {
-      ($0.id, $0.summary) = (record["ID"].string ?? "", record["Description"].string ?? "")
-      ($0.type, $0.size, $0.uses) = (
-        record["Type"].string ?? "", record["Size"].int ?? 0, record["UsageCount"].int ?? 0
-      )
+      $0.id = record["ID"].string ?? ""
+      $0.summary = record["Description"].string ?? ""
+      $0.type = record["Type"].string ?? ""
+      $0.size = record["Size"].int ?? 0
+      $0.uses = record["UsageCount"].int ?? 0
       if let date = Timestamp(rfc3339: record["CreatedAt"].string ?? "") { $0.created = PBDate(date) }
       if let date = Timestamp(rfc3339: record["LastUsedAt"].string ?? "") { $0.lastUsed = PBDate(date) }
     }

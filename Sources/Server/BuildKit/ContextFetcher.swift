@@ -17,7 +17,11 @@ final class ContextFetcher {
   private var ownIgnoreFile: [UInt8]?
 
   init(_ request: BuildRequest, _ session: Session, _ progress: BuildProgress, wantsAll: Bool) {
-    (self.request, self.session, self.progress, self.wantsAll, order) = (request, session, progress, wantsAll, request.order)
+    self.request = request
+    self.session = session
+    self.progress = progress
+    self.wantsAll = wantsAll
+    order = request.order
   }
 
   func begin(then done: @escaping (BuildKitRequest) -> Void) {

@@ -67,13 +67,21 @@ final class ControlService {
 
   /// The BuildKit in Docker 28.5.2.
   private static let worker: PBWorker = .with {
-    ($0.version.package, $0.version.version) = ("github.com/moby/buildkit", "v0.25.2")
-    ($0.id, $0.platform.architecture, $0.platform.os) = ("moby", "amd64", "linux")
+    $0.version.package = "github.com/moby/buildkit"
+    $0.version.version = "v0.25.2"
+    $0.id = "moby"
+    $0.platform.architecture = "amd64"
+    $0.platform.os = "linux"
     $0.labels = ["org.mobyproject.buildkit.worker.moby.host-gateway-ip": "172.17.0.1"]
   }
 
   private static let capabilities: PBPong = .with { pong in
-    func enabled(_ name: String) -> PBPong.Capability { .with { ($0.id, $0.enabled) = (name, true) } }
+    func enabled(_ name: String) -> PBPong.Capability {
+      .with {
+        $0.id = name
+        $0.enabled = true
+      }
+    }
     (pong.llb, pong.worker) = ([enabled("exporter.multiple")], worker)
     pong.frontend = [
       "solve.base", "return", "returnmap", "importcaches", "proto.refarray", "reference.output", "frontend.inputs",

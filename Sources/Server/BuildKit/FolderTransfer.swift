@@ -46,9 +46,11 @@ final class FolderTransfer {
       list(packet.stat)
       return []
     case .entry:
-      return incompleteFiles.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } } + endPacketIfDone
+      return incompleteFiles.keys.sorted().map { id in .with { ($0.kind, $0.id) = (.request, UInt32(id)) } }
+        + endPacketIfDone
     case .data:
-      let (index, piece) = (Int(packet.id), packet.data)
+      let index = Int(packet.id)
+      let piece = packet.data
       contentBytes += piece.count
       incompleteFiles[index]? += piece
       guard piece.isEmpty, let content = incompleteFiles.removeValue(forKey: index) else { return [] }
@@ -61,7 +63,8 @@ final class FolderTransfer {
   private var endPacketIfDone: [PBPacket] { incompleteFiles.isEmpty ? [.with { $0.kind = .end }] : [] }
 
   private func list(_ entry: PBPacket.Stat) {
-    let (path, mode) = (String(decoding: entry.path, as: UTF8.self), Int(entry.mode))
+    let path = String(decoding: entry.path, as: UTF8.self)
+    let mode = Int(entry.mode)
     if mode & Mode.special != 0 { return items.append(nil) }
     var item = TarArchive.Item(
       path: path, kind: .directory, mode: UInt16(mode & 0o777), seconds: entry.modified / 1_000_000_000)

@@ -22,7 +22,9 @@ final class Session {
   private var call: GRPCCall?
 
   init(_ link: GRPCConnection, limitBytes: Int, fail: @escaping (SolveError) -> Void) {
-    (self.link, self.limitBytes, self.fail) = (link, limitBytes, fail)
+    self.link = link
+    self.limitBytes = limitBytes
+    self.fail = fail
   }
 
   func cancel() {

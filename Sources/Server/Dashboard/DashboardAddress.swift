@@ -17,7 +17,8 @@ package struct DashboardAddress {
     let kept = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
     let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
     if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port, isUDP: false) {
-      (self.socket, key) = (socket, String(kept[1]))
+      self.socket = socket
+      key = String(kept[1])
       return
     }
     do throws(IOError) { socket = try ListeningSocket(on: "127.0.0.1", 0, isUDP: false) } catch {

@@ -67,7 +67,8 @@ final class DashboardFeed {
     let frames = server.world.takeAllFrames().joined(atMost: DashboardFeed.framesPerUpdate)
     var news = frames.flatMap { event("frame", $0.json) }
     if clock != lastSentClock || .now() - lastClockSendTime > Self.keepAliveInterval {
-      (lastSentClock, lastClockSendTime) = (clock, .now())
+      lastSentClock = clock
+      lastClockSendTime = .now()
       news += event("clock", lastSentClock)
     }
     for viewer in viewers { viewer.send(news) }

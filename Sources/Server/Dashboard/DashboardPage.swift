@@ -46,7 +46,8 @@ public enum DashboardPage {
   private static func document(
     _ template: String = "page.html", styles: [String], scripts: [String], connecting: String, data: [UInt8]
   ) -> [UInt8] {
-    let (style, script) = (join(styles), join(scripts))
+    let style = join(styles)
+    let script = join(scripts)
     let policy =
       "default-src 'none'; style-src \(hash(style)); script-src \(hash(script)); connect-src \(connecting); "
       + "img-src data:; base-uri 'none'; form-action 'none'"

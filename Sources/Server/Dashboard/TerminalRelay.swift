@@ -73,7 +73,9 @@ final class TerminalRelay: ChannelInboundHandler {
 
   private func startWhenLessonExists(at path: String) {
     if Files.exists(path) { start() }
-    if child == nil, !isClosed { loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.startWhenLessonExists(at: path) } }
+    if child == nil, !isClosed {
+      loop.assumeIsolated().scheduleTask(in: .seconds(1)) { self.startWhenLessonExists(at: path) }
+    }
   }
 
   private func start() {

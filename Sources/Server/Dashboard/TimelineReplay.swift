@@ -44,7 +44,8 @@ public struct TimelineReplay {
       $0.field("remarks", remarks)
       $0.field("frames") { $0.array(film.all) { $0.value($1.json) } }
     }
-    (json, self.remarks) = (writer.bytes, remarks)
+    json = writer.bytes
+    self.remarks = remarks
   }
 
   /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.

@@ -46,7 +46,8 @@ struct CertificateFiles {
 
   private func draft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA) -> CertificateDraft {
     let isManager = certificate.role == .manager
-    let (role, node) = (isManager ? "swarm-manager" : "swarm-worker", certificate.node.description)
+    let role = isManager ? "swarm-manager" : "swarm-worker"
+    let node = certificate.node.description
     let subject = [(Self.organization, certificate.cluster.description), (Self.unit, role), (DER.commonName, node)]
     let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap { DER.tagged(0x82, Array($0.utf8)) }
     return CertificateDraft(

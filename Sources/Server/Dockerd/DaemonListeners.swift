@@ -53,7 +53,8 @@ final class DaemonListeners: ChannelInboundHandler {
 
   /// Validates the listener settings for one node of this server. Nothing is bound until `open`.
   init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(LabError) {
-    (addresses, self.node) = (try settings.addresses(), node)
+    addresses = try settings.addresses()
+    self.node = node
     listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
     policies.allowsOtherUsers = settings.has("allow-other-users")
     for case .unix(let path) in addresses

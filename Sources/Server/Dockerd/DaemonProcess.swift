@@ -99,7 +99,9 @@ public enum DaemonProcess {
     chmod(path, 0o644)
   }
 
-  private static func printLine(_ line: String, to file: Int32 = 2) { _ = Files.writeAll(file, Array((line + "\n").utf8)) }
+  private static func printLine(_ line: String, to file: Int32 = 2) {
+    _ = Files.writeAll(file, Array((line + "\n").utf8))
+  }
 }
 
 /// The levels of a daemon's log.

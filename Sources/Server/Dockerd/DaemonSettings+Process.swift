@@ -55,7 +55,9 @@ extension DaemonSettings {
   /// Converts the settings to the simulated engine's flags.
   func flags(engineID: String) throws(LabError) -> DaemonFlags {
     var hosted = HostedDaemon()
-    (hosted.id, hosted.dataRoot, hosted.interfaces) = (engineID, dataRoot, ThisMachine.interfaces)
+    hosted.id = engineID
+    hosted.dataRoot = dataRoot
+    hosted.interfaces = ThisMachine.interfaces
     hosted.prefersOfflineImages = has("offline-images")
     if let address = self["swarm-default-advertise-addr"] { hosted.defaultAdvertiseAddress = address }
     var flags: DaemonFlags

@@ -107,7 +107,9 @@ public final class DaemonWorld {
 
   // MARK: Starting and stopping nodes
 
-  private func node(of settings: DaemonSettings) -> HostedNode? { hostsByDataRoot[settings.dataRoot].flatMap { nodes[$0] } }
+  private func node(of settings: DaemonSettings) -> HostedNode? {
+    hostsByDataRoot[settings.dataRoot].flatMap { nodes[$0] }
+  }
 
   private func start(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
     staysUntil = .now() + DaemonWorld.pollInterval
@@ -121,7 +123,8 @@ public final class DaemonWorld {
     if node(of: settings) != nil { throw DataRoot.inUse(settings.dataRoot) }
     let host = hostsByDataRoot[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
     let node = try HostedNode(settings, as: host, in: served, standIns: standIns, on: loop)
-    (nodes[host], hostsByDataRoot[settings.dataRoot]) = (node, host)
+    nodes[host] = node
+    hostsByDataRoot[settings.dataRoot] = host
     try node.open(for: daemon, on: server)
   }
 

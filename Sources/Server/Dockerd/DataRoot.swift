@@ -86,7 +86,8 @@ final class DataRoot {
   private func folder(of half: PersistedNode.Part) -> String { path + (half == .engine ? "/swarmlab" : "/swarm/raft") }
 
   private func read(_ half: PersistedNode.Part) throws(LabError) {
-    let (file, bodies) = (folder(of: half) + "/disk", BlobStore(folder(of: half) + "/blobs"))
+    let file = folder(of: half) + "/disk"
+    let bodies = BlobStore(folder(of: half) + "/blobs")
     if !Files.exists(file) { return }
     let content: StateFile.Content?
     do { content = try StateFile.read(file, bodies: bodies) } catch {

@@ -45,9 +45,13 @@ final class HostedNode {
 
   /// Starts the node that the data root holds, or a new one.
   init(
-    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandInProcesses, on loop: any EventLoop
+    _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandInProcesses,
+    on loop: any EventLoop
   ) throws(LabError) {
-    (self.settings, self.host, self.served, self.standIns) = (settings, host, served, standIns)
+    self.settings = settings
+    self.host = host
+    self.served = served
+    self.standIns = standIns
     root = try DataRoot(settings.dataRoot)
     plugins = LegacyPlugins(in: settings["plugin-folder"], on: loop)
     if settings.has("live-restore") && root.disk.isInSwarm {
@@ -71,7 +75,8 @@ final class HostedNode {
   /// Opens the node's sockets and reports the result to the daemon.
   func open(for daemon: HTTPConnection, on server: LabServer) throws(LabError) {
     let endpoints = try DaemonListeners(settings, node: host.index, of: server)
-    (self.daemon, self.endpoints) = (daemon, endpoints)
+    self.daemon = daemon
+    self.endpoints = endpoints
     endpoints.open { [self] result in
       switch result {
       case .success(let places):

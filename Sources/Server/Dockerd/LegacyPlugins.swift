@@ -118,7 +118,8 @@ final class LegacyPlugins {
       let answer = (try? JSON.parse(response.body)) ?? .null
       let refusal = answer["Err"].string ?? ""
       if response.status == 200 { return resume(answer, refusal.isEmpty ? nil : refusal) }
-      resume(answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
+      resume(
+        answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
     }
   }
 

@@ -16,7 +16,8 @@ enum LockedKey {
   static func pem(_ open: String, password: [UInt8]) -> String {
     let plain = PEM.blocks(in: open).flatMap(\.bytes)
     let noise = SHA256.digest(password + plain)
-    let (salt, vector) = (Array(noise.prefix(8)), Array(noise.suffix(16)))
+    let salt = Array(noise.prefix(8))
+    let vector = Array(noise.suffix(16))
     let key = [1, 2].flatMap { block in hmac(salt + [0, 0, 0, block], key: password) }
     let method = DER.sequence(
       DER.sequence(pbkdf2, DER.sequence(DER.octets(salt), DER.integer([1]))),

@@ -25,7 +25,8 @@ final class StandInProcesses {
   private var children: Set<pid_t> = []
 
   init() throws(LabError) {
-    (lifetimePipe, reports) = (try ChildProcess.makePipe(), try ChildProcess.makePipe())
+    lifetimePipe = try ChildProcess.makePipe()
+    reports = try ChildProcess.makePipe()
     _ = fcntl(reports.reading, F_SETFL, O_NONBLOCK)
   }
 
@@ -33,7 +34,8 @@ final class StandInProcesses {
   func start() -> Int? {
     let words = ["swarmlab-container", "-c", StandInProcesses.script]
     guard children.count < StandInProcesses.limit,
-      let pid = try? ChildProcess.start("/bin/sh", words, files: [lifetimePipe.reading, reports.writing, reports.writing])
+      let pid = try? ChildProcess.start(
+        "/bin/sh", words, files: [lifetimePipe.reading, reports.writing, reports.writing])
     else { return nil }
     children.insert(pid)
     return Int(pid)

@@ -66,7 +66,9 @@ public struct ControlClient {
     EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
   }
 
-  private func mappingUnreachable<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError) -> Result {
+  private func mappingUnreachable<Result>(_ call: () throws(EngineUnreachableError) -> Result) throws(LabError)
+    -> Result
+  {
     do { return try call() } catch {
       // The server may have exited since the check that it is running.
       throw folder.isRunning

@@ -48,7 +48,8 @@ extension LabFolder {
       let isSettled = holder.status != .starting || polls >= 30
       if let pid = holder.pid, pid != signalled, isSettled, isHeld(by: pid) {
         kill(pid, SIGTERM)
-        (signalled, polls) = (pid, 0)
+        signalled = pid
+        polls = 0
       }
       // A process that is not visible from here, perhaps in another container, may still be reachable by its socket.
       if signalled == nil && polls == 50 { _ = try? ControlClient(self).post("/stop") }

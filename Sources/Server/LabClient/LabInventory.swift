@@ -63,7 +63,9 @@ package struct LabInventory {
       summaries["task", default: [:]][row["name"].string ?? id] =
         Self.fields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
-    for (_, row) in rows("faults") { summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")] }
+    for (_, row) in rows("faults") {
+      summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")]
+    }
     let newestMembers = Dictionary(rows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
     add(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }

@@ -26,7 +26,10 @@ public struct ServerLauncher {
   }
 
   /// Creates a launcher for another kind of server that, like a lab, has a folder, a log and a lock.
-  package init(_ folder: LabFolder, words: [String]) { (self.folder, self.words) = (folder, words) }
+  package init(_ folder: LabFolder, words: [String]) {
+    self.folder = folder
+    self.words = words
+  }
 
   /// Starts the server and waits until clients can connect. After ^C the server continues to start in the background.
   ///

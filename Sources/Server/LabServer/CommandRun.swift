@@ -57,7 +57,8 @@ extension LabServer {
       connection.end()
     }
     if body["follow"].bool == true {
-      connection.beginStreaming(EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
+      connection.beginStreaming(
+        EngineResponse(status: 200, headers: [HTTPHeader("Content-Type", "application/x-ndjson")]))
       run.onOutput = { [self] bytes, isError in
         connection.send(json { $0.field(isError ? "errors" : "output", String(decoding: bytes, as: UTF8.self)) })
       }

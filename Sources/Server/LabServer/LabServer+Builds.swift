@@ -44,7 +44,8 @@ private struct NodeBuildEngine: BuildEngine {
     var id: RequestID?
     var isOver = false
     func forward(_ answer: LocalResponse) {
-      let (isGood, body) = (answer.response.status < 400, answer.response.body)
+      let isGood = answer.response.status < 400
+      let body = answer.response.body
       if isGood, !isOver, !body.isEmpty {
         answer.response.body = []
         hear(body)
@@ -58,7 +59,9 @@ private struct NodeBuildEngine: BuildEngine {
     answer.changed = { answer in server.loop.assumeIsolated().execute { forward(answer) } }
     server.storeBody(request.body) { failure in
       if isOver { return }
-      if let failure { return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(failure)") }
+      if let failure {
+        return LabServer.ReplyTarget.local(answer).refuse(500, "the build could not be kept: \(failure)")
+      }
       let number = server.registerRequest(.local(answer), request)
       id = number
       server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)

@@ -15,7 +15,9 @@ extension LabServer: HTTPService {
       handleControlRequest(request, connection)
       return
     }
-    consultRealEngine(about: request, from: connection, on: node) { [self] in dispatch(request, from: connection, to: node) }
+    consultRealEngine(about: request, from: connection, on: node) { [self] in
+      dispatch(request, from: connection, to: node)
+    }
   }
 
   private func dispatch(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {

@@ -284,7 +284,9 @@ extension LabServer: DashboardHost {
     case .impossible(let reason): return refuse(connection, 409, reason)
     case .possible(let judged): outcome = judged
     }
-    if let failure = persist(synced: true) { return refuse(connection, 500, "it is done, but cannot be kept: \(failure)") }
+    if let failure = persist(synced: true) {
+      return refuse(connection, 500, "it is done, but cannot be kept: \(failure)")
+    }
     ports?.refresh()
     onceListening { [self] in
       answer(

@@ -123,8 +123,11 @@ extension LabServer {
 
   /// Aborts all open requests and waits, which belong to the world that the rewind replaced.
   private func abortOpenRequests() {
-    let (open, sleepers, reason) = (replies, waiting, "the lab was rewound")
-    (waiting, pausedClients) = ([], [:])
+    let open = replies
+    let sleepers = waiting
+    let reason = "the lab was rewound"
+    waiting = []
+    pausedClients = [:]
     for id in open.keys { forget(id) }
     for sleeper in sleepers { refuse(sleeper.connection, 409, reason) }
     for reply in open.values { reply.abort(reason) }

@@ -12,7 +12,8 @@ extension LabServer {
   package func open(_ engine: RealEngine) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
-    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }) {
+    real = RealRuntime(engine, build: Build.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) })
+    {
       [loop] node, report in
       loop.execute { server.value.enqueue(.real(node: node, report)) }
     }
@@ -39,7 +40,8 @@ extension LabServer {
     let decide = NIOLoopBound(
       { [self] in
         pump()  // Accepts the images that were just reported.
-        applyVerdict(world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
+        applyVerdict(
+          world.realVerdict(on: request, to: node) ?? .simulate, by: real, for: connection, on: node, or: resume)
       }, eventLoop: loop)
     real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }

@@ -83,7 +83,9 @@ extension LabServer {
     func drop() {
       switch self {
       case .connection(let connection): connection.drop()
-      case .local(let answer): (answer.response, answer.isWhole) = (EngineResponse(status: 503), true)
+      case .local(let answer):
+        answer.response = EngineResponse(status: 503)
+        answer.isWhole = true
       case .caller(let caller): caller.deliverReset()
       case .command: break
       }

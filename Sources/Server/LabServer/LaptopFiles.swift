@@ -123,7 +123,10 @@ private struct FolderReader {
   /// A digest of the files' metadata, used to detect changes.
   private(set) var metadataDigest: [UInt8] = []
 
-  init(mostBytes: Int, mostFiles: Int) { (self.mostBytes, self.mostFiles) = (mostBytes, mostFiles) }
+  init(mostBytes: Int, mostFiles: Int) {
+    self.mostBytes = mostBytes
+    self.mostFiles = mostFiles
+  }
 
   /// Scans the path. Returns false if it is missing or exceeds the limits.
   mutating func scan(at path: String) -> Bool {

@@ -84,7 +84,8 @@ package struct Listeners: Sendable {
 
   /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
   private func bindTCP(_ address: String, _ endpoint: ListenerPolicy) throws(LabError) -> (any Channel, String) {
-    let (host, port) = (address, Loopback.port(2_375))
+    let host = address
+    let port = Loopback.port(2_375)
     do {
       let channel = try bootstrap(endpoint).bind(host: host, port: port).wait()
       return (channel, "\(host):\(channel.localAddress?.port ?? port)")
@@ -143,7 +144,9 @@ package final class NodeListeners {
 
   init(_ bound: Listeners.Bound, _ listeners: Listeners) {
     nodeEndpoints = bound.endpoints
-    (policies, folder, sockets) = (bound.policies, bound.folder, bound.sockets)
+    policies = bound.policies
+    folder = bound.folder
+    sockets = bound.sockets
     channels = bound.channels
     isOpen = bound.channels.map { _ in true }
     self.listeners = listeners
@@ -215,7 +218,8 @@ package final class NodeListeners {
     if !wanted { return [] }
     let socket = listeners.bootstrap(policies.socket(of: node))
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
-    let port = nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
+    let port =
+      nodeEndpoints[node].tcp.isEmpty ? nil : bind(listeners.bootstrap(policies.port(of: node)), at: \.tcp, of: node)
     return [trackChannel(socket, of: node), port, bindTLS(node)].compactMap { $0 }
   }
 }

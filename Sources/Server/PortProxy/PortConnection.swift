@@ -63,7 +63,8 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   /// Connects the client to a port. If the port refuses, the client gets `refusalResponse` or, if that is nil, a reset.
   func connect(to port: LabPort, refusalResponse: [UInt8]? = nil) {
-    (self.port, self.refusalResponse) = (port, refusalResponse)
+    self.port = port
+    self.refusalResponse = refusalResponse
     connectionID = lab.connect(self, to: port)
   }
 

@@ -15,7 +15,10 @@ final class PortDatagrams: ChannelInboundHandler {
     var lastActivity = NIODeadline.now()
     var bytesInFlight = 0
 
-    init(_ client: SocketAddress, _ channel: any Channel) { (self.client, self.channel) = (client, channel) }
+    init(_ client: SocketAddress, _ channel: any Channel) {
+      self.client = client
+      self.channel = channel
+    }
 
     func deliver(_ bytes: [UInt8]) {
       lastActivity = .now()
@@ -38,7 +41,8 @@ final class PortDatagrams: ChannelInboundHandler {
   private static let maximumFlows = 1_000
 
   init(_ lab: any PortHost, to destination: @escaping () -> LabPort?) {
-    (self.lab, self.destination) = (lab, destination)
+    self.lab = lab
+    self.destination = destination
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

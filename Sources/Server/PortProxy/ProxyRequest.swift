@@ -28,7 +28,9 @@ struct ProxyRequest: Equatable {
     }
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
     let authority = target.prefix { $0 != "/" && $0 != "?" }
-    guard let place = Self.parseAuthority(authority, usual: isConnect ? 443 : 80) else { throw Self.invalidAuthority(authority) }
+    guard let place = Self.parseAuthority(authority, usual: isConnect ? 443 : 80) else {
+      throw Self.invalidAuthority(authority)
+    }
     (host, port) = place
     if isConnect { return }
     // Strip the proxy headers and close the connection after one response, since the client's next request may be for
@@ -41,7 +43,8 @@ struct ProxyRequest: Equatable {
     if !isUpgrade { headers.replaceOrAdd(name: "Connection", value: "close") }
     let path = target.dropFirst(authority.count)
     let start = "\(head.method.rawValue) \(path.hasPrefix("/") ? "" : "/")\(path) \(head.version)"
-    forwardedHead = Array(([start] + headers.map { "\($0.name): \($0.value)" } + ["", ""]).joined(separator: "\r\n").utf8)
+    forwardedHead = Array(
+      ([start] + headers.map { "\($0.name): \($0.value)" } + ["", ""]).joined(separator: "\r\n").utf8)
   }
 
   private static func invalidAuthority(_ text: Substring) -> RefusalError {

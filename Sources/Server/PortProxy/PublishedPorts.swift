@@ -66,7 +66,8 @@ package final class PublishedPorts {
 
   /// Creates the port table for nodes whose Engine API listens on these TCP addresses. No port is opened yet.
   package init(_ lab: any PortHost, beside endpoints: [String], folder: String) {
-    (self.lab, self.folder) = (lab, folder)
+    self.lab = lab
+    self.folder = folder
     // The laptop itself has no address but 127.0.0.1.
     addresses = endpoints.map { $0.isEmpty ? Loopback.localhost : String($0.prefix { $0 != ":" }) }
     ports = Array(repeating: [], count: endpoints.count)
@@ -120,7 +121,8 @@ package final class PublishedPorts {
     ports[node] = new
     for port in old { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = nil }
     for port in new.reversed() { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port }
-    let (before, after) = (Set(old), Set(new))
+    let before = Set(old)
+    let after = Set(new)
     for port in old where !after.contains(port) {
       close(ListenerKey(node: node, number: port.number, isUDP: port.isUDP))
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
@@ -189,7 +191,8 @@ package final class PublishedPorts {
   }
 
   private func serve(_ socket: ListeningSocket, _ spot: ListenerKey, _ listener: Listener) {
-    let (loop, folder) = (lab.loop, folder)
+    let loop = lab.loop
+    let folder = folder
     let bound = NIOLoopBound((ports: self, lab: lab), eventLoop: loop)
     let serving: EventLoopFuture<any Channel>
     if spot.isUDP {
@@ -246,7 +249,8 @@ package final class PublishedPorts {
   package func openProxy() {
     let address = Loopback.proxy(in: lab.plan.block)
     let numbers: [UInt16] = Loopback.isSingleAddress ? [0] : [3_128, 0]
-    let (folder, lab) = (folder, NIOLoopBound(lab, eventLoop: lab.loop))
+    let folder = folder
+    let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     for number in numbers {
       guard let socket = try? ListeningSocket(on: address, number, isUDP: false) else { continue }
       proxy = "\(address):\(socket.number)"
@@ -259,7 +263,8 @@ package final class PublishedPorts {
 
   /// Opens the proxy on a unix socket.
   package func openProxy(at path: String) {
-    let (folder, lab) = (folder, NIOLoopBound(lab, eventLoop: lab.loop))
+    let folder = folder
+    let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     bootstrap { channel in try PortConnection.installProxy(on: channel, lab.value, folder: folder) }
       .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }

@@ -111,7 +111,9 @@ extension String {
   fileprivate func isWithin(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
 
   /// The path's ancestors from the root down, followed by the path itself.
-  fileprivate var ancestorsAndSelf: [String] { (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") } }
+  fileprivate var ancestorsAndSelf: [String] {
+    (0...segments.count).map { "/" + segments.prefix($0).joined(separator: "/") }
+  }
 
   /// The path with symbolic links resolved in the part that exists.
   fileprivate var resolvingLinks: String {

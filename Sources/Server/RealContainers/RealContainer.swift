@@ -25,7 +25,10 @@ import SimBase
   private var engine: RealEngine { runtime.engine }
 
   init(_ plan: RealPlan, on node: Int, _ runtime: RealRuntime) {
-    (id, self.plan, nodeNumber, self.runtime) = (plan.container.id, plan, node, runtime)
+    id = plan.container.id
+    self.plan = plan
+    nodeNumber = node
+    self.runtime = runtime
   }
 
   func report(_ report: RealReport) { runtime.report(nodeNumber, report) }
@@ -66,7 +69,8 @@ import SimBase
       try await plug.setUp(plan)
     }
     if !plan.files.isEmpty {
-      try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.secretsAndConfigs))
+      try await engine.send(
+        EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.secretsAndConfigs))
     }
     let connection = try await attachAndStart(realID)
     isRunning = true
@@ -90,7 +94,11 @@ import SimBase
   func halt() async {
     plug?.close()
     for id in [realID, plugID].compactMap(\.self) { await kill(id) }
-    (plug, realID, plugID, isRunning, isPaused) = (nil, nil, nil, false, false)
+    plug = nil
+    realID = nil
+    plugID = nil
+    isRunning = false
+    isPaused = false
   }
 
   /// Kills a container or sidecar that is still running on the engine although it is stopped in the lab.
@@ -131,7 +139,8 @@ import SimBase
 
   private func findOrCreate(_ name: String, _ request: @RealActor () async throws -> JSON) async throws -> String {
     // If another owner's container has this name, the engine rejects the create request below.
-    if let found = try await engine.callIgnoringNotFound("GET", "/containers/\(name)/json"), let id = found["Id"].string,
+    if let found = try await engine.callIgnoringNotFound("GET", "/containers/\(name)/json"),
+      let id = found["Id"].string,
       found["Config"]["Labels"][RealEngine.ownerLabel].string == engine.owner
     {
       if found["State"]["Running"] == true { await kill(id) }

@@ -60,7 +60,8 @@ import Workloads
       if let image = try await inspect(at: key, digest: reference.digest) { return image }
     }
     let target = "/images/create?fromImage=" + DateRewriting.percentEncoded(name)
-    try await engine.sendAwaitingProgress(EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
+    try await engine.sendAwaitingProgress(
+      EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
     guard let image = try await inspect(at: name, digest: reference.digest) else {
       throw RealEngineError("the real engine has pulled \(name), and shows no such image")
     }
@@ -77,7 +78,8 @@ import Workloads
       for name in names.isEmpty && choice == .all ? [""] : wanted {
         if known[id] == nil { known[id] = try await inspect(at: id, digest: nil) }
         guard let image = known[id] else { continue }
-        for node in nodes where reportedIDs[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id {
+        for node in nodes where reportedIDs[node, default: [:]].updateValue(id, forKey: name.isEmpty ? id : name) != id
+        {
           report(node, .image(image, name: name))
         }
       }
@@ -85,7 +87,8 @@ import Workloads
   }
 
   private func inspect(at key: String, digest: String?) async throws -> Image? {
-    guard let shown = try await engine.callIgnoringNotFound("GET", "/images/\(key)/json"), let text = shown["Id"].string,
+    guard let shown = try await engine.callIgnoringNotFound("GET", "/images/\(key)/json"),
+      let text = shown["Id"].string,
       let id = ImageID(String(text.dropFirst("sha256:".count)))
     else { return nil }
     // Reproducible builds are dated to the year 1 or 1970.

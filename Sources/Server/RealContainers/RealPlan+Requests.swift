@@ -40,7 +40,8 @@ extension RealPlan {
 
   /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.
   func request(to engine: RealEngine, on node: RealNode, network: String) -> JSON {
-    let (config, host) = (container.config.value, container.host.value)
+    let config = container.config.value
+    let host = container.host.value
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
@@ -96,7 +97,8 @@ extension RealPlan {
     var archive = TarArchive()
     for file in files {
       var item = TarArchive.Item(path: String(file.path.drop { $0 == "/" }), kind: .file(file.bytes), mode: file.mode)
-      (item.user, item.group) = (file.user, file.group)
+      item.user = file.user
+      item.group = file.group
       archive.add(item)
     }
     return archive

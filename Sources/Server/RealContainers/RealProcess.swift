@@ -20,7 +20,9 @@ import Workloads
   private var hasTerminal: Bool { exec?.tty ?? container.plan.container.config.value.tty }
 
   init(_ id: RealProcessID, in container: RealContainer, exec: ExecSpec?) {
-    (self.id, self.container, self.exec) = (id, container, exec)
+    self.id = id
+    self.container = container
+    self.exec = exec
     container.line.add { [self] in
       if isOver { return }
       do { try await begin() } catch { return container.report(.failed(id, "\(error)")) }
@@ -53,7 +55,9 @@ import Workloads
       case .bytes(let bytes): connection?.write(bytes)
       case .endOfInput:
         // In other cases the engine would treat a half-close as a disconnect, and send no more output.
-        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce { connection?.closeWriting() }
+        if !hasTerminal, exec?.attachStdin ?? container.plan.container.config.value.stdinOnce {
+          connection?.closeWriting()
+        }
       case .signal(let signal):
         // Ignore errors: the process may have just exited.
         if let path { _ = try? await engine.call("POST", "\(path)/kill?signal=\(signal.number)") }

@@ -53,7 +53,8 @@ public struct RealRequest: Sendable {
     let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
     let query = Query(String(tail.dropFirst()))
-    let (key, verb) = (parts.dropFirst().dropLast().joined(separator: "/"), parts.last ?? "")
+    let key = parts.dropFirst().dropLast().joined(separator: "/")
+    let verb = parts.last ?? ""
     func pass(_ subject: Subject, _ path: String, using names: [String] = [], making made: [String]? = nil) -> Verdict {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
@@ -192,7 +193,8 @@ extension RealRuntime {
     var request = passed.request
     var renamed: [(real: String, own: String)] = []
     switch passed.subject {
-    case .engine: if let kind = passed.upgrade { return try await relayUpgraded(request, as: kind, of: node, input, client) }
+    case .engine:
+      if let kind = passed.upgrade { return try await relayUpgraded(request, as: kind, of: node, input, client) }
     case .container(let id):
       guard let container = containers[id] else { throw RealEngineError("No such container: \(id)") }
       let real = try await container.line.perform { try await container.createIfNeeded() }

@@ -17,8 +17,13 @@ public struct RealNode: Sendable {
   let isCut: Bool
 
   public init(_ name: String, _ engine: Engine, isUp: Bool, isHalted: Bool, isCut: Bool) {
-    (self.name, self.isUp, self.isHalted, self.isCut) = (name, isUp && engine.config.real != nil, isHalted, isCut)
-    (address, plans, volumes) = (engine.config.address, engine.realPlans, engine.volumes)
+    self.name = name
+    self.isUp = isUp && engine.config.real != nil
+    self.isHalted = isHalted
+    self.isCut = isCut
+    address = engine.config.address
+    plans = engine.realPlans
+    volumes = engine.volumes
   }
 }
 
@@ -81,8 +86,10 @@ public struct RealNode: Sendable {
 
   private func reconcile(_ picture: [RealNode]) {
     if nodes.isEmpty { Task { await keepSweeping() } }
-    let (volumesBefore, before) = (volumeNames, containers)
-    (nodes, containers) = (picture, [:])
+    let volumesBefore = volumeNames
+    let before = containers
+    nodes = picture
+    containers = [:]
     for (number, node) in nodes.enumerated() {
       for plan in node.plans {
         let container = before[plan.container.id] ?? RealContainer(plan, on: number, self)
@@ -155,7 +162,8 @@ public struct RealNode: Sendable {
         if needsSweep { try await sweep() }
       } catch {
         if lastFailure != "\(error)" { log("real containers cannot be cleared away yet: \(error)") }
-        (lastFailure, needsSweep) = ("\(error)", true)
+        lastFailure = "\(error)"
+        needsSweep = true
       }
       await sleepFor(milliseconds: 500)
     }

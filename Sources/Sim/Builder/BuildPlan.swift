@@ -16,7 +16,9 @@ public struct BuildPlan: Sendable {
 
     /// Creates a step.
     public init(instruction: Instruction, text: String, isLiteral: Bool = false) {
-      (self.instruction, self.text, self.isLiteral) = (instruction, text, isLiteral)
+      self.instruction = instruction
+      self.text = text
+      self.isLiteral = isLiteral
     }
   }
 

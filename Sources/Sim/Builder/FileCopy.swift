@@ -32,7 +32,10 @@ public struct FileCopy: Sendable {
 
   /// Creates a copy operation that reads from `source`.
   public init(from source: FileTree, isFromContext: Bool, isAddition: Bool, owner: UserIdentity?) {
-    (self.source, self.isFromContext, self.isAddition, self.owner) = (source, isFromContext, isAddition, owner)
+    self.source = source
+    self.isFromContext = isFromContext
+    self.isAddition = isAddition
+    self.owner = owner
   }
 
   private var name: String { isAddition ? "ADD" : "COPY" }
@@ -195,7 +198,8 @@ public struct FileCopy: Sendable {
   }
 
   private func applyOwner(_ path: String, _ tree: inout FileTree) throws(FileError) {
-    let (user, group) = (owner?.userID ?? 0, owner?.groupID ?? 0)
+    let user = owner?.userID ?? 0
+    let group = owner?.groupID ?? 0
     try tree.setOwner(path, user: UInt32(clamping: user), group: UInt32(clamping: group))
   }
 

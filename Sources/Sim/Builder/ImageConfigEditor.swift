@@ -134,7 +134,9 @@ public struct ImageConfigEditor: Sendable {
     return texts
   }
 
-  private func expansionError(_ reason: String) -> WordExpansion.ExpansionError { WordExpansion.ExpansionError(reason: reason) }
+  private func expansionError(_ reason: String) -> WordExpansion.ExpansionError {
+    WordExpansion.ExpansionError(reason: reason)
+  }
 
   private mutating func setEnvironment(
     _ pairs: [Instruction.Pair], _ instruction: Instruction

@@ -101,12 +101,15 @@ public struct Instruction: Sendable, Hashable {
       throw DockerfileError("unknown instruction: \(words.writtenName)\(hint)")
     }
     let flags = try InstructionFlags(words)
-    (buildKitOnlyFlag, self.flags, documents) = (flags.buildKitOnly, flags.all, words.documents)
+    buildKitOnlyFlag = flags.buildKitOnly
+    self.flags = flags.all
+    documents = words.documents
     kind = try Instruction.kind(words, flags)
   }
 
   private static func kind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind {
-    let (name, words) = (line.name, line.words)
+    let name = line.name
+    let words = line.words
     switch name {
     case "FROM": return try parseFrom(words, flags.platform)
     case "ADD", "COPY":

@@ -48,7 +48,9 @@ struct InstructionFlags {
     }
   }
 
-  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction) throws(DockerfileError) {
+  private mutating func applyFlag(_ name: String, _ value: String, of line: TokenizedInstruction)
+    throws(DockerfileError)
+  {
     switch name {
     case "from": from = value
     case "chown": owner = value

@@ -19,7 +19,8 @@ extension Storm {
         var candidate = plan
         candidate.only = fewer
         if try outcome(candidate) == wanted {
-          (kept, best) = (fewer, candidate)
+          kept = fewer
+          best = candidate
         } else {
           start += size
         }

@@ -83,7 +83,11 @@ public struct StormReport: Sendable, CustomStringConvertible {
     checkCounts = lab.checker?.counts ?? CheckCounts()
     // A violation ends the storm early, so unmet conditions are meaningless then.
     self.unmet = violations.isEmpty ? unmet : []
-    (self.acknowledged, self.recovery, self.log) = (acknowledged, recovery, diary)
-    (events, end, traceHex) = (lab.world.handledEvents, lab.now, lab.world.traceHex)
+    self.acknowledged = acknowledged
+    self.recovery = recovery
+    self.log = diary
+    events = lab.world.handledEvents
+    end = lab.now
+    traceHex = lab.world.traceHex
   }
 }

@@ -9,7 +9,9 @@ import World
 
 /// User requests that occur only in wide storms: changes to a service's dependencies, cluster settings and membership.
 extension StormUsers {
-  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  mutating func sendWideRequest(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     switch rng.below(16) {
     case 0...1: forceUpdate(at: host, &lab, rng: &rng)
     case 2...6: replaceDependency(at: host, &lab, rng: &rng)
@@ -66,18 +68,26 @@ extension StormUsers {
     _ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG
   ) -> String? {
     guard let cluster = store.cluster?.value else { return nil }
-    var (isLocking, limit) = (cluster.spec.autoLockManagers, cluster.spec.taskHistoryRetentionLimit)
+    var isLocking = cluster.spec.autoLockManagers
+    var limit = cluster.spec.taskHistoryRetentionLimit
     var (rotation, authority, what): (String, JSON, String) = ("", [:], "")
     switch rng.below(6) {
-    case 0: (rotation, what) = ("&rotateWorkerToken=true", "rotate the workers' token")
-    case 1: (rotation, what) = ("&rotateManagerToken=true", "rotate the managers' token")
+    case 0:
+      rotation = "&rotateWorkerToken=true"
+      what = "rotate the workers' token"
+    case 1:
+      rotation = "&rotateManagerToken=true"
+      what = "rotate the managers' token"
     case 2:
       lastNumber += 1
-      (authority, what) = (["ForceRotate": .int(lastNumber)], "rotate the authority's root")
+      authority = ["ForceRotate": .int(lastNumber)]
+      what = "rotate the authority's root"
     case 3:
       isLocking.toggle()
       what = isLocking ? "lock managers" : "lock managers no more"
-    case 4: (rotation, what) = ("&rotateManagerUnlockKey=true", "rotate the unlock key")
+    case 4:
+      rotation = "&rotateManagerUnlockKey=true"
+      what = "rotate the unlock key"
     default:
       limit = Int64(rng.below(6))
       what = "keep \(limit) tasks of a slot"

@@ -135,7 +135,10 @@ extension StormUsers {
     if let secret = wanted.secret, SecretID(secret.id).map(store.secrets.contains) != true { wanted.secret = nil }
     if let config = wanted.config, ConfigID(config.id).map(store.configs.contains) != true { wanted.config = nil }
     if NetworkID(wanted.network).map(store.networks.contains) != true { wanted.network = "" }
-    (wanted.behaviour, wanted.restarts, wanted.edit, wanted.failureAction) = (.runs, "any", lastNumber, "continue")
+    wanted.behaviour = .runs
+    wanted.restarts = "any"
+    wanted.edit = lastNumber
+    wanted.failureAction = "continue"
     return wanted
   }
 }

@@ -103,7 +103,8 @@ extension StormUsers {
     case 3: service.maxReplicas = 1 + Int64(rng.below(2))
     case 4: service.nanoCPUs = 250_000_000
     case 5:
-      (service.hostPort, service.startsFirst) = (9_100 + lastNumber, false)
+      service.hostPort = 9_100 + lastNumber
+      service.startsFirst = false
       service.mode = .replicated(Int64(rng.below(4)))
     default: service.meshPort = 30_100 + lastNumber
     }
@@ -137,7 +138,8 @@ extension StormUsers {
     return "\(wanted.word) \(node.hostname)"
   }
 
-  private mutating func setLabel(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String?
+  private mutating func setLabel(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
   {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
     let zone = rng.pick(["a", "b"]) ?? "a"
@@ -145,7 +147,9 @@ extension StormUsers {
     return "label \(node.hostname) zone=\(zone)"
   }
 
-  private mutating func setRole(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func setRole(_ store: Store, at host: HostID, _ lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
     let isManager = node.spec.desiredRole == .manager
     update(node, at: host, &lab) { $0.desiredRole = isManager ? .worker : .manager }

@@ -59,7 +59,8 @@ extension StormUsers {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     let best = managers.max { a, b in lastLogPosition(of: a, in: lab.world) < lastLogPosition(of: b, in: lab.world) }
     guard let best else { return }
-    guard exceedsRescueDelay(trackCondition("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now)) else { return }
+    guard exceedsRescueDelay(trackCondition("the quorum is lost", isSo: isQuorumLost(at: best, in: lab.world), lab.now))
+    else { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager

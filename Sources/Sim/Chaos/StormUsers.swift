@@ -73,9 +73,13 @@ struct StormUsers: Sendable {
     lab.advance(by: .seconds(1))
     collectResponses(&lab)
     var web = StormService("web", .replicated(3))
-    (web.meshPort, web.secret, web.startsFirst) = (8080, secrets.first, startsFirst)
+    web.meshPort = 8080
+    web.secret = secrets.first
+    web.startsFirst = startsFirst
     var api = StormService("api", .replicated(3))
-    (api.network, api.config, api.startsFirst) = (networks.first?.id ?? "", configs.first, startsFirst)
+    api.network = networks.first?.id ?? ""
+    api.config = configs.first
+    api.startsFirst = startsFirst
     var everywhere = StormService("agent", .global)
     everywhere.hostPort = 9000
     for service in [web, api, everywhere] { create(service, at: first, &lab) }

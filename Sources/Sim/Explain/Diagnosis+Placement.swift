@@ -12,7 +12,8 @@ extension Diagnosis {
     // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
       var sample = SwarmTask()
-      (sample.serviceSpec, sample.serviceID) = (service.spec, service.id)
+      sample.serviceSpec = service.spec
+      sample.serviceID = service.id
       stuck = sample
     }
     guard let stuck else { return }
@@ -75,7 +76,8 @@ extension Diagnosis {
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
     if let cpus = fitting(\.nanoCPUs, least: 10_000_000) {
-      let (each, most) = (Double(reserved.nanoCPUs) / 1e9, Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9)
+      let each = Double(reserved.nanoCPUs) / 1e9
+      let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
       addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
       flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
     }

@@ -14,11 +14,13 @@ extension Diagnosis {
   mutating func examine(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
     let tally = TaskTally(of: service, in: swarm.store)
     let verb = service.spec.value.mode.isJob ? "completed" : "running"
-    (kind, name) = ("service", service.name)
+    kind = "service"
+    name = service.name
     state = "Service \(name) has \(tally.good.count) of \(tally.desired) tasks \(verb)."
     if let task {
       let node = task.nodeID.map(swarm.name)
-      (kind, name) = ("task", task.label(on: node))
+      kind = "task"
+      name = task.label(on: node)
       let error = task.status.error.isEmpty ? "" : ": \(task.status.error)"
       state =
         "Task \(name) is \(task.status.state.word)\(node.map { " on \($0)" } ?? ""), and its desired state is "
@@ -46,9 +48,8 @@ extension Diagnosis {
     guard service.isUpdating, let status = service.updateStatus else { return }
     let spec = service.spec.value
     let isRollback = status.state == .rollbackStarted || status.state == .rollbackPaused
-    let (word, config) = (
-      isRollback ? "rollback" : "update", (isRollback ? spec.rollback : spec.update) ?? UpdateConfig()
-    )
+    let word = isRollback ? "rollback" : "update"
+    let config = (isRollback ? spec.rollback : spec.update) ?? UpdateConfig()
     let done = tally.good.count { $0.spec == spec.task }
     let progress = "\(done) of \(tally.desired) tasks are new"
     if status.state == .paused || status.state == .rollbackPaused {

@@ -28,7 +28,8 @@ public struct Explanation {
     } else if trials.isExhausted {
       outlook = "The lab is too busy to try every remedy in a copy; none that was tried has helped."
     } else {
-      outlook = "In a copy of the lab, neither waiting \(RemedyTester.timeout.seconds) s nor a known command has helped."
+      outlook =
+        "In a copy of the lab, neither waiting \(RemedyTester.timeout.seconds) s nor a known command has helped."
     }
   }
 

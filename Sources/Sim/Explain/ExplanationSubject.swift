@@ -36,7 +36,8 @@ enum ExplanationSubject {
       services.filter { $0.id.description.hasPrefix(name) }.map { .service($0.id) }
       + tasks.filter { $0.task.id.description.hasPrefix(name) }.compactMap { subject($0.task) }
       + swarms.flatMap { swarm in
-        swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(ExplanationSubject.node)
+        swarm.store.nodes.keys.filter { $0.description.hasPrefix(name) }.compactMap(swarm.host).map(
+          ExplanationSubject.node)
       }
     guard let found = named ?? (byID.count == 1 && name.count >= 3 ? byID[0] : nil) else {
       let known = services.isEmpty ? "There is no service" : "Services: \(services.map(\.name).sorted().englishList)"

@@ -32,13 +32,17 @@ struct RemedyTester {
   static let timeout: Duration = .minutes(3)
   private static let steadyTime: Duration = .minutes(1)
 
-  init(of subject: ExplanationSubject, from start: Simulation) { (self.subject, self.start) = (subject, start) }
+  init(of subject: ExplanationSubject, from start: Simulation) {
+    self.subject = subject
+    self.start = start
+  }
 
   var isExhausted: Bool { eventsLeft <= 0 }
 
   /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
   mutating func search(_ remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
-    var (queue, seen) = (remedies, remedies)
+    var queue = remedies
+    var seen = remedies
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
       let steps = queue.removeFirst()
       trialsLeft -= 1
@@ -61,12 +65,16 @@ struct RemedyTester {
     defer { eventsLeft -= spent() }
     for step in steps where !copy.perform(step) { return (nil, nil) }
     let began = copy.now
-    var (health, since) = (subject.health(in: copy.world), began)
+    var health = subject.health(in: copy.world)
+    var since = began
     while spent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.health(in: copy.world)
-      if present != health { (health, since) = (present, copy.now) }
+      if present != health {
+        health = present
+        since = copy.now
+      }
     }
     return (nil, copy.world)
   }
@@ -81,7 +89,8 @@ extension Simulation {
       advance(by: duration)
       return true
     case .command(let node, let words):
-      let (laptop, config) = (world.laptop, ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON)
+      let laptop = world.laptop
+      let config = ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON
       guard let id = (try? call("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
         (try? call("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
       else { return false }

@@ -25,9 +25,11 @@ extension SwarmCheckerState {
       }
       return
     }
-    let (from, to) = (old.status.state, new.status.state)
+    let from = old.status.state
+    let to = new.status.state
     if old.nodeID != nil && new.nodeID != old.nodeID {
-      let (node, other) = (old.nodeID?.description ?? "", new.nodeID?.description ?? "none")
+      let node = old.nodeID?.description ?? ""
+      let other = new.nodeID?.description ?? "none"
       findings.broken.append((.taskNode, "task \(new.name) moved from node \(node) to \(other)"))
     } else if let broken = TaskPermissions.violatedRule(from: old, to: new) {
       findings.broken.append((.taskStates, "task \(new.name): \(broken)"))
@@ -80,7 +82,8 @@ extension SwarmCheckerState {
   /// Returns whether the update that created a task may have started it before stopping the old task.
   private func startsFirst(_ task: SwarmTask) -> Bool {
     let spec = task.serviceSpec.value
-    let (update, rollback) = (spec.update?.order == .startFirst, spec.rollback?.order == .startFirst)
+    let update = spec.update?.order == .startFirst
+    let rollback = spec.rollback?.order == .startFirst
     guard let service = task.serviceID.flatMap({ store.services[$0]?.value }), service.specVersion == task.specVersion
     else { return update || rollback }
     switch service.updateStatus?.state {

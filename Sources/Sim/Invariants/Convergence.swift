@@ -136,7 +136,9 @@ public enum Convergence {
   }
 
   /// Describes the tasks that are running according to the store but have no running container.
-  private static func tasksWithoutContainers(_ store: Store, _ hosts: SortedMap<NodeID, HostID>, in world: World) -> [String] {
+  private static func tasksWithoutContainers(_ store: Store, _ hosts: SortedMap<NodeID, HostID>, in world: World)
+    -> [String]
+  {
     store.tasks.values.compactMap { box in
       let task = box.value
       guard task.status.state == .running, task.desiredState == .running, task.spec.container != nil else { return nil }

@@ -66,7 +66,8 @@ public struct InvariantChecker: Sendable {
   public init(
     _ mode: Mode = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
   ) {
-    (self.sweepLimit, self.sweepInterval) = (sweepLimit, sweepInterval)
+    self.sweepLimit = sweepLimit
+    self.sweepInterval = sweepInterval
     self.mode = mode
     self.sweepsAlways = sweepsAlways
   }
@@ -165,7 +166,10 @@ public struct InvariantChecker: Sendable {
   private mutating func checkNode(at host: HostID, in world: World) {
     if world[host].hasRefusedMoves { reportRejectedWrites(host, in: world) }
     guard let status = world[host].raftStatus, let cluster = world[host].clusterID, splits[cluster] != true else {
-      if seen.contains(host) { (seen[host], compared[host]) = (nil, nil) }
+      if seen.contains(host) {
+        seen[host] = nil
+        compared[host] = nil
+      }
       return
     }
     let last = seen[host]

@@ -40,7 +40,9 @@ struct ResourceClaims: Sendable {
   mutating func claim(_ service: Service) { for good in resources(of: service) { claim(good, .service(service.id)) } }
   mutating func claim(_ node: Node) { for good in resources(of: node) { claim(good, .node(node.id)) } }
   mutating func release(_ task: SwarmTask) { for good in resources(of: task) { release(good, .task(task.id)) } }
-  mutating func release(_ service: Service) { for good in resources(of: service) { release(good, .service(service.id)) } }
+  mutating func release(_ service: Service) {
+    for good in resources(of: service) { release(good, .service(service.id)) }
+  }
   mutating func release(_ node: Node) { for good in resources(of: node) { release(good, .node(node.id)) } }
 
   /// Returns whether a task holds the same resources before and after a change, as it does for most changes.

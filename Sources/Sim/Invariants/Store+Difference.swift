@@ -36,9 +36,11 @@ extension Store {
   private func firstDifference<Tag, Object: Equatable>(
     _ a: SortedMap<ID<Tag>, Shared<Object>>, _ b: SortedMap<ID<Tag>, Shared<Object>>, _ kind: String
   ) -> String? {
-    var (left, right) = (a.makeIterator(), b.makeIterator())
+    var left = a.makeIterator()
+    var right = b.makeIterator()
     while true {
-      let (x, y) = (left.next(), right.next())
+      let x = left.next()
+      let y = right.next()
       guard let x else { return y.map { "\(kind) \($0.key) is missing" } }
       guard let y, y.key == x.key else { return "\(kind) \(x.key) is not there elsewhere, or another is missing" }
       if x.value != y.value { return "\(kind) \(x.key) differs" }

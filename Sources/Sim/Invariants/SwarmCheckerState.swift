@@ -85,7 +85,8 @@ struct SwarmCheckerState: Sendable {
       return
     }
     self.init(committed: status?.applied ?? 0, store: node.store ?? Store())
-    var (fresh, ignored) = (Store(), SortedMap<ServiceSlot, Int>())
+    var fresh = Store()
+    var ignored = SortedMap<ServiceSlot, Int>()
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
       if case .task(let old, let new) = event { track(TaskChange(old: old, new: new), &ignored) }
@@ -208,7 +209,8 @@ struct SwarmCheckerState: Sendable {
       guard store.nodes[new.value.id] === new else { return }
       claims.claim(new.value)
     case .cluster(let old?, let new?):
-      let (before, after) = (old.value.spec.taskHistoryRetentionLimit, new.value.spec.taskHistoryRetentionLimit)
+      let before = old.value.spec.taskHistoryRetentionLimit
+      let after = new.value.spec.taskHistoryRetentionLimit
       if before != after { limitSince = now }
     case .network(_, let new?): everMade[.network(new.value.id)] = true
     case .secret(_, let new?): everMade[.secret(new.value.id)] = true

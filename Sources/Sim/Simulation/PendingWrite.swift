@@ -18,7 +18,8 @@ struct PendingWrite: Sendable {
   /// Object names are resolved against the store at the time of the request.
   init?(_ request: EngineRequest, in cluster: ClusterID, _ store: Store) {
     self.cluster = cluster
-    var (path, query) = (Substring(request.target), Substring())
+    var path = Substring(request.target)
+    var query = Substring()
     if let mark = path.firstIndex(of: "?") { (path, query) = (path[..<mark], path[path.index(after: mark)...]) }
     var segments = path.split(separator: "/").map(String.init)
     if let first = segments.first, first.hasPrefix("v1.") { segments.removeFirst() }

@@ -10,7 +10,8 @@ extension Simulation {
   /// Creates a lab with one swarm of Ready nodes named `manager1…` and `worker1…`. Addresses count up from
   /// 192.168.99.100 by default; `daemons` gives the engine flags by node name.
   public static func makeSwarm(
-    managers: Int, workers: Int, seed: UInt64, firstIP: IPv4Address? = nil, daemons: SortedMap<String, DaemonFlags> = [:],
+    managers: Int, workers: Int, seed: UInt64, firstIP: IPv4Address? = nil,
+    daemons: SortedMap<String, DaemonFlags> = [:],
     engine: EngineConfig = EngineConfig(), checker: InvariantChecker? = InvariantChecker(.traps),
     recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) -> Simulation {

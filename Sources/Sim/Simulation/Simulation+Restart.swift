@@ -3,7 +3,9 @@ import World
 
 extension Simulation {
   /// Returns the encoded changes of the machines' disks since `kept`, for a server to persist, and updates `kept`.
-  public mutating func changes(since persisted: inout PersistedWorld) -> [[UInt8]] { persisted.encodeChanges(in: &world) }
+  public mutating func changes(since persisted: inout PersistedWorld) -> [[UInt8]] {
+    persisted.encodeChanges(in: &world)
+  }
 
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
   /// `inGoodOrder`, containers shut down first. Open client connections are lost.

@@ -37,7 +37,8 @@ public struct SwarmSetup {
     let creation: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
-    try expect(client.sendAndWait(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
+    try expect(
+      client.sendAndWait(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
     let swarm = try expect(client.sendAndWait(0, Simulation.request("GET", "/swarm")), "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {

@@ -104,7 +104,8 @@ extension Manager {
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatch(
-    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[ref] else { return }
     if components != nil {
@@ -253,7 +254,8 @@ extension Manager {
   /// Fails the calls that were forwarded to the leader over a connection that has closed.
   mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
-      sendReply(ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
+      sendReply(
+        ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
     }
   }
 }

@@ -147,7 +147,9 @@ extension Manager {
   mutating func leaveRaft(into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     isRemoved = true
-    for call in calls.keys { sendReply(call, .refused(.plain("raft: member was removed from the cluster")), into: &out) }
+    for call in calls.keys {
+      sendReply(call, .refused(.plain("raft: member was removed from the cluster")), into: &out)
+    }
     components = nil
     out.post(.removed)
   }
@@ -341,7 +343,8 @@ extension Manager {
   }
 
   private mutating func proposeMember(
-    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant, rng: inout SeededRNG,
+    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant,
+    rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     let entry = ManagerEntry(member: ManagerPeer(node: node, addr: addr))

@@ -104,7 +104,8 @@ public struct Manager: Sendable {
   }
 
   private init(
-    node: NodeID, addr: String, raft: RaftNode<ManagerEntry>, durable: RaftPersistedState<ManagerEntry>, bootstrap: Bootstrap
+    node: NodeID, addr: String, raft: RaftNode<ManagerEntry>, durable: RaftPersistedState<ManagerEntry>,
+    bootstrap: Bootstrap
   ) {
     self.node = node
     self.addr = addr
@@ -283,9 +284,13 @@ public struct Manager: Sendable {
   /// Sends the leader components' pending replies and performs their membership changes.
   mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard components != nil else { return }
-    for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
+    for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] {
+      sendReply(ref, .dispatcher(reply), into: &out)
+    }
     for (ref, reply) in components?.value.ca.drainReplies() ?? [] { sendReply(ref, .ca(reply), into: &out) }
-    for (ref, reply) in components?.value.logs.drainAgentReplies() ?? [] { sendReply(ref, .dispatcher(reply), into: &out) }
+    for (ref, reply) in components?.value.logs.drainAgentReplies() ?? [] {
+      sendReply(ref, .dispatcher(reply), into: &out)
+    }
     for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(ref, .logs(reply), into: &out) }
     for reply in components?.value.control.takeAnswers() ?? [] {
       sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)

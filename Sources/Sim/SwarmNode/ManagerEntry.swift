@@ -22,7 +22,8 @@ public struct ManagerEntry: Sendable, Archivable {
   public init(changes: [StoreChange]) {
     body = .changes(changes)
     var archive = Archive()
-    var (kind, copy) = (UInt64(0), changes)
+    var kind = UInt64(0)
+    var copy = changes
     archive.field(&kind)
     archive.field(&copy)
     bytes = archive.exactBytes
@@ -32,7 +33,8 @@ public struct ManagerEntry: Sendable, Archivable {
   public init(member: ManagerPeer) {
     body = .member(member)
     var archive = Archive()
-    var (kind, copy) = (UInt64(1), member)
+    var kind = UInt64(1)
+    var copy = member
     archive.field(&kind)
     archive.field(&copy)
     bytes = archive.exactBytes

@@ -55,7 +55,8 @@ extension PersistedNode {
 
   /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
   public func changes(in half: Part, since old: PersistedNode) -> [[UInt8]] {
-    var (a, disk) = (Archive(), self)
+    var a = Archive()
+    var disk = self
     disk.archive(half, &a, since: old)
     return a.exactPieces
   }

@@ -25,7 +25,8 @@ extension SwarmNode {
   /// Changes the machine's IP address, which closes its connections. The node keeps advertising the old address.
   public mutating func move(to address: IPv4Address, at now: Instant) {
     unlisten()
-    (ip, engine.config.address) = (address.description, address)
+    ip = address.description
+    engine.config.address = address
     saveAddress()
     if swarm?.isServing == true { listen() }
     for connection in connectionPurposes.keys {

@@ -14,7 +14,8 @@ extension SwarmNode {
   mutating func scheduleRenewal(at now: Instant) {
     guard let certificate = swarm?.identity?.certificate else { return }
     let minutes = (certificate.notAfter - certificate.notBefore).seconds / 60
-    let (low, high) = (minutes / 2, minutes * 8 / 10)
+    let low = minutes / 2
+    let high = minutes * 8 / 10
     let drawn = low < high ? low + Int64(rng.below(UInt64(high - low))) : low
     swarm?.renewAt = max(now, certificate.notBefore + .minutes(drawn))
     swarm?.renewalFailures = 0

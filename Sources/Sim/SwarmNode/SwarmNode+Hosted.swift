@@ -88,7 +88,9 @@ extension SwarmNode {
     closeConnections()
     uplink.unlisten(at: address)
     var failed = SwarmMember()
-    (failed.identity, failed.advertisedIP, failed.state) = (identity, member.advertisedIP, .error(refusal.message))
+    failed.identity = identity
+    failed.advertisedIP = member.advertisedIP
+    failed.state = .error(refusal.message)
     swarm = failed
   }
 }

@@ -284,7 +284,8 @@ extension SwarmNode {
   private func invalidCertificateMessage(_ certificate: Certificate, at now: Instant) -> String {
     let (side, bound) =
       now < certificate.notBefore ? ("before", certificate.notBefore) : ("after", certificate.notAfter)
-    let (end, today) = (Epoch.fixed.date(bound), Epoch.fixed.date(now))
+    let end = Epoch.fixed.date(bound)
+    let today = Epoch.fixed.date(now)
     return "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
       + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123("UTC")), "
       + "and it is currently \(today.rfc1123("UTC")): x509: certificate has expired or is not yet valid: "

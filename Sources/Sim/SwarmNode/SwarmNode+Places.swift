@@ -16,7 +16,9 @@ public struct StandaloneAttachment: Sendable, Equatable {
 
   /// Creates an attachment record.
   public init(container: ContainerID, network: EngineNetworkID, attachment: TaskID) {
-    (self.container, self.network, self.attachment) = (container, network, attachment)
+    self.container = container
+    self.network = network
+    self.attachment = attachment
   }
 }
 
@@ -52,7 +54,8 @@ extension SwarmNode {
   public mutating func releaseAttachments(
     of container: ContainerID, on network: EngineNetworkID? = nil, at now: Instant
   ) {
-    release(standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
+    release(
+      standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
   }
 
   mutating func releaseAttachments(after notice: EngineNotice, at now: Instant) {
@@ -94,7 +97,9 @@ extension SwarmNode {
   // MARK: Disk
 
   mutating func loadAttachments() {
-    swarm?.standaloneAttachments = disk.records(SwarmNode.attachmentsFile).compactMap { StandaloneAttachment(archived: $0) }
+    swarm?.standaloneAttachments = disk.records(SwarmNode.attachmentsFile).compactMap {
+      StandaloneAttachment(archived: $0)
+    }
   }
 
   private mutating func saveAttachments() {

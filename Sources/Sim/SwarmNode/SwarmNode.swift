@@ -281,7 +281,8 @@ public struct SwarmNode: Sendable {
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Cleanup`), `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant) {
     if !isUp { return }
-    (swarm, departure) = (nil, nil)
+    swarm = nil
+    departure = nil
     connectionPurposes.removeAll()
     uplink.crash(silently: false)
     var out = Outbox<EngineNotice>()
@@ -303,7 +304,8 @@ public struct SwarmNode: Sendable {
   public mutating func wipe() {
     if isUp { return }
     let hasMoved = kept.address != nil
-    (disk, journal) = (Disk(syncTime: disk.syncTime), EngineJournal())
+    disk = Disk(syncTime: disk.syncTime)
+    journal = EngineJournal()
     if hasMoved { saveAddress() }
     engine = Engine(hostname: hostname, rng: rng.forked("engine/\(rng.next())"), config: engine.config)
   }
@@ -341,7 +343,9 @@ public struct SwarmNode: Sendable {
       swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &actions)
     }
     perform(&actions, at: now)
-    if swarm?.standaloneAttachments.isEmpty == false { for notice in fresh { releaseAttachments(after: notice, at: now) } }
+    if swarm?.standaloneAttachments.isEmpty == false {
+      for notice in fresh { releaseAttachments(after: notice, at: now) }
+    }
     finishLeavingIfDrained()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }
   }

@@ -23,7 +23,8 @@ struct CommittedState: Sendable {
       guard let entry = world[host].logEntry(at: index) else { return nil }
       if case .changes(let changes)? = entry.payload?.value.body { for change in changes { _ = store.apply(change) } }
     }
-    (self.store, index) = (store, status.committed)
+    self.store = store
+    index = status.committed
   }
 }
 

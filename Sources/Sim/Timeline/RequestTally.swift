@@ -129,7 +129,9 @@ extension RequestRoute: Hashable {
 }
 
 extension SwarmModel.Endpoint {
-  fileprivate func hasVirtualIP(_ address: IPv4Address) -> Bool { virtualIPs.contains { $0.addr.hasPrefix("\(address)/") } }
+  fileprivate func hasVirtualIP(_ address: IPv4Address) -> Bool {
+    virtualIPs.contains { $0.addr.hasPrefix("\(address)/") }
+  }
 }
 
 extension Exchange.Outcome {

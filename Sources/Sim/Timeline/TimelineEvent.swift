@@ -40,7 +40,11 @@ struct TimelineEvent: Sendable {
   let causes: [Key]
 
   init(_ kind: Kind, _ text: String, about: [String] = [], keys: [Key] = [], because causes: [Key] = []) {
-    (self.kind, self.text, self.about, self.keys, self.causes) = (kind, text, about, keys, causes)
+    self.kind = kind
+    self.text = text
+    self.about = about
+    self.keys = keys
+    self.causes = causes
   }
 
   var json: JSON {

@@ -37,7 +37,8 @@ public struct TimelineRecorder: Sendable {
 
   /// Starts recording from the world's current state.
   public init(_ world: World) {
-    (faults, fleetMark) = (world.faults.active, world.fleetRevision)
+    faults = world.faults.active
+    fleetMark = world.fleetRevision
     observeAllMachines(in: world)
     if swarms.isEmpty { loadStateFromStoppedManagers(in: world) }
     _ = takeFrames(of: world)
@@ -99,7 +100,8 @@ public struct TimelineRecorder: Sendable {
   /// Returns the number of simulation events until the next notable timeline event, by running a copy of the world.
   /// Returns nil if there is none within a minute.
   public func eventsUntilNextNotable(in world: World) -> Int? {
-    var (scout, future) = (self, world)
+    var scout = self
+    var future = world
     _ = scout.takeFrames(of: future)
     for count in 1...TimelineRecorder.longestStep {
       if scout.run(&future, until: world.now + .minutes(1), atMost: 1) == 0 { return nil }
@@ -111,7 +113,8 @@ public struct TimelineRecorder: Sendable {
   private mutating func observe(at world: World) {
     if world.faults.active != faults || world.fleetRevision != fleetMark {
       record(FaultEventBuilder(world: world).events(since: faults), at: world.now)
-      (faults, fleetMark) = (world.faults.active, world.fleetRevision)
+      faults = world.faults.active
+      fleetMark = world.fleetRevision
       observeAllMachines(in: world)
     } else if let host = world.touchedHost, host != world.laptop, world.isPresent(host) {
       observeMachine(at: host, in: world)
@@ -134,7 +137,8 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func observeMachine(at host: HostID, in world: World) {
-    let (before, pulse) = (pulses[host], NodeFingerprint(of: host, in: world))
+    let before = pulses[host]
+    let pulse = NodeFingerprint(of: host, in: world)
     if pulse == before { return }
     pulses[host] = pulse
     staleNodes.insert(host)
@@ -146,7 +150,8 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func updateCommittedState(of host: HostID, in world: World) {
-    guard let cluster = world[host].clusterID, let new = CommittedState(at: host, in: world, after: swarms[cluster]) else {
+    guard let cluster = world[host].clusterID, let new = CommittedState(at: host, in: world, after: swarms[cluster])
+    else {
       return
     }
     if let old = swarms[cluster] {
@@ -174,13 +179,16 @@ public struct TimelineRecorder: Sendable {
     }
     scene.replace(.faults, by: machines.faults)
     if haveManagersMoved { describeSwarms(in: world) }
-    (staleNodes, haveManagersMoved) = ([], false)
-    (frame.rows, frame.requests) = (scene.takeChanges(), tally.takeCounts())
+    staleNodes = []
+    haveManagersMoved = false
+    frame.rows = scene.takeChanges()
+    frame.requests = tally.takeCounts()
     if frame.weight > 0 { frames.append(frame) }
   }
 
   private mutating func describeSwarms(in world: World) {
-    var (obstacles, beliefs) = (SortedMap<String, JSON>(), SortedMap<String, JSON>())
+    var obstacles = SortedMap<String, JSON>()
+    var beliefs = SortedMap<String, JSON>()
     for (cluster, agreed) in swarms {
       let isOver = !roster.hasMachines(in: cluster, world)
       let rows = SwarmRows(store: isOver ? Store() : agreed.store, world: world, roster: roster)

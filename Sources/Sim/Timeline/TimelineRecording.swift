@@ -14,7 +14,10 @@ public struct TimelineRecording: Sendable {
   public private(set) var hasLostBeginning = false
 
   /// Creates a recording that starts with a full scene. The default limit is about 10 MB of JSON.
-  public init(opening: TimelineFrame, limit: Int = 40_000) { (self.opening, self.limit) = (opening, limit) }
+  public init(opening: TimelineFrame, limit: Int = 40_000) {
+    self.opening = opening
+    self.limit = limit
+  }
 
   /// Appends a frame, and compacts the recording if it exceeds its limit.
   public mutating func append(_ frame: TimelineFrame) {
@@ -44,7 +47,9 @@ public struct TimelineRecording: Sendable {
     var rest = frames[...]
     while weight > room, let frame = rest.popFirst() {
       weight -= frame.weight
-      (opening.since, opening.at, hasLostBeginning) = (frame.at, frame.at, true)
+      opening.since = frame.at
+      opening.at = frame.at
+      hasLostBeginning = true
       for (kind, changed) in frame.rows {
         for (name, row) in changed { opening.rows[kind, default: SortedMap()][name] = row.isNull ? nil : row }
       }

@@ -60,9 +60,13 @@ public struct PersistedWorld: Sendable {
     _ disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {
     var a = Archive()
-    var (hasOtherFaults, hasOtherFleet) = (newFaults != faults, newFleet != fleet)
+    var hasOtherFaults = newFaults != faults
+    var hasOtherFleet = newFleet != fleet
     let oldOutside = outside
-    (now, faults, outside, fleet) = (time, newFaults, newOutside, newFleet)
+    now = time
+    faults = newFaults
+    outside = newOutside
+    fleet = newFleet
     a.field(&now)
     a.field(&hasOtherFaults)
     if hasOtherFaults { faults.archive(&a) }

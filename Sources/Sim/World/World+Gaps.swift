@@ -10,14 +10,17 @@ extension World {
   public var unmodelled: [String] {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {
-      gaps.append(SimulationGap(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
+      gaps.append(
+        SimulationGap(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
     }
     for mount in shareMounts where !reachesServer(mount) {
-      gaps.append(SimulationGap("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))
+      gaps.append(
+        SimulationGap("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))
     }
     if let cluster = leaders.first.flatMap({ self[$0].store?.cluster }) {
       if ![0, UInt32(Self.overlayPort)].contains(UInt32(cluster.value.dataPathPort)) {
-        gaps.append(SimulationGap("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
+        gaps.append(
+          SimulationGap("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
       }
       if !cluster.value.spec.externalCAs.isEmpty { gaps.append(SimulationGap("the swarm", "no external CA is asked")) }
     }

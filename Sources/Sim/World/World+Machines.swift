@@ -192,7 +192,8 @@ extension World {
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }
     network.detach(host, ip: plan.nodes[host.index].ip)
-    (plan.nodes[host.index].ip, addresses[host.index]) = (new.description, new)
+    plan.nodes[host.index].ip = new.description
+    addresses[host.index] = new
     network.attach(host, ip: new.description)
     stepNode(host, cause: 0) { slot, now, _ in slot.node.move(to: new, at: now) }
   }

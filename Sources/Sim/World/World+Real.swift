@@ -29,7 +29,8 @@ extension World {
 
   /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
   mutating func requestRealFetch(_ call: RegistryCall, from host: HostID) -> Bool {
-    let (config, reference) = (self[host].engine.config, call.reference)
+    let config = self[host].engine.config
+    let reference = call.reference
     guard config.real?.includes(reference) ?? false, call.image == nil,
       reference.tag != nil || reference.digest != nil
     else { return false }

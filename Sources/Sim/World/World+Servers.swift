@@ -44,7 +44,8 @@ extension World {
   }
 
   /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
-  mutating func locateServer(_ server: OutsideServer, from host: HostID) throws(ServerConnectionError) -> ServerLocation {
+  mutating func locateServer(_ server: OutsideServer, from host: HostID) throws(ServerConnectionError) -> ServerLocation
+  {
     var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)
     if address == nil, case .addresses(let all) = resolve(NameLookup(server.host), from: .node(host)).0 {
@@ -57,7 +58,8 @@ extension World {
       case .reached(let listener, let way) where isPathOpen(way):
         missingServers[server.description] = nil
         return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)
-      case .refused(let way) where isPathOpen(way): failure = ServerConnectionError(reason: "connection refused", address: address)
+      case .refused(let way) where isPathOpen(way):
+        failure = ServerConnectionError(reason: "connection refused", address: address)
       case .outside: failure = ServerConnectionError(reason: "connection refused", address: address)
       case .noRoute: failure = ServerConnectionError(reason: "no route to host", delay: .seconds(3), address: address)
       case .reached, .refused, .silence: break

@@ -65,11 +65,14 @@ extension World {
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
       let path = try? folder(of: mount.share, at: server)
     else { return false }
-    (mount.server, mount.path) = (server, path)
+    mount.server = server
+    mount.path = path
     return true
   }
 
-  private mutating func folder(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError) -> String {
+  private mutating func folder(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
+    -> String
+  {
     let asked = FileTree.normalized(share.path)
     var paths: [String]
     switch server {

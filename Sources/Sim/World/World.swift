@@ -171,7 +171,9 @@ public struct World: Sendable {
       install(node, as: HostID(number), kept: persisted.flatMap { $0.node(number) })
     }
     if let persisted {
-      (now, outside, outsideFiles) = (persisted.now, persisted.outside, persisted.outsideFiles)
+      now = persisted.now
+      outside = persisted.outside
+      outsideFiles = persisted.outsideFiles
       for (container, host) in fleet.machines {
         setAsideStaleCopy(of: host, in: container)
         showFiles(of: host, in: container)
@@ -183,7 +185,10 @@ public struct World: Sendable {
   /// Creates a machine's node slot and attaches the machine to the network.
   mutating func install(_ node: WorldPlan.NodePlan, as host: HostID, kept: PersistedNode?) {
     var node = node
-    if let moved = kept?.address, node.daemon.hosted == nil { (node.ip, plan.nodes[host.index].ip) = (moved, moved) }
+    if let moved = kept?.address, node.daemon.hosted == nil {
+      node.ip = moved
+      plan.nodes[host.index].ip = moved
+    }
     addresses.append(IPv4Address(node.ip) ?? .any)
     let machine = machine(of: node, as: host, kept: kept, rng: "node/\(host.number)")
     nodeSlots.append(NodeSlot(node: machine, service: EngineService()))
@@ -213,7 +218,8 @@ public struct World: Sendable {
     }
     return SwarmNode(
       host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
-      kept: kept, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine)
+      kept: kept, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine
+    )
   }
 
   // MARK: Queries

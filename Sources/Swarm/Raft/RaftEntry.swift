@@ -72,7 +72,11 @@ extension RaftEntry: Archivable where Payload: Archivable {
   public init() { self.init(term: 0, index: 0, kind: .empty) }
 
   public mutating func archive(_ a: inout Archive) {
-    var (term, index, kind, size, payload) = (term, index, kind, size, payload)
+    var term = term
+    var index = index
+    var kind = kind
+    var size = size
+    var payload = payload
     a.field(&term)
     a.field(&index)
     a.field(&kind)
@@ -92,7 +96,10 @@ extension Archive {
     switch kind {
     case .normal: tag = 0
     case .empty: tag = 1
-    case .change(let change): (tag, action, member) = (2, change.action, change.member)
+    case .change(let change):
+      tag = 2
+      action = change.action
+      member = change.member
     }
     field(&tag)
     switch tag {

@@ -108,7 +108,8 @@ extension RaftNode {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     let didAdvance = peers[place].progress.recordAcknowledgement(index)
-    let (match, state) = (peers[place].progress.match, peers[place].progress.state)
+    let match = peers[place].progress.match
+    let state = peers[place].progress.state
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
     if !didAdvance && !(match == index && state == .probe) { return }
     switch state {

@@ -124,7 +124,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ///
   /// `members` is what the leader's answer to the join listed.
   public static func joining(
-    _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant, rng: inout SeededRNG
+    _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant,
+    rng: inout SeededRNG
   ) -> RaftNode {
     RaftNode(RaftPersistedState(owner: id), membership: RaftMembership(members: members), config, now, &rng)
   }

@@ -87,7 +87,8 @@ extension RaftMember: Archivable where Payload: Archivable {
   public init() { self.init(id: RaftID(1), payload: nil) }
 
   public mutating func archive(_ a: inout Archive) {
-    var (id, payload) = (id, payload)
+    var id = id
+    var payload = payload
     a.field(&id)
     a.field(&payload)
     self = RaftMember(id: id, payload: payload)
@@ -99,8 +100,13 @@ extension RaftSnapshot: Archivable where Payload: Archivable {
   public init() { self.init(index: 0, term: 0, voters: [], membership: RaftMembership()) }
 
   public mutating func archive(_ a: inout Archive) {
-    var (index, term, voters, size, payload) = (index, term, voters, size, payload)
-    var (members, removed) = (membership.members, membership.removed)
+    var index = index
+    var term = term
+    var voters = voters
+    var size = size
+    var payload = payload
+    var members = membership.members
+    var removed = membership.removed
     a.field(&index)
     a.field(&term)
     a.field(&voters)

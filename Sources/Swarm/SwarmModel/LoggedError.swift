@@ -6,6 +6,8 @@ public struct LoggedError: Sendable, Equatable {
   public let fields: String
 
   public init(_ message: String, cause: String, fields: String = "") {
-    (self.message, self.cause, self.fields) = (message, cause, fields)
+    self.message = message
+    self.cause = cause
+    self.fields = fields
   }
 }

@@ -18,10 +18,15 @@ public enum GenericResource: Sendable, Equatable, Archivable {
   }
 
   public mutating func archive(_ a: inout Archive) {
-    var (isNamed, kind, number, text) = (false, self.kind, Int64(0), "")
+    var isNamed = false
+    var kind = self.kind
+    var number = Int64(0)
+    var text = ""
     switch self {
     case .discrete(_, let value): number = value
-    case .named(_, let value): (isNamed, text) = (true, value)
+    case .named(_, let value):
+      isNamed = true
+      text = value
     }
     a.field(&isNamed)
     a.field(&kind)

@@ -92,12 +92,15 @@ public struct TaskPermissions: Sendable {
   /// Returns why this writer may not make this change to the task, or nil if it may.
   public func denialReason(toChanging old: SwarmTask, into new: SwarmTask) -> String? {
     if let broken = Self.violatedRule(from: old, to: new) { return broken }
-    let (from, to) = (old.status.state, new.status.state)
+    let from = old.status.state
+    let to = new.status.state
     if !allowsTransition(from: from, to: to) { return "it may not move a task from \(from.word) to \(to.word)" }
     if to == .shutdown && from == .pending && old.desiredState < .shutdown { return "the task is still desired to run" }
     if new.desiredState != old.desiredState && !raisesDesiredState { return "it may not change the desired state" }
     if new.nodeID != old.nodeID && !setsNode { return "it may not assign nodes" }
-    if new.assignedGenericResources != old.assignedGenericResources && !setsNode { return "it may not assign resources" }
+    if new.assignedGenericResources != old.assignedGenericResources && !setsNode {
+      return "it may not assign resources"
+    }
     if !setsAddresses && (new.networks != old.networks || new.endpoint != old.endpoint) {
       return "it may not assign addresses"
     }
@@ -151,7 +154,9 @@ public struct RejectedTaskWrite: Sendable, Equatable, CustomStringConvertible {
   public var reason: String
 
   public init(_ writer: TaskWriter, _ task: TaskID, _ objection: String) {
-    (self.writer, self.task, self.reason) = (writer, task, objection)
+    self.writer = writer
+    self.task = task
+    self.reason = objection
   }
 
   /// The rejection as text, such as `scheduler, task abc…: it may not assign addresses`.

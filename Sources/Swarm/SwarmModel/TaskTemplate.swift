@@ -29,10 +29,14 @@ public struct TaskTemplate: Sendable {
   /// Placeholder values for validating a spec's templates before any task exists.
   public static let placeholder: TaskTemplate = {
     var trial = TaskTemplate()
-    (trial.serviceID, trial.serviceName) = ("serviceid", "servicename")
-    (trial.nodeID, trial.hostname) = ("nodeid", "nodeHostname")
-    (trial.architecture, trial.os) = ("architecture", "os")
-    (trial.taskName, trial.slot) = ("taskname", "1")
+    trial.serviceID = "serviceid"
+    trial.serviceName = "servicename"
+    trial.nodeID = "nodeid"
+    trial.hostname = "nodeHostname"
+    trial.architecture = "architecture"
+    trial.os = "os"
+    trial.taskName = "taskname"
+    trial.slot = "1"
     return trial
   }()
 
@@ -42,9 +46,14 @@ public struct TaskTemplate: Sendable {
   public init(_ task: SwarmTask, on node: NodeDescription?) {
     let annotations = task.serviceSpec.value.annotations
     serviceID = task.serviceID?.description ?? ""
-    (serviceName, serviceLabels) = (annotations.name, annotations.labels)
+    serviceName = annotations.name
+    serviceLabels = annotations.labels
     nodeID = task.nodeID?.description ?? ""
-    if let node { (hostname, architecture, os) = (node.hostname, node.architecture, node.os) }
+    if let node {
+      hostname = node.hostname
+      architecture = node.architecture
+      os = node.os
+    }
     taskID = task.id.description
     taskName = task.name
     slot = task.slot != 0 ? String(task.slot) : nodeID
@@ -66,7 +75,8 @@ public struct TaskTemplate: Sendable {
   }
 
   private func expand(_ mount: inout Mount) throws(TemplateError) {
-    let (source, target) = (mount.source, mount.target)
+    let source = mount.source
+    let target = mount.target
     mount.source = try expand(source, of: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
     mount.target = try expand(target, of: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
     guard var options = mount.volumeOptions else { return }

@@ -151,7 +151,9 @@ public struct Store: Sendable {
     let task = new.value
     let old = tasks.exchange(task.id, new)
     // Most writes change neither service nor node: replacing the entry spares the index two shifts.
-    if let service = old?.value.serviceID, service != task.serviceID { tasksByService[IndexKey(service, task.id)] = nil }
+    if let service = old?.value.serviceID, service != task.serviceID {
+      tasksByService[IndexKey(service, task.id)] = nil
+    }
     if let node = old?.value.nodeID, node != task.nodeID { tasksByNode[IndexKey(node, task.id)] = nil }
     if let service = task.serviceID { tasksByService[IndexKey(service, task.id)] = new }
     if let node = task.nodeID { tasksByNode[IndexKey(node, task.id)] = new }

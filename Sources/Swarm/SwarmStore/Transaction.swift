@@ -67,7 +67,8 @@ public struct Transaction: Sendable {
   public mutating func put(_ task: SwarmTask, by writer: TaskWriter) {
     let old = store.tasks[task.id]
     let objection =
-      old.map { writer.permissions.denialReason(toChanging: $0.value, into: task) } ?? writer.permissions.denialReason(toMaking: task)
+      old.map { writer.permissions.denialReason(toChanging: $0.value, into: task) }
+      ?? writer.permissions.denialReason(toMaking: task)
     if let objection {
       refused.append(RejectedTaskWrite(writer, task.id, objection))
     } else {

@@ -20,7 +20,9 @@ extension Agent {
     var config = ContainerConfig()
     config.image = spec.image
     config.labels = spec.labels
-    if let real = task.serviceSpec.value.annotations.labels[RealContainerSelector.label] { config.labels[RealContainerSelector.label] = real }
+    if let real = task.serviceSpec.value.annotations.labels[RealContainerSelector.label] {
+      config.labels[RealContainerSelector.label] = real
+    }
     config.hostname = spec.hostname
     config.env = spec.env + task.assignedGenericResources.environment
     config.user = spec.user
@@ -79,7 +81,8 @@ extension Agent {
       host.logOptions = driver.options ?? Labels()
     }
     if let limits = task.spec.resources?.limits {
-      (host.memory, host.nanoCPUs) = (limits.memoryBytes, limits.nanoCPUs)
+      host.memory = limits.memoryBytes
+      host.nanoCPUs = limits.nanoCPUs
       // As much swap again as memory.
       host.memorySwap = limits.memoryBytes.saturatingMultiply(2)
       if limits.pids > 0 { host.pidsLimit = limits.pids }

@@ -126,7 +126,8 @@ public struct AgentSession: Sendable {
 
   /// Handles the reply to one of the session's calls.
   public mutating func handleReply(
-    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>
+    _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<Action>
   ) {
     if phase != .registering && phase != .active { return }
     switch reply {
@@ -157,7 +158,9 @@ public struct AgentSession: Sendable {
   }
 
   /// Queues a task's new status for reporting. A state older than the last known state is ignored.
-  public mutating func enqueueStatus(_ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Action>) {
+  public mutating func enqueueStatus(
+    _ task: TaskID, _ status: TaskStatus, at now: Instant, into out: inout Outbox<Action>
+  ) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status
     unreported[task] = true
@@ -197,7 +200,8 @@ public struct AgentSession: Sendable {
     out.post(.connect)
   }
 
-  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Action>)
+  {
     let isFirst = phase == .registering
     session = message.session
     if isFirst {

@@ -57,7 +57,8 @@ struct TaskRunner: Sendable {
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   var nextStep: Step {
-    let (state, desired) = (status.state, desired)
+    let state = status.state
+    let desired = desired
     if desired >= .shutdown { return state >= .complete ? .none : .shutdown }
     if state > desired { return .none }
     switch state {

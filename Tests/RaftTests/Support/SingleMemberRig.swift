@@ -69,7 +69,9 @@ struct SingleMemberRig {
   }
 
   @discardableResult
-  mutating func propose(_ text: String) -> RaftOutcome { step(.propose(Shared(TextPayload(text)), size: text.utf8.count)) }
+  mutating func propose(_ text: String) -> RaftOutcome {
+    step(.propose(Shared(TextPayload(text)), size: text.utf8.count))
+  }
 
   /// The terms of the log's entries, from its first.
   var terms: [UInt64] {

@@ -30,7 +30,8 @@ extension RaftEntry<TextPayload> {
   init(_ index: UInt64, _ term: UInt64, _ text: String = "") {
     let kind: RaftEntryKind = text.isEmpty ? .empty : .normal
     self.init(
-      term: term, index: index, kind: kind, size: text.utf8.count, payload: text.isEmpty ? nil : Shared(TextPayload(text)))
+      term: term, index: index, kind: kind, size: text.utf8.count,
+      payload: text.isEmpty ? nil : Shared(TextPayload(text)))
   }
 
   /// Index, term and content: `5/2 "x"`.

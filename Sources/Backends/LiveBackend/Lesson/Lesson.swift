@@ -21,7 +21,8 @@ package struct Lesson: Equatable, Sendable {
   let commandHash: String
 
   package init(_ document: LabDocument, at path: String) {
-    (self.document, self.path) = (document, path)
+    self.document = document
+    self.path = path
     let commandsByItem = document.items.map { item -> [LabCommand] in
       switch item {
       case .command(let command): [command]

@@ -81,7 +81,8 @@ extension LiveSession {
   /// The index of the next item. Students skip blocks and try later ones, so this is the position with the most
   /// completed items before it and the fewest after it.
   var position: Int {
-    var (best, lead) = ((place: 0, lead: 0), 0)
+    var best = (place: 0, lead: 0)
+    var lead = 0
     for (index, item) in items.enumerated() {
       switch item {
       case .command, .file: lead += done.contains(index) ? 2 : -1
@@ -94,11 +95,13 @@ extension LiveSession {
   }
 
   /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
-  private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) -> [String]
+  private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError)
+    -> [String]
   {
     tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
     let step = backend.fastForwarding(after: .zero) { runner.run(command) }
-    let (lines, status) = (step.actual, step.status)
+    let lines = step.actual
+    let status = step.status
     if let failure = backend.failure { throw failure }
     func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
     if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }

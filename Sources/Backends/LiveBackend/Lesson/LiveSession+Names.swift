@@ -23,7 +23,8 @@ extension LiveSession {
   package func unifier(for text: String) -> OutputMatcher {
     reloadProgress()
     var unifier = bound
-    for token in OutputMatcher.variables(in: text) where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
+    for token in OutputMatcher.variables(in: text)
+    where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
       guard let role = role(of: token) else { continue }
       for node in backend.nodeNames {
         guard let own = get("/swarm", at: .node(node))["JoinTokens"][role].string else { continue }

@@ -112,7 +112,8 @@ package final class LiveSession: ProgressStore {
     if present == stamp { return }
     let read = StoredProgress(of: backend.folder)
     for (place, state) in read.prompts where state != stored.prompts[place] { prompts.sessions[place]?.state = state }
-    (stored, stamp) = (read, present)
+    stored = read
+    stamp = present
   }
 
   /// Persists the state of the shells, and marks `item` as completed.

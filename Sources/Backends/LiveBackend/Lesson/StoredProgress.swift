@@ -28,7 +28,8 @@ struct StoredProgress: Equatable {
 
   /// Reads a lab's progress file. The result is empty if the file is missing or unreadable.
   init(of folder: LabFolder) {
-    var (archive, text) = (Archive(reading: (try? Files.read(folder.progressPath)) ?? []), [UInt8]())
+    var archive = Archive(reading: (try? Files.read(folder.progressPath)) ?? [])
+    var text = [UInt8]()
     archive.field(&text)
     guard let kept = try? JSON.parse(text) else { return }
     progress.lesson = kept["book"].string ?? ""
@@ -42,8 +43,10 @@ struct StoredProgress: Equatable {
       files.archive(&archive)
       if !archive.isValid { return }
       var state = PromptState()
-      (state.files, state.directory) = (files == FileTree() ? nil : files, prompt["directory"].string)
-      (state.variables, state.functions) = (prompt["variables"].string ?? "", prompt["functions"].strings)
+      state.files = files == FileTree() ? nil : files
+      state.directory = prompt["directory"].string
+      state.variables = prompt["variables"].string ?? ""
+      state.functions = prompt["functions"].strings
       prompts[prompt["node"].string.map(LabLocation.node) ?? .laptop] = state
     }
   }
@@ -63,7 +66,8 @@ struct StoredProgress: Equatable {
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
       ProgressHistory.instantKey: .int(instant.nanoseconds),
     ]
-    var (archive, text) = (Archive(), Array(kept.text.utf8))
+    var archive = Archive()
+    var text = Array(kept.text.utf8)
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
     try Files.write(ProgressChecksum.added(to: archive.exactBytes), to: folder.progressPath, synced: false)

@@ -45,7 +45,9 @@ package struct StudentResults: Equatable, Sendable {
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
-  package static func file(of folder: LabFolder) -> MirroredFile { MirroredFile(path: folder.absolutePath + ".results") }
+  package static func file(of folder: LabFolder) -> MirroredFile {
+    MirroredFile(path: folder.absolutePath + ".results")
+  }
 
   /// Writes empty results for a new student. From then on, a missing file means that results were lost.
   package static func create(for folder: LabFolder) throws(LabError) {
@@ -64,9 +66,12 @@ package struct StudentResults: Equatable, Sendable {
     }
     isIncomplete = stored["incomplete"] == true
     notices = stored["notices"].strings
-    (lessonID, lesson) = (stored["lessonID"].string ?? "", stored["lesson"].string ?? "")
-    (section, lastCommand) = (stored["section"].string ?? "", stored["lastCommand"].string ?? "")
-    (failingExercise, activeAt) = (stored["failingExercise"].string ?? "", stored["activeAt"].int)
+    lessonID = stored["lessonID"].string ?? ""
+    lesson = stored["lesson"].string ?? ""
+    section = stored["section"].string ?? ""
+    lastCommand = stored["lastCommand"].string ?? ""
+    failingExercise = stored["failingExercise"].string ?? ""
+    activeAt = stored["activeAt"].int
     exercises = (stored["exercises"].array ?? []).map {
       Exercise(
         lesson: $0["lesson"].string ?? "", name: $0["name"].string ?? "", isPassed: $0["result"] == "passed",
@@ -139,8 +144,11 @@ package struct StudentResults: Equatable, Sendable {
 
   /// Records that the lab was recreated for a lesson.
   package mutating func begin(_ lesson: Lesson) {
-    (lessonID, self.lesson) = (lesson.id, lesson.name)
-    (section, lastCommand, failingExercise) = ("", "", "")
+    lessonID = lesson.id
+    self.lesson = lesson.name
+    section = ""
+    lastCommand = ""
+    failingExercise = ""
     notices = []
     for check in lesson.document.checks { change(exercise: check.name) { _ in } }
   }

@@ -33,7 +33,9 @@ final class DashboardTerminal {
 
   init(_ id: ID, at session: LiveSession) {
     let first = session.prompts.session(at: id.place)
-    (self.session, pane, promptSession) = (session, id.pane, id.pane == 0 ? first : first.sibling())
+    self.session = session
+    pane = id.pane
+    promptSession = id.pane == 0 ? first : first.sibling()
     promptSession.console.size = (120, 24)
     promptSession.console.show = { [unowned self] in show($0) }
   }
@@ -52,7 +54,10 @@ final class DashboardTerminal {
 
   /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs.
   func takeUpdate() -> JSON {
-    defer { (output, hasUpdate) = ([], false) }
+    defer {
+      output = []
+      hasUpdate = false
+    }
     return [
       "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.text(output)),
       "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
@@ -84,7 +89,8 @@ final class DashboardTerminal {
     isDrainingQueue = true
     scheduler.start { [self] in
       while scheduler.wait(for: { !self.isRunningCommand }), !typed.isEmpty { handleLine(typed.removeFirst()) }
-      (isDrainingQueue, hasUpdate) = (false, true)
+      isDrainingQueue = false
+      hasUpdate = true
     }
   }
 
@@ -97,7 +103,9 @@ final class DashboardTerminal {
       return begun = []
     }
     interrupts += 1
-    if let partner = promptSession.console.attachedStream, interrupts < 3 { return scheduler.start { partner.write([3]) } }
+    if let partner = promptSession.console.attachedStream, interrupts < 3 {
+      return scheduler.start { partner.write([3]) }
+    }
     show("^C\n")
     if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
   }
@@ -140,12 +148,17 @@ final class DashboardTerminal {
   }
 
   private func runExclusively(_ script: String, isScripted: Bool, by work: () -> Void) {
-    (isRunningCommand, interrupts, promptSession.console.isScripted) = (true, 0, isScripted)
-    if !script.isEmpty { session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable } }
+    isRunningCommand = true
+    interrupts = 0
+    promptSession.console.isScripted = isScripted
+    if !script.isEmpty {
+      session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable }
+    }
     work()
     // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
     show([0x1E])
-    (isRunningCommand, hasUpdate) = (false, true)
+    isRunningCommand = false
+    hasUpdate = true
   }
 
   private func show(_ text: String) { show(Array(text.utf8)) }

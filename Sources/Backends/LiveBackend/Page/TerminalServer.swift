@@ -36,7 +36,8 @@ package final class TerminalServer {
 
   /// Opens a session on a running lab. `write` sends bytes to the page.
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
-    (session, self.write) = (try LiveSession(folder, lesson: nil), write)
+    session = try LiveSession(folder, lesson: nil)
+    self.write = write
     StudentLimits.limitProcess(for: session.backend.plan)
     session.warn = { [unowned self] in sendError($0) }
   }
@@ -54,7 +55,8 @@ package final class TerminalServer {
   }
 
   private func handleRequest(_ request: JSON) {
-    let (name, text) = (request["place"].string ?? "laptop", request["text"].string ?? "")
+    let name = request["place"].string ?? "laptop"
+    let text = request["text"].string ?? ""
     let place = name == "laptop" ? LabLocation.laptop : .node(name)
     let id = DashboardTerminal.ID(place: place, pane: request["pane"] == 1 ? 1 : 0)
     switch request["do"].string {
@@ -80,7 +82,8 @@ package final class TerminalServer {
     case "translate": if let other = session.lesson?.translation { show(other) }
     case "read", "write":
       let path = FileTree.absolute(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
-      let result = request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
+      let result =
+        request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
       send(["is": "reply", "id": request["id"], "result": result])
     case "close": terminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
@@ -170,7 +173,9 @@ package final class TerminalServer {
       var goesOn = true
       while let line = clicks.first {
         var messages: [String] = []
-        if let name = session.lesson?.exercise(solvedAt: line) { session.updateStudentResults { $0.recordSolutionUse(of: name) } }
+        if let name = session.lesson?.exercise(solvedAt: line) {
+          session.updateStudentResults { $0.recordSolutionUse(of: name) }
+        }
         for item in session.lesson?.items(at: line) ?? [] where goesOn { goesOn = perform(item, &messages) }
         sendLessonChanges()
         send(["is": "clicked", "line": .int(Int64(line)), "sentences": .strings(messages)])
@@ -192,7 +197,11 @@ package final class TerminalServer {
       let finding = runner.evaluate(check)
       session.updateStudentResults { $0.record(finding) }
       let missing = finding.failures.map(\.message)
-      if missing.isEmpty { session.persist(item) } else { messages += missing + [session.checkObstacle].compactMap { $0 } }
+      if missing.isEmpty {
+        session.persist(item)
+      } else {
+        messages += missing + [session.checkObstacle].compactMap { $0 }
+      }
     case .solution, .wrong: break
     }
     return true

@@ -100,7 +100,8 @@ struct ClassUp: ParsableCommand {
     let chosen = try (lessons.isEmpty && record.lesson.isEmpty ? ["101"] : lessons).map(LabSources.lesson)
     // Repeating the same command line, as a container's restart does, keeps the class at its current lesson.
     if let first = chosen.first, chosen.map(\.path) != record.lessonPaths {
-      (record.lessonPaths, record.lesson) = (chosen.map(\.path), first.id)
+      record.lessonPaths = chosen.map(\.path)
+      record.lesson = first.id
     }
     return record
   }

@@ -94,7 +94,8 @@ struct ClassOption: ParsableArguments {
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.
   func show(_ folder: ClassFolder, asJSON: Bool) throws {
-    let (record, state) = (try ClassRecord(reading: folder), folder.server.status.rawValue)
+    let record = try ClassRecord(reading: folder)
+    let state = folder.server.status.rawValue
     let report = ClassReport(record, in: folder)
     report.problems.forEach(Terminal.writeError)
     if asJSON {

@@ -35,7 +35,8 @@ struct ExperimentOpener {
     for step in result.performedSteps {
       let words = step.command.split(separator: " ", maxSplits: 2)
       let line =
-        words.count == 3 && words[0] == "swarmlab" ? "\(program) \(words[1])\(lab.nameArgument) \(words[2])" : step.command
+        words.count == 3 && words[0] == "swarmlab"
+        ? "\(program) \(words[1])\(lab.nameArgument) \(words[2])" : step.command
       Terminal.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
     }
     Terminal.printLine(
@@ -64,7 +65,8 @@ struct ExperimentOpener {
       managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), catalog: experiment.images.catalog)
     guard let hold = try folder.beginCopy(plan, under: lock) else {
       throw LabError.refused(
-        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`.")
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
+      )
     }
     do {
       try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.writeError($0) })

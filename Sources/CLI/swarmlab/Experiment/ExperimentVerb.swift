@@ -56,8 +56,9 @@ struct ExperimentVerb: ParsableCommand {
         return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(
           open, seed: UInt64(command.seed))
       }
-      let code = try command.runAndReport(in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand)
-      {
+      let code = try command.runAndReport(
+        in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand
+      ) {
         try run($0, seeds: $1, input.recorded)
       }
       try Terminal.checkOutput()
@@ -109,7 +110,8 @@ private struct ProgressBar: Sendable {
   func advance(by runs: Int) {
     finished.withLockedValue { done in
       done += runs
-      Terminal.showProgress("[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
+      Terminal.showProgress(
+        "[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
     }
   }
 }

@@ -51,14 +51,17 @@ struct ShardVerb: ParsableCommand {
     _ whole: JobInput, on job: ShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {
     let seeds = whole.seeds
-    var (results, order) = ([UInt64: SeedResult](), whole)
-    var (lastError, otherBuild) = (String?.none, String?.none)
+    var results = [UInt64: SeedResult]()
+    var order = whole
+    var lastError = String?.none
+    var otherBuild = String?.none
     for round in 1...rounds {
       let missing = seeds.filter { results[$0] == nil }
       if round > 1 {
         Terminal.writeError("swarmlab: the results of \(missing.count) seeds were lost; running them again")
       }
-      (order.seeds, order.shards) = (missing, max(1, min(missing.count, shards ?? job.nodeCount)))
+      order.seeds = missing
+      order.shards = max(1, min(missing.count, shards ?? job.nodeCount))
       lastError = try job.run(
         image: image, command: ["swarmlab", _commandName], input: order.archived(), shards: order.shards
       ) { text in

@@ -62,14 +62,18 @@ extension LabVerb {
       do throws(UnknownStepError) { if let from { start = try document.section(from) } } catch {
         throw LabError.malformed("\(file): \(error.message)")
       }
-      let (catalog, settings) = (try options.images.catalog(of: document, in: file), try options.settings)
+      let catalog = try options.images.catalog(of: document, in: file)
+      let settings = try options.settings
       let seed = options.seed ?? LabSources.seed(of: document)
-      let session = try name.map { try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file)) }
+      let session = try name.map {
+        try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file))
+      }
       if let start { try session?.go(to: start) { _ in } }
       if let name { PausedClockNotice.printIfPaused(try RunningLabOption.folder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
-          document, file: file, on: try LabSources.simulation(document, seed: seed, catalog: catalog), options: settings)
+          document, file: file, on: try LabSources.simulation(document, seed: seed, catalog: catalog), options: settings
+        )
       }
       performance.rewindLive = session?.goBack(toLine:)
       if let start { performance.skip(to: start) }

@@ -27,7 +27,8 @@ struct LabVerb: ParsableCommand {
 
     func run() throws {
       let real = try backend.realSwarm()
-      var (failed, skipped) = (false, false)
+      var failed = false
+      var skipped = false
       for file in options.files {
         let report = try options.runner(of: file, on: real).run { step in
           if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
@@ -35,7 +36,8 @@ struct LabVerb: ParsableCommand {
         if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
         if !Interrupt.isRaised { Terminal.write(report.text) }
         try real?.finish()
-        (failed, skipped) = (failed || !report.isPassed, skipped || !report.skips.isEmpty)
+        failed = failed || !report.isPassed
+        skipped = skipped || !report.skips.isEmpty
       }
       if failed || skipped { throw ExitCode(failed ? 1 : 2) }
     }
@@ -66,7 +68,8 @@ struct LabVerb: ParsableCommand {
       let real = try backend.realSwarm()
       let seeds = seeds ?? (real == nil ? 5 : 1)
       if seeds > 1, real == nil { QuickBuild.suggestOptimising() }
-      var (failed, skipped) = (false, false)
+      var failed = false
+      var skipped = false
       for file in options.files {
         let document = try LabSources.read(file)
         let own = options.seed ?? LabSources.seed(of: document)
@@ -151,7 +154,8 @@ struct LabRunOptions: ParsableArguments {
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
   func runner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
     let document = try LabSources.read(file)
-    let (seed, settings) = (seed ?? LabSources.seed(of: document), try settings)
+    let seed = seed ?? LabSources.seed(of: document)
+    let settings = try settings
     let backend =
       try real?.prepare(for: document, seed: seed)
       ?? LabSources.simulation(document, seed: seed, catalog: images.catalog(of: document, in: file))

@@ -30,7 +30,8 @@ struct Status: ParsableCommand {
       Terminal.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
-    Terminal.printLine("Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
+    Terminal.printLine(
+      "Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
     Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
     Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))

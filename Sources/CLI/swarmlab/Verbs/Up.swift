@@ -331,7 +331,8 @@ struct Up: ParsableCommand {
     }
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
     if Terminal.hasProgram("docker") {
-      Terminal.printLine("  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
+      Terminal.printLine(
+        "  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
     } else {
       Terminal.printLine("  \(Terminal.program) exec\(lab.nameArgument) \(first) \(docker)")
     }

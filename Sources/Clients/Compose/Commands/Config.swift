@@ -96,8 +96,9 @@ enum Config {
     let safe = call.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
     let path = call.flags.text("output")
     if path.isEmpty { return call.session.write(safe) }
-    do throws(HostFileError) { try call.session.host.writeFile(call.session.host.absolute(path), Array(safe.utf8)) } catch
-    {
+    do throws(HostFileError) {
+      try call.session.host.writeFile(call.session.host.absolute(path), Array(safe.utf8))
+    } catch {
       throw CLIError("open \(path): \(error.reason)")
     }
   }

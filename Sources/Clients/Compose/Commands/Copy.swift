@@ -17,7 +17,8 @@ enum Copy {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let (source, target) = (call.arguments[0], call.arguments[1])
+    let source = call.arguments[0]
+    let target = call.arguments[1]
     if source.isEmpty || target.isEmpty {
       throw CLIError("\(source.isEmpty ? "source" : "destination") can not be empty")
     }
@@ -25,7 +26,8 @@ enum Copy {
       guard let parts = text.cut(":"), !text.hasPrefix("/"), !parts.before.hasPrefix(".") else { return nil }
       return parts
     }
-    let (from, to) = (service(source), service(target))
+    let from = service(source)
+    let to = service(target)
     if from != nil, to != nil { throw CLIError("copying between services is not supported") }
     guard let place = from ?? to else { throw CLIError("unknown copy direction") }
     let number = Int(call.flags.int("index"))

@@ -61,7 +61,8 @@ enum CreateFlags {
     let renews = isUp && flags.isOn("renew-anon-volumes")
     options.inherits = !renews
     if flags.isOn("no-recreate") {
-      (options.recreation, options.recreationOfOthers) = (.never, .never)
+      options.recreation = .never
+      options.recreationOfOthers = .never
     } else {
       if flags.isOn("force-recreate") || renews { options.recreation = .always }
       if isUp, flags.isOn("always-recreate-deps") { options.recreationOfOthers = .always }

@@ -6,7 +6,8 @@ import SimBase
 ///
 /// Source: docker/compose `cmd/compose/attach.go`, `commit.go`, `export.go`, `stats.go`, `volumes.go`.
 enum DelegatedCommands {
-  private static let indexOption = Option("index", nil, .int, "index of the container if service has multiple replicas.")
+  private static let indexOption = Option(
+    "index", nil, .int, "index of the container if service has multiple replicas.")
 
   static let attach = forService(
     ContainerAttach.command, "attach [OPTIONS] SERVICE",

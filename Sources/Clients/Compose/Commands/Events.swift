@@ -38,7 +38,8 @@ enum Events {
     if !call.arguments.isEmpty, !call.arguments.contains(service) { return }
     let own = attributes.sortedFields.filter { !$0.key.hasPrefix("com.docker.compose.") }
     let date = Timestamp(unixNanoseconds: event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000)
-    let (id, action) = (event["Actor"]["ID"].string ?? "", event["Action"].string ?? "")
+    let id = event["Actor"]["ID"].string ?? ""
+    let action = event["Action"].string ?? ""
     if call.flags.isOn("json") {
       let document: JSON = [
         "action": .string(action), "attributes": .object(own), "id": .string(id), "service": .string(service),
@@ -64,7 +65,8 @@ enum Wait {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.projectName()
       let replicas = try call.engine.replicas(
-        ComposeContainerQuery(project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
+        ComposeContainerQuery(
+          project: project.lowercased(), oneOffs: .with, hasStopped: false, services: call.arguments))
       if replicas.isEmpty { throw CLIError("no containers for project \(project.goQuoted)") }
       var status: Int32 = 0
       for replica in replicas {

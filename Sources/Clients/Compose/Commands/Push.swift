@@ -48,7 +48,8 @@ enum Push {
       "POST", "/images/\(pathEscaped(reference.familiarName))/push", query, body: .object([]), headers: [login])
     try JSONMessageStream(stream).forEach { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
-      let (status, detail) = (message["status"].string ?? "", message["progressDetail"])
+      let status = message["status"].string ?? ""
+      let detail = message["progressDetail"]
       let isDone = ["pushed", "layer already exists"].contains(status.lowercased())
       let bar = ProgressPrinter(session: call.session, stream: .error)
         .bar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
@@ -83,7 +84,9 @@ enum Pull {
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
       for (name, service) in project.services {
-        func skip(_ why: String) { progress.report(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)")) }
+        func skip(_ why: String) {
+          progress.report(name, "", .done, text: "Skipped" + (why.isEmpty ? "" : " - \(why)"))
+        }
         let policy = flags.given("policy") ?? service["pull_policy"].string ?? ""
         guard let image = service.image else {
           skip("No image to be pulled")

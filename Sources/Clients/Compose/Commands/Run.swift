@@ -99,8 +99,10 @@ enum Run {
     for text in flags.list("volume") {
       let mount = try ShortSyntaxExpander.parseMount(.string(text))
       volumes.append(
-        try ComposePathResolver(folder: call.session.host.workingDirectory, home: call.session.host.environment("HOME") ?? "")
-          .resolved(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
+        try ComposePathResolver(
+          folder: call.session.host.workingDirectory, home: call.session.host.environment("HOME") ?? ""
+        )
+        .resolved(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
     }
     if !volumes.isEmpty { service.set("volumes", .array(volumes)) }
     let command = Array(call.arguments.dropFirst())
@@ -139,7 +141,9 @@ enum Run {
   }
 
   /// Creates the one-off container and returns its ID.
-  private static func createContainer(_ service: Service, in project: Project, _ call: ComposeInvocation) throws(CLIError) -> String {
+  private static func createContainer(_ service: Service, in project: Project, _ call: ComposeInvocation)
+    throws(CLIError) -> String
+  {
     let flags = call.flags
     var alone = try project.selecting([service.name], reaching: .none).withoutUnused
     alone.services[service.name] = service

@@ -108,7 +108,8 @@ enum Up {
     try attach(followed, project, follower, call)
     var firstExit: Int32?
     var chosenExit: Int32?
-    let (chosen, onlyFailures) = (call.flags.text("exit-code-from"), call.flags.isOn("abort-on-container-failure"))
+    let chosen = call.flags.text("exit-code-from")
+    let onlyFailures = call.flags.isOn("abort-on-container-failure")
     let aborts = call.flags.isOn("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
     follower.onExit = { service, code in
       if service == chosen, chosenExit == nil { chosenExit = code }

@@ -28,8 +28,10 @@ struct ComposeContainer: Sendable {
 
   /// The container's name in logs: without the project prefix, unless `container_name` sets it.
   var shortName: String {
-    let (project, name) = (label(ComposeLabel.project), name)
-    for separator in ["-", "_"] where name == [project, service, label(ComposeLabel.number)].joined(separator: separator) {
+    let project = label(ComposeLabel.project)
+    let name = name
+    for separator in ["-", "_"]
+    where name == [project, service, label(ComposeLabel.number)].joined(separator: separator) {
       return String(name.dropFirst(project.count + 1))
     }
     return name

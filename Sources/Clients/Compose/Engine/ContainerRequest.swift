@@ -53,7 +53,9 @@ struct ContainerRequest {
     body[field: "Image"] = .string(project.image(of: service))
     body[field: "Labels"] = .object(allLabels.map { .init($0.key, .string($0.value)) })
     if let health = service.json[field: "healthcheck"] { body[field: "Healthcheck"] = healthcheck(health) }
-    if let grace = parseNanoseconds(service["stop_grace_period"]) { body[field: "StopTimeout"] = .int(grace / 1_000_000_000) }
+    if let grace = parseNanoseconds(service["stop_grace_period"]) {
+      body[field: "StopTimeout"] = .int(grace / 1_000_000_000)
+    }
     body[field: "HostConfig"] = try hostConfig()
     let endpoints = endpoints
     if !endpoints.isEmpty {

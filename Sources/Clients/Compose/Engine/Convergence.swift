@@ -38,7 +38,10 @@ final class Convergence {
   private var volumes = SortedMap<String, String>()
 
   init(_ call: ComposeInvocation, _ project: Project, _ options: CreateOptions, _ progress: Progress) {
-    (self.call, self.project, self.options, self.progress) = (call, project, options, progress)
+    self.call = call
+    self.project = project
+    self.options = options
+    self.progress = progress
   }
 
   private var engine: DaemonClient { call.engine }
@@ -52,7 +55,8 @@ final class Convergence {
     // docker-compose 1.29 created networks before it pulled images.
     if call.form == .standalone { try ensureResources() }
     var supply = ProjectImageProvider(call: call, project: project)
-    (supply.builds, supply.isQuiet) = (options.builds, options.isQuiet)
+    supply.builds = options.builds
+    supply.isQuiet = options.isQuiet
     images = try supply.ensureImages(progress)
     if call.form == .plugin { try ensureResources() }
     let found = try engine.replicas(ComposeContainerQuery(project: project.name, oneOffs: .with))
@@ -152,7 +156,9 @@ final class Convergence {
       let passing = "\(old.id.prefix(12))_\(name)"
       var request = request(service, old.number)
       request.links = links(of: service, old.number)
-      request.labels = [(ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")]
+      request.labels = [
+        (ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")
+      ]
       if options.inherits { request.inherited = try anonymousVolumes(of: old, service) }
       let new = try create(request, named: passing)
       try engine.post("/containers/\(old.id)/stop", options.timeout.map { ["t": $0] } ?? [:])

@@ -25,7 +25,10 @@ struct DependencyWaiter {
   init(
     call: ComposeInvocation, project: Project, progress: Progress, meanwhile: @escaping () throws(CLIError) -> Void = {}
   ) {
-    (self.call, self.project, self.progress, self.onPoll) = (call, project, progress, meanwhile)
+    self.call = call
+    self.project = project
+    self.progress = progress
+    self.onPoll = meanwhile
   }
 
   /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
@@ -86,7 +89,8 @@ struct DependencyWaiter {
     for replica in wait.replicas {
       let container = try call.engine.get("/containers/\(replica.id)/json")
       let state = container["State"]
-      let (status, code) = (state["Status"].string ?? "", state["ExitCode"].int ?? 0)
+      let status = state["Status"].string ?? ""
+      let code = state["ExitCode"].int ?? 0
       if wait.dependency.condition == "service_completed_successfully" {
         if status != "exited" { continue }
         let words = "\(name) didn't complete successfully: exit \(code)"

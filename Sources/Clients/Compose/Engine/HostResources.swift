@@ -64,7 +64,8 @@ struct HostResources {
   ]
 
   private func addLimits(_ resources: JSON, to host: inout JSON) {
-    let (limits, reservations) = (resources["limits"], resources["reservations"])
+    let limits = resources["limits"]
+    let reservations = resources["reservations"]
     if let size = limits["memory"].string.flatMap({ Int64($0) }) { host[field: "Memory"] = .int(size) }
     if let size = reservations["memory"].string.flatMap({ Int64($0) }) { host[field: "MemoryReservation"] = .int(size) }
     if let processors = limits["cpus"].double {

@@ -33,7 +33,9 @@ final class LogFollower {
   var onExit: (String, Int32) -> Void = { _, _ in }
 
   init(_ call: ComposeInvocation, project: String, services: [String]) {
-    (self.call, self.project, self.services) = (call, project, services)
+    self.call = call
+    self.project = project
+    self.services = services
     printer = LogPrinter(call)
   }
 
@@ -129,7 +131,8 @@ final class LogFollower {
   func close() {
     for source in sources { source.stream.close() }
     events?.close()
-    (sources, events) = ([], nil)
+    sources = []
+    events = nil
   }
 
   private func print(_ bytes: [UInt8], of source: inout Source) {
@@ -150,13 +153,17 @@ final class LogFollower {
 
   private func handleEvent(_ event: JSON) throws(CLIError) {
     let attributes = event["Actor"]["Attributes"]
-    let (id, service) = (event["Actor"]["ID"].string ?? "", attributes[ComposeLabel.service].string ?? "")
+    let id = event["Actor"]["ID"].string ?? ""
+    let service = attributes[ComposeLabel.service].string ?? ""
     if !services.isEmpty, !services.contains(service) { return }
-    let name = ComposeContainer(["Names": [.string("/" + (attributes["name"].string ?? ""))], "Labels": attributes]).shortName
+    let name = ComposeContainer(["Names": [.string("/" + (attributes["name"].string ?? ""))], "Labels": attributes])
+      .shortName
     switch event["Action"].string {
     case "create":
       alive.insert(id)
-      if let replaced = attributes[ComposeLabel.replaces].string { printer.printStatus("has been recreated", of: replaced) }
+      if let replaced = attributes[ComposeLabel.replaces].string {
+        printer.printStatus("has been recreated", of: replaced)
+      }
     case "start":
       alive.insert(id)
       if attached.contains(id), !restarting.contains(id) { return }

@@ -72,7 +72,8 @@ struct MountList {
   }
 
   /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
-  private func fileMounts(_ key: String, _ known: SortedMap<String, JSON>, _ folder: String) throws(CLIError) -> [JSON] {
+  private func fileMounts(_ key: String, _ known: SortedMap<String, JSON>, _ folder: String) throws(CLIError) -> [JSON]
+  {
     var result: [JSON] = []
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""

@@ -14,7 +14,10 @@ struct ProjectImageProvider {
   /// The IDs of the images that the engine has, by name.
   private(set) var known = SortedMap<String, String>()
 
-  init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
+  init(call: ComposeInvocation, project: Project) {
+    self.call = call
+    self.project = project
+  }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
   mutating func ensureImages(_ progress: Progress) throws(CLIError) -> SortedMap<String, String> {
@@ -133,7 +136,8 @@ extension Progress {
   func showLayerProgress(_ message: JSON, of parent: String, _ session: Session) {
     guard let id = message["id"].string, !id.isEmpty, message["progressDetail"].fields != nil else { return }
     let detail = message["progressDetail"]
-    let (current, total) = (detail["current"].int ?? 0, detail["total"].int ?? 0)
+    let current = detail["current"].int ?? 0
+    let total = detail["total"].int ?? 0
     let status = message["status"].string ?? ""
     let isDone = ["Download complete", "Already exists", "Pull complete"].contains(status)
     let bar = ProgressPrinter(session: session, stream: .error).bar(.init(current: current, total: total))

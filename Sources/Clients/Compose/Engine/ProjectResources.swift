@@ -32,7 +32,8 @@ struct ProjectResources {
     var result = SortedMap<String, String>()
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
-      result[key] = try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key, name, network)
+      result[key] =
+        try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key, name, network)
     }
     return result
   }
@@ -91,7 +92,9 @@ struct ProjectResources {
   /// Stops and disconnects the containers of a network whose configuration changed, removes it, and returns them.
   private func removeOutdatedNetwork(_ key: String, _ name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter { users.contains($0.service) }
+    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter {
+      users.contains($0.service)
+    }
     try ContainerStopper(engine: engine, progress: progress).stop(replicas)
     for replica in replicas {
       try engine.post(
@@ -182,7 +185,9 @@ struct ProjectResources {
       "Volume \(name.goQuoted) exists but doesn't match configuration in compose file. Recreate (data will be lost)?"
     if !assumesYes, !call.confirms(question) { return }
     let users = project.services.filter { $0.value.volumes.contains(key) }.map { $0.key }
-    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter { users.contains($0.service) }
+    let replicas = try engine.replicas(ComposeContainerQuery(project: project.name)).filter {
+      users.contains($0.service)
+    }
     let containers = ContainerStopper(engine: engine, progress: progress)
     try containers.stop(replicas)
     try containers.remove(replicas, query: [:])

@@ -14,7 +14,10 @@ struct ServiceImageBuilder {
   var pulls = false
   var isQuiet = false
 
-  init(call: ComposeInvocation, project: Project) { (self.call, self.project) = (call, project) }
+  init(call: ComposeInvocation, project: Project) {
+    self.call = call
+    self.project = project
+  }
 
   /// Builds the services' images in dependency order and returns the new image IDs by image name.
   func build(_ services: [String], _ progress: Progress) throws(CLIError) -> SortedMap<String, String> {

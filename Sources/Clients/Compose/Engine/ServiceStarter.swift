@@ -18,7 +18,9 @@ struct ServiceStarter {
   var onPoll: () throws(CLIError) -> Void = {}
 
   init(call: ComposeInvocation, project: Project, progress: Progress) {
-    (self.call, self.project, self.progress) = (call, project, progress)
+    self.call = call
+    self.project = project
+    self.progress = progress
   }
 
   private var engine: DaemonClient { call.engine }
@@ -43,7 +45,8 @@ struct ServiceStarter {
       all[name] = Dependency(condition: isJob ? "service_completed_successfully" : "running_or_healthy")
     }
     var waiting = DependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
-    (waiting.timeout, waiting.isForAll) = (timeout, true)
+    waiting.timeout = timeout
+    waiting.isForAll = true
     try waiting.wait(for: all, by: project.name, among: replicas)
   }
 

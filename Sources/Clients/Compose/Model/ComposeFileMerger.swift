@@ -27,7 +27,10 @@ struct ComposeFileMerger {
   private(set) var document = JSON.object([])
 
   init(session: Session, notices: WarningPrinter, environment: ProjectEnvironment, folder: String) {
-    (self.session, self.notices, self.environment, self.folder) = (session, notices, environment, folder)
+    self.session = session
+    self.notices = notices
+    self.environment = environment
+    self.folder = folder
   }
 
   /// Parses a file and merges its YAML documents into `document`.
@@ -52,7 +55,8 @@ struct ComposeFileMerger {
     } catch {
       let isRepeated = error.message.includes("already defined")
       if error.message.hasPrefix("non-string") { throw CLIError(error.message) }
-      throw CLIError(isRepeated ? Self.duplicateKeyMessage(error, in: path) : "failed to parse \(path): \(error.message)")
+      throw CLIError(
+        isRepeated ? Self.duplicateKeyMessage(error, in: path) : "failed to parse \(path): \(error.message)")
     }
   }
 
@@ -134,7 +138,8 @@ struct ComposeFileMerger {
     guard let reference = extends.string ?? extends["service"].string else {
       throw CLIError("extends.\(name).service is required")
     }
-    var (others, otherPath) = (services, path)
+    var others = services
+    var otherPath = path
     if let file = extends["file"].string {
       let start = path == "-" ? folder : parentFolder(path)
       otherPath = cleanPath(file.hasPrefix("/") ? file : start + "/" + file)
@@ -156,10 +161,14 @@ struct ComposeFileMerger {
 
   /// Loads a file that `extends` refers to, and makes its paths absolute.
   private func loadExtendedFile(at path: String) throws(CLIError) -> JSON {
-    var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: parentFolder(path))
-    (file.isPart, file.interpolates, file.including) = (true, interpolates, including + [path])
+    var file = ComposeFileMerger(
+      session: session, notices: notices, environment: environment, folder: parentFolder(path))
+    file.isPart = true
+    file.interpolates = interpolates
+    file.including = including + [path]
     try file.add(try ProjectLoader.read(path, session), from: path)
-    return try ComposePathResolver(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(file.document)
+    return try ComposePathResolver(folder: file.folder, home: session.host.environment("HOME") ?? "").resolved(
+      file.document)
   }
 
   // MARK: Include
@@ -182,7 +191,9 @@ struct ComposeFileMerger {
       let own = home + "/.env"
       try variables.read(named.isEmpty && session.host.fileExists(own) ? [own] : named)
       var other = ComposeFileMerger(session: session, notices: notices, environment: variables, folder: home)
-      (other.interpolates, other.isLegacy, other.including) = (interpolates, isLegacy, chain)
+      other.interpolates = interpolates
+      other.isLegacy = isLegacy
+      other.including = chain
       for path in paths { try other.add(try ProjectLoader.read(path, session), from: path) }
       let resolved = try ComposePathResolver(folder: home, home: session.host.environment("HOME") ?? "")
         .resolved(ModelDefaults.applyingDefaults(other.document))
@@ -224,7 +235,8 @@ struct ModelResets {
     var node = node
     switch node.content {
     case .scalar: break
-    case .sequence(let elements): node.content = .sequence(elements.map { strippingTags(from: $0, at: path.next("[]")) })
+    case .sequence(let elements):
+      node.content = .sequence(elements.map { strippingTags(from: $0, at: path.next("[]")) })
     case .mapping(let pairs):
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {

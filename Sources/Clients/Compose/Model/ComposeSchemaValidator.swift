@@ -53,7 +53,9 @@ struct ComposeSchemaValidator {
       if kind == "Build", value.string != nil { return }
       return checkStructure(kind, value, path)
     }
-    if let words = kind.cut(":")?.after { return checkEnumValue(words.split(separator: "|").map(String.init), value, path) }
+    if let words = kind.cut(":")?.after {
+      return checkEnumValue(words.split(separator: "|").map(String.init), value, path)
+    }
     checkBasicType(kind, value, path)
   }
 
@@ -95,7 +97,9 @@ struct ComposeSchemaValidator {
   }
 
   private mutating func checkBasicType(_ kind: String, _ value: JSON, _ path: ModelPath) {
-    let (isText, isNumber, isWhole) = (value.string != nil, value.double != nil, value.int != nil)
+    let isText = value.string != nil
+    let isNumber = value.double != nil
+    let isWhole = value.int != nil
     switch kind {
     case "any", "files": return
     case "text", "span": if !isText { recordError(path, "must be a string") }
@@ -136,7 +140,8 @@ struct ComposeSchemaValidator {
     for field in fields {
       let isHosts = kind == "hosts" && field.value.array != nil
       if field.value.fields == nil && field.value.array == nil || isHosts { continue }
-      recordError(path.next(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
+      recordError(
+        path.next(field.key), kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
     }
   }
 

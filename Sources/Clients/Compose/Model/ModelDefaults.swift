@@ -83,7 +83,8 @@ struct ComposePathResolver {
     try document.mapValues { (section, entries) throws(CLIError) in
       switch section {
       case "services": return try entries.mapValues { (_, value) throws(CLIError) in try service(value) }
-      case "configs", "secrets": return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(value, "file") }
+      case "configs", "secrets":
+        return try entries.mapValues { (_, value) throws(CLIError) in resolvingPath(value, "file") }
       case "volumes": return try entries.mapValues { (_, value) throws(CLIError) in volume(value) }
       default: return entries
       }
@@ -96,7 +97,8 @@ struct ComposePathResolver {
     guard json["driver"].string == "local", options["o"].string == "bind", options["device"].string != nil else {
       return json
     }
-    var (json, opened) = (json, options)
+    var json = json
+    var opened = options
     opened[field: "device"] = .string(absolutePath(options["device"].string ?? ""))
     json[field: "driver_opts"] = opened
     return json

@@ -48,7 +48,8 @@ enum ModelMerging {
     }
     if path.matches("services.*.logging") {
       // Logging options are merged only if the drivers do not differ.
-      let (driver, other) = (old[field: "driver"], new[field: "driver"])
+      let driver = old[field: "driver"]
+      let other = new[field: "driver"]
       return driver == other || driver == nil || other == nil ? try mergedMappings(old, new, path) : new
     }
     return nil
@@ -145,7 +146,8 @@ enum ListDeduplicator {
     if path.matches("services.*.ports") {
       return { port in
         if port.fields == nil { return text(port) }
-        let (address, transport) = (port["host_ip"].string ?? "0.0.0.0", port["protocol"].string ?? "tcp")
+        let address = port["host_ip"].string ?? "0.0.0.0"
+        let transport = port["protocol"].string ?? "tcp"
         return
           "\(address):\(ComposeForms.scalar(port["published"])):\(ComposeForms.scalar(port["target"]))/\(transport)"
       }

@@ -111,7 +111,10 @@ struct ModelWriter {
     case "ulimits":
       return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(CLIError) in
         if limit.fields == nil { return try canonicalBasicValue("whole", limit) }
-        return ["soft": try canonicalBasicValue("whole", limit["soft"]), "hard": try canonicalBasicValue("whole", limit["hard"])]
+        return [
+          "soft": try canonicalBasicValue("whole", limit["soft"]),
+          "hard": try canonicalBasicValue("whole", limit["hard"]),
+        ]
       }
     default: return value
     }

@@ -54,7 +54,8 @@ struct Project: Sendable {
     var result = self
     result.profiles = profiles
     let all = services.map { $0.value } + disabled.map { $0.value }
-    (result.services, result.disabled) = (SortedMap(), SortedMap())
+    result.services = SortedMap()
+    result.disabled = SortedMap()
     for service in all {
       let isOn =
         service.profiles.isEmpty || profiles.contains("*") || service.profiles.contains(where: profiles.contains)

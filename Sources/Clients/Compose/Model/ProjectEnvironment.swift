@@ -43,7 +43,8 @@ struct DotEnv {
 
   /// Parses a file into `values`. `known` looks up variables from outside the file.
   static func read(
-    _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost, known: @escaping (String) -> String?
+    _ path: String, into values: inout SortedMap<String, String>, _ host: any CLIHost,
+    known: @escaping (String) -> String?
   ) throws(CLIError) {
     let saved = SavedText(try host.contents(of: path))
     // Real Compose fails on the first character of a UTF-16 file.

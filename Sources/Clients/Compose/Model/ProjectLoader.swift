@@ -16,7 +16,9 @@ struct ProjectLoader {
 
   /// Finds the files; throws where there are none.
   init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
-    (self.options, self.session, self.notices) = (options, session, notices)
+    self.options = options
+    self.session = session
+    self.notices = notices
     if let name = options.name, projectName(name) != name { throw Self.invalidNameError(name) }
     place = try ProjectLocation(options, session, notices)
     environment = place.environment
@@ -45,7 +47,8 @@ struct ProjectLoader {
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func name(
-    _ options: ProjectOptions, _ place: ProjectLocation, _ contents: [String: [UInt8]], _ environment: ProjectEnvironment,
+    _ options: ProjectOptions, _ place: ProjectLocation, _ contents: [String: [UInt8]],
+    _ environment: ProjectEnvironment,
     _ notices: WarningPrinter
   ) throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
@@ -55,7 +58,9 @@ struct ProjectLoader {
     }
     var named = ""
     for path in place.files {
-      if let text = try ComposeFileMerger.declaredProjectName(contents[path] ?? [], path), !text.isEmpty { named = text }
+      if let text = try ComposeFileMerger.declaredProjectName(contents[path] ?? [], path), !text.isEmpty {
+        named = text
+      }
     }
     if !named.isEmpty, options.interpolates {
       let value = try Interpolation(environment: environment, notices: notices).apply(to: .string(named))
@@ -87,19 +92,22 @@ struct ProjectLoader {
   /// Returns the files merged into one document in long syntax.
   func model() throws(CLIError) -> JSON {
     var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: place.folder)
-    (file.interpolates, file.isLegacy) = (options.interpolates, options.isLegacy)
+    file.interpolates = options.interpolates
+    file.isLegacy = options.isLegacy
     for path in place.files { try file.add(contents[path] ?? [], from: path) }
     var document = ModelDefaults.applyingDefaults(file.document)
     try ModelDefaults.check(document)
     if options.resolvesPaths {
-      document = try ComposePathResolver(folder: place.folder, home: session.host.environment("HOME") ?? "").resolved(document)
+      document = try ComposePathResolver(folder: place.folder, home: session.host.environment("HOME") ?? "").resolved(
+        document)
     }
     return document
   }
 
   private func project(of document: JSON) throws(CLIError) -> Project {
     var project = Project(name: name)
-    (project.folder, project.files) = (place.folder, place.files)
+    project.folder = place.folder
+    project.files = place.files
     project.environmentFiles = options.environmentFiles
     if options.isLegacy || options.isCompatible || environment.isOn("COMPOSE_COMPATIBILITY") { project.separator = "_" }
     let writer = ModelWriter(isJSON: true)

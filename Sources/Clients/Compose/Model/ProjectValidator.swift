@@ -64,7 +64,8 @@ struct ProjectValidator {
 
   private func checkScale(_ service: Service) throws(CLIError) {
     let name = service.name
-    let (scale, replicas) = (service["scale"].int, service["deploy"]["replicas"].int)
+    let scale = service["scale"].int
+    let replicas = service["deploy"]["replicas"].int
     if let scale, let replicas, scale != replicas {
       throw invalid("services.\(name): can't set distinct values on 'scale' and 'deploy.replicas'")
     }

@@ -39,7 +39,8 @@ struct Service: Sendable {
   var networks: [String] {
     let all = json["networks"].fields ?? []
     return all.sorted { a, b in
-      let (x, y) = (a.value["priority"].int ?? 0, b.value["priority"].int ?? 0)
+      let x = a.value["priority"].int ?? 0
+      let y = b.value["priority"].int ?? 0
       return x == y ? a.key < b.key : x > y
     }.map(\.key)
   }

@@ -49,7 +49,11 @@ class Progress {
   /// Lines to print after the final draw.
   private var tail: [String] = []
 
-  init(session: Session, mode: Mode, title: String) { (self.session, self.mode, self.title) = (session, mode, title) }
+  init(session: Session, mode: Mode, title: String) {
+    self.session = session
+    self.mode = mode
+    self.title = title
+  }
 
   /// Shows a new status for a resource, such as `Started` for `Container shop-web-1`.
   func report(_ id: String, _ status: String, _ state: State = .working, text: String = "", parent: String? = nil) {
@@ -59,7 +63,9 @@ class Progress {
     case .terminal:
       let now = session.now
       if let place = entries.firstIndex(where: { $0.id == id }) {
-        (entries[place].text, entries[place].status, entries[place].state) = (text, status, state)
+        entries[place].text = text
+        entries[place].status = status
+        entries[place].state = state
         entries[place].end = state == .working ? nil : entries[place].end ?? now
       } else {
         entries.append(

@@ -7,7 +7,10 @@ final class WarningPrinter {
   /// Whether to use docker-compose 1.29's format: a `WARNING: ` prefix on a terminal, and no prefix in a pipe.
   private let isLegacy: Bool
 
-  init(_ session: Session, isLegacy: Bool = false) { (self.session, self.isLegacy) = (session, isLegacy) }
+  init(_ session: Session, isLegacy: Bool = false) {
+    self.session = session
+    self.isLegacy = isLegacy
+  }
 
   func warn(_ text: String) {
     if isLegacy { return session.warn((session.host.isTerminal(.error) ? "WARNING: " : "") + text) }

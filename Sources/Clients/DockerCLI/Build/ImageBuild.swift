@@ -25,7 +25,8 @@ package enum ImageBuild {
         path == "-"
         ? try PackedContext(inputOf: session, dockerfile: named)
         : try PackedContext(folder: path, dockerfile: named, in: session)
-      (context, query["dockerfile"]) = (packed.bytes, packed.dockerfile)
+      context = packed.bytes
+      query["dockerfile"] = packed.dockerfile
     }
     let sending = "Sending build context to Docker daemon  \(humanSize(Double(context.count)))\r\r\n"
     let sends = !path.includes("://")

@@ -50,7 +50,8 @@ struct PackedContext {
       names.removeAll { $0 == ".dockerignore" }
     }
     // The engine needs both files, and leaves them out itself where they are ignored.
-    let (ignored, kept) = (rules.map { IgnoreFile($0) }, [dockerfile, ".dockerignore"])
+    let ignored = rules.map { IgnoreFile($0) }
+    let kept = [dockerfile, ".dockerignore"]
     for name in names { try archive.add(name, under: root, without: ignored, keeping: kept, from: host) }
     bytes = archive.bytes
   }

@@ -4,7 +4,10 @@ import SimBase
 extension CommandTree {
   static let config = Command.group(
     "config", "Manage Swarm configs", needs: .manager,
-    [ConfigCreate.command, SecretOrConfigCommands.configs.inspect, SecretOrConfigCommands.configs.list, SecretOrConfigCommands.configs.remove])
+    [
+      ConfigCreate.command, SecretOrConfigCommands.configs.inspect, SecretOrConfigCommands.configs.list,
+      SecretOrConfigCommands.configs.remove,
+    ])
 }
 
 /// `docker config create`: creates a config from a file or standard input.

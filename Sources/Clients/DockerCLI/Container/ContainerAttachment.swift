@@ -16,8 +16,11 @@ package struct ContainerAttachment {
   package init(
     id: String, hasInput: Bool = false, hasOutput: Bool = false, hasErrors: Bool = false, isTerminal: Bool = false
   ) {
-    (self.id, self.hasInput, self.hasOutput) = (id, hasInput, hasOutput)
-    (self.hasErrors, self.isTerminal) = (hasErrors, isTerminal)
+    self.id = id
+    self.hasInput = hasInput
+    self.hasOutput = hasOutput
+    self.hasErrors = hasErrors
+    self.isTerminal = isTerminal
   }
 
   /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.

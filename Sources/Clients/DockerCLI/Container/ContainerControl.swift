@@ -34,7 +34,8 @@ enum ContainerControl {
     use: "rename CONTAINER NEW_NAME", short: "Rename a container",
     aliases: ["docker container rename", "docker rename"], arity: .exactly(2),
     run: { (call: Invocation) throws(CLIError) in
-      let (old, new) = (call.arguments[0].trimmed(), call.arguments[1].trimmed())
+      let old = call.arguments[0].trimmed()
+      let new = call.arguments[1].trimmed()
       if old.isEmpty || new.isEmpty { throw CLIError("Error: Neither old nor new names may be empty") }
       do throws(CLIError) {
         try call.session.engine().post("/containers/\(pathEscaped(old))/rename", ["name": new])

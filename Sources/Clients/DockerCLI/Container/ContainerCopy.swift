@@ -31,7 +31,8 @@ package enum ContainerCopy {
     ], run: run)
 
   private static func run(_ call: Invocation) throws(CLIError) {
-    let (source, target) = (CopyLocation(call.arguments[0]), CopyLocation(call.arguments[1]))
+    let source = CopyLocation(call.arguments[0])
+    let target = CopyLocation(call.arguments[1])
     if call.arguments.contains("") {
       throw CLIError("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
     }
@@ -52,7 +53,8 @@ package enum ContainerCopy {
       path = text
       if text.hasPrefix("/") { return }
       guard let (name, rest) = text.cut(":"), !name.hasPrefix(".") else { return }
-      (container, path) = (name.isEmpty ? nil : name, rest)
+      container = name.isEmpty ? nil : name
+      path = rest
     }
   }
 
@@ -134,11 +136,13 @@ package enum ContainerCopy {
   private static func copyIn(
     _ path: String, to container: String, _ target: String, _ call: Invocation
   ) throws(CLIError) {
-    let (host, engine) = (call.session.host, call.session.engine())
+    let host = call.session.host
+    let engine = call.session.engine()
     let resource = "/containers/\(pathEscaped(container))/archive"
     var place = Target(path: target)
     if let mode = try? engine.pathMode(resource, target) {
-      (place.isThere, place.isFolder) = (true, mode & 1 << 31 != 0)
+      place.isThere = true
+      place.isFolder = mode & 1 << 31 != 0
     }
     var bytes: [UInt8]
     var folder = target

@@ -23,10 +23,12 @@ package enum ContainerExec {
     ], endsFlagsAtArgument: true, run: run)
 
   private static func run(_ call: Invocation) throws(CLIError) {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     let engine = session.engine()
     let path = "/containers/\(pathEscaped(call.arguments[0]))"
-    let (isDetached, isTerminal) = (flags.isOn("detach"), flags.isOn("tty"))
+    let isDetached = flags.isOn("detach")
+    let isTerminal = flags.isOn("tty")
     let hasInput = flags.isOn("interactive") && !isDetached
     let environment = try Environment.variables(
       files: flags.list("env-file"), flags: flags.list("env"), in: session.host)

@@ -93,7 +93,8 @@ package enum ContainerList {
     }
     let volumes = (container["Mounts"].array ?? []).count { $0["Driver"].string == "local" }
     let networks = (container["NetworkSettings"]["Networks"].fields ?? []).map(\.key)
-    let (own, whole) = (container["SizeRw"].int ?? 0, container["SizeRootFs"].int ?? 0)
+    let own = container["SizeRw"].int ?? 0
+    let whole = container["SizeRootFs"].int ?? 0
     let size = humanSize(Double(own), digits: 3)
     return TableRow(
       "formatter.ContainerContext",
@@ -148,8 +149,10 @@ package enum PortList {
     var runs: [PortRange] = []
     var singles: [String] = []
     for port in sorted {
-      let (target, published) = (port["PrivatePort"].int ?? 0, port["PublicPort"].int ?? 0)
-      let (address, transport) = (port["IP"].string ?? "", port["Type"].string ?? "")
+      let target = port["PrivatePort"].int ?? 0
+      let published = port["PublicPort"].int ?? 0
+      let address = port["IP"].string ?? ""
+      let transport = port["Type"].string ?? ""
       if !address.isEmpty, published != target {
         singles.append("\(bracketed(address)):\(published)->\(target)/\(transport)")
         continue

@@ -51,7 +51,8 @@ enum ContainerRun {
   }
 
   private static func start(_ call: Invocation) throws(CLIError) {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     let isDetached = flags.isOn("detach")
     if isDetached, !flags.list("attach").isEmpty {
       throw attachDetachConflict
@@ -83,7 +84,8 @@ enum ContainerRun {
 
   /// Creates the container and returns its ID.
   private static func createContainer(_ call: Invocation, isAttached: Bool) throws(CLIError) -> String {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     let image = call.arguments[0]
     let request = RunRequest(
       flags: flags, host: session.host, image: image, command: Array(call.arguments.dropFirst()),

@@ -149,7 +149,8 @@ struct RunRequest {
     for (field, flag) in [("DNS", "dns"), ("DNSOptions", "dns-option"), ("DNSSearch", "dns-search")] {
       config[field] = .strings(flags.list(flag))
     }
-    config["ExtraHosts"] = stringsOrNil(flags.list("add-host").compactMap(hostAddress).map { "\($0.name):\($0.address)" })
+    config["ExtraHosts"] = stringsOrNil(
+      flags.list("add-host").compactMap(hostAddress).map { "\($0.name):\($0.address)" })
     list("GroupAdd", "group-add")
     for (field, flag) in [
       ("IpcMode", "ipc"), ("PidMode", "pid"), ("UTSMode", "uts"), ("UsernsMode", "userns"), ("Isolation", "isolation"),
@@ -169,7 +170,8 @@ struct RunRequest {
     }
     text("ContainerIDFile", "cidfile")
     config["StorageOpt"] = .strings(flags.map("storage-opt"))
-    config["Tmpfs"] = .strings(SortedMap(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
+    config["Tmpfs"] = .strings(
+      SortedMap(flags.list("tmpfs").map { $0.cut(":").map { ($0.before, $0.after) } ?? ($0, "") }))
     size("ShmSize", "shm-size")
     config["Sysctls"] = .strings(flags.map("sysctl"))
     number("CPUShares", "cpu-shares")
@@ -293,7 +295,9 @@ struct RunRequest {
       if place == 0 {
         let links = flags.list("link")
         if networks.first != nil, !links.isEmpty { endpoint["Links"] = .strings(links) }
-        let (ip, ip6, local) = (flags.text("ip"), flags.text("ip6"), flags.list("link-local-ip"))
+        let ip = flags.text("ip")
+        let ip6 = flags.text("ip6")
+        let local = flags.list("link-local-ip")
         if !ip.isEmpty || !ip6.isEmpty || !local.isEmpty {
           endpoint["IPAMConfig"]["IPv4Address"] = .string(ip)
           endpoint["IPAMConfig"]["IPv6Address"] = .string(ip6)

@@ -82,7 +82,9 @@ package final class DaemonClient {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let answer: EngineResponse
-    do throws(EngineUnreachableError) { answer = try client.send(request) } catch { throw connectionError(error, request) }
+    do throws(EngineUnreachableError) { answer = try client.send(request) } catch {
+      throw connectionError(error, request)
+    }
     if answer.status >= 400 { throw Self.daemonError(answer) }
     return answer
   }
@@ -110,7 +112,9 @@ package final class DaemonClient {
     let request = request(method, path, query, body: body, bytes: bytes, headers: headers)
     let client = try connectedClient(by: request)
     let stream: any EngineStream
-    do throws(EngineUnreachableError) { stream = try client.open(request) } catch { throw connectionError(error, request) }
+    do throws(EngineUnreachableError) { stream = try client.open(request) } catch {
+      throw connectionError(error, request)
+    }
     if stream.head.status >= 400 {
       var answer = stream.head
       while let more = stream.read() { answer.body += more }

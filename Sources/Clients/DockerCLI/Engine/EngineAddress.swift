@@ -14,7 +14,8 @@ package enum EngineAddress {
     let address = text.trimmed()
     if address.isEmpty { return standard }
     guard let separator = address.firstRange(of: "://") else { return try tcp(address) }
-    let (scheme, rest) = (address[..<separator.lowerBound], String(address[separator.upperBound...]))
+    let scheme = address[..<separator.lowerBound]
+    let rest = String(address[separator.upperBound...])
     switch scheme {
     case "tcp": return try tcp(rest)
     case "unix":

@@ -30,7 +30,8 @@ package enum LogOptions {
 /// Source: docker/docker `api/types/time/timestamp.go`.
 package func engineDate(_ text: String, now: Timestamp, of name: String) throws(CLIError) -> String {
   func seconds(_ date: Timestamp) -> String {
-    let (whole, rest) = (date.unixNanoseconds / 1_000_000_000, date.unixNanoseconds % 1_000_000_000)
+    let whole = date.unixNanoseconds / 1_000_000_000
+    let rest = date.unixNanoseconds % 1_000_000_000
     let digits = String(rest)
     return "\(whole).\(String(repeating: "0", count: max(0, 9 - digits.count)))\(digits)"
   }

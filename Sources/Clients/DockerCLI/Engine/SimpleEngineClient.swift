@@ -10,7 +10,8 @@ package struct SimpleEngineClient {
 
   /// Pings the engine at `address` (nil for the host's default). If it is unreachable, the first request throws.
   package init(address: String?, host: any CLIHost) {
-    engine = DaemonClient(address: address, host: host) { () throws(EngineUnreachableError) in try host.client(for: address)
+    engine = DaemonClient(address: address, host: host) { () throws(EngineUnreachableError) in
+      try host.client(for: address)
     }
   }
 

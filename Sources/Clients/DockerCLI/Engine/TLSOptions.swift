@@ -32,7 +32,10 @@ package struct TLSOptions: Sendable {
       }
     }
     // The client certificate and key are used only if both are present.
-    if texts[1].isEmpty || texts[2].isEmpty { (texts[1], texts[2]) = ("", "") }
+    if texts[1].isEmpty || texts[2].isEmpty {
+      texts[1] = ""
+      texts[2] = ""
+    }
     return DockerCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
   }
 

@@ -26,7 +26,8 @@ struct DockerTemplateFunctions: TemplateFunctions {
     case "split":
       if isForHeaders { return call.arguments.first ?? .none }
       _ = try call.exactly(2)
-      let (text, separator) = (try call.text(), try call.text(1))
+      let text = try call.text()
+      let separator = try call.text(1)
       return .strings(separator.isEmpty ? text.map { String($0) } : text.pieces(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
@@ -34,7 +35,9 @@ struct DockerTemplateFunctions: TemplateFunctions {
       return .string((list ?? []).compactMap(\.string).joined(separator: try call.text(1)))
     case "pad":
       _ = try call.exactly(3)
-      let (text, left, right) = (try call.text(), try call.nonNegativeInteger(1), try call.nonNegativeInteger(2))
+      let text = try call.text()
+      let left = try call.nonNegativeInteger(1)
+      let right = try call.nonNegativeInteger(2)
       if text.isEmpty { return .string("") }
       if max(left, right) > InputLimits.expandedBytes { throw TemplateFunctionError(message: InputLimits.tooLong) }
       return .string(String(repeating: " ", count: left) + text + String(repeating: " ", count: right))
@@ -46,7 +49,9 @@ struct DockerTemplateFunctions: TemplateFunctions {
     }
   }
 
-  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateFunctionError) -> GoValue {
+  private func transformText(_ call: TemplateCall, _ change: (String) -> String) throws(TemplateFunctionError)
+    -> GoValue
+  {
     _ = try call.singleArgument()
     let text = try call.text()
     return .string(isForHeaders ? text : change(text))

@@ -56,7 +56,8 @@ enum ImageArchives {
   }
 
   private static func runImport(_ call: Invocation) throws(CLIError) {
-    let (session, source) = (call.session, call.arguments[0])
+    let session = call.session
+    let source = call.arguments[0]
     var query: Query = ["fromSrc": source]
     var bytes: [UInt8] = []
     if source == "-" {

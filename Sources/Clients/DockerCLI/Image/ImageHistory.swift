@@ -31,7 +31,8 @@ enum ImageHistory {
     let now = call.session.now
     let rows = layers.map { layer in
       let created = Timestamp(unixNanoseconds: (layer["Created"].int ?? 0) * 1_000_000_000)
-      let (id, size) = (layer["Id"].string ?? "", layer["Size"].int ?? 0)
+      let id = layer["Id"].string ?? ""
+      let size = layer["Size"].int ?? 0
       let by = (layer["CreatedBy"].string ?? "").replacing("\t", with: " ")
       let stamp = created.unixNanoseconds == 0 ? "" : created.rfc3339
       let age = created.unixNanoseconds <= 0 ? "N/A" : humanAge(created, now: now) + " ago"

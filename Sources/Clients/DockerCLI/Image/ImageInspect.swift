@@ -21,7 +21,8 @@ enum ImageInspect {
         call.arguments, format: call.flags.text("format"), badFormatStatus: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         Inspector.Element(
-          ordered: try call.session.engine().getRaw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse")
+          ordered: try call.session.engine().getRaw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse"
+        )
       }
     })
 }

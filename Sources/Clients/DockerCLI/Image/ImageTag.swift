@@ -8,7 +8,8 @@ enum ImageTag {
     short: "Create a tag TARGET_IMAGE that refers to SOURCE_IMAGE",
     aliases: ["docker image tag", "docker tag"], arity: .exactly(2),
     run: { (call: Invocation) throws(CLIError) in
-      let (source, target) = (call.arguments[0], call.arguments[1])
+      let source = call.arguments[0]
+      let target = call.arguments[1]
       func parsed(_ text: String) throws(CLIError) -> ImageReference {
         do throws(FlagError) {
           return try ImageReference(flag: text)

@@ -29,7 +29,8 @@ enum RegistryCommands {
   }
 
   private static func runLogin(_ call: Invocation) throws(CLIError) {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     var password = flags.text("password")
     if flags.isOn("password-stdin") {
       if flags.isSet("password") {

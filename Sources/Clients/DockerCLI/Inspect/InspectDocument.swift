@@ -75,7 +75,8 @@ enum InspectDocument {
         if isMap, !member.value.isNull, let entries = member.value.fields {
           let holdsTexts = member.key == "Labels" || entries.first?.value.string != nil
           add(
-            member.key, .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, value($0.value, named: "")) })))
+            member.key,
+            .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, value($0.value, named: "")) })))
         } else {
           add(member.key, value(member.value, named: member.key))
         }

@@ -52,7 +52,9 @@ enum NetworkCreate {
 
   /// Builds the IPAM configs by assigning each range, gateway and auxiliary address to the subnet that contains it.
   private static func ipamConfigs(_ flags: Flags) throws(CLIError) -> GoValue {
-    let (subnets, ranges, gateways) = (flags.list("subnet"), flags.list("ip-range"), flags.list("gateway"))
+    let subnets = flags.list("subnet")
+    let ranges = flags.list("ip-range")
+    let gateways = flags.list("gateway")
     if subnets.count < ranges.count || subnets.count < gateways.count {
       throw CLIError("every ip-range or gateway must have a corresponding subnet")
     }
@@ -88,7 +90,9 @@ enum NetworkCreate {
     return .slice(type, configs.values)
   }
 
-  private static func containingSubnet(of address: String, _ subnets: [String], _ what: String) throws(CLIError) -> String {
+  private static func containingSubnet(of address: String, _ subnets: [String], _ what: String) throws(CLIError)
+    -> String
+  {
     for subnet in subnets where try contains(subnet, address) { return subnet }
     throw CLIError("no matching subnet for \(what)")
   }

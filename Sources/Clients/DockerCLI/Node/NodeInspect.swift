@@ -28,13 +28,17 @@ enum NodeInspect {
       text += title + ":\n"
       for (key, value) in labels.textMap { text += " - \(key)\(value.isEmpty ? "" : "=" + value)\n" }
     }
-    let (spec, description, status) = (node["Spec"], node["Description"], node["Status"])
+    let spec = node["Spec"]
+    let description = node["Description"]
+    let status = node["Status"]
     if spec["Name"].isTrue { line("Name:\t\t\t", spec["Name"]) }
     labels("Labels", spec["Labels"])
     line("Hostname:              \t", description["Hostname"])
     if case .time(let joined) = node["CreatedAt"] { text += "Joined at:             \t\(prettyDate(joined))\n" }
     text += "Status:\n State:\t\t\t\(capitalizedWord(status["State"].string ?? ""))\n"
-    if status["Message"].isTrue { text += " Message:              \t\(capitalizedWord(status["Message"].string ?? ""))\n" }
+    if status["Message"].isTrue {
+      text += " Message:              \t\(capitalizedWord(status["Message"].string ?? ""))\n"
+    }
     text += " Availability:         \t\(capitalizedWord(spec["Availability"].string ?? ""))\n"
     if status["Addr"].isTrue { line(" Address:\t\t", status["Addr"]) }
     if let manager = node["ManagerStatus"].target {

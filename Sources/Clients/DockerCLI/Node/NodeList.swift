@@ -33,7 +33,8 @@ enum NodeList {
     let id = node["ID"].string ?? ""
     let manager = node["ManagerStatus"]
     let reachability = manager["Leader"].bool == true ? "Leader" : capitalizedWord(manager["Reachability"].string ?? "")
-    let (mine, cluster) = (node["Description"]["TLSInfo"], swarm["Cluster"]["TLSInfo"])
+    let mine = node["Description"]["TLSInfo"]
+    let cluster = swarm["Cluster"]["TLSInfo"]
     let isUnknown = (mine.fields ?? []).isEmpty || (cluster.fields ?? []).isEmpty
     let tlsStatus = mine == cluster ? "Ready" : "Needs Rotation"
     return TableRow(

@@ -13,7 +13,10 @@ package struct ProgressPrinter {
     package var hidesCounts = false
 
     package init(current: Int64 = 0, total: Int64 = 0, units: String = "", hidesCounts: Bool = false) {
-      (self.current, self.total, self.units, self.hidesCounts) = (current, total, units, hidesCounts)
+      self.current = current
+      self.total = total
+      self.units = units
+      self.hidesCounts = hidesCounts
     }
   }
 

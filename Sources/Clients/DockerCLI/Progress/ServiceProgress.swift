@@ -33,7 +33,9 @@ struct ServiceProgress {
     while true {
       let path = "/services/\(pathEscaped(service))"
       let object = try engine.get(path, ["insertDefaults": "false"])
-      if let duration = object["Spec"]["UpdateConfig"]["Monitor"].int, duration != 0 { monitor = .nanoseconds(duration) }
+      if let duration = object["Spec"]["UpdateConfig"]["Monitor"].int, duration != 0 {
+        monitor = .nanoseconds(duration)
+      }
       if updater == nil { updater = try taskProgress(of: object) }
       if try handleUpdateStatus(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {

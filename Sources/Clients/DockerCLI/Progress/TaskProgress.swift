@@ -42,7 +42,10 @@ struct ObservedTask {
   /// Creates a placeholder for an empty job slot, which the real CLI counts as a task.
   init(missingSlot slot: Int64) {
     self.slot = slot
-    (node, state, desired, error) = ("", "", "", "")
+    node = ""
+    state = ""
+    desired = ""
+    error = ""
   }
 
   private static let order = [
@@ -60,7 +63,8 @@ struct ObservedTask {
 
   /// Returns whether this task rather than `other` represents their slot: lowest desired state, then lowest state.
   func supersedes(_ other: ObservedTask) -> Bool {
-    let (mine, theirs) = (Self.stateRank(desired), Self.stateRank(other.desired))
+    let mine = Self.stateRank(desired)
+    let theirs = Self.stateRank(other.desired)
     return mine == theirs ? Self.stateRank(state) < Self.stateRank(other.state) : mine < theirs
   }
 
@@ -194,7 +198,9 @@ private struct ReplicatedJobProgress: TaskProgress {
     }
     var bySlot: [Int64: ObservedTask] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
-      if let other = bySlot[task.slot], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) { continue }
+      if let other = bySlot[task.slot], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) {
+        continue
+      }
       bySlot[task.slot] = task
     }
     var active = 0
@@ -244,7 +250,9 @@ private struct GlobalJobProgress: TaskProgress {
     }
     var byNode = SortedMap<String, ObservedTask>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
-      if let other = byNode[task.node], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) { continue }
+      if let other = byNode[task.node], ObservedTask.stateRank(other.state) <= ObservedTask.stateRank(task.state) {
+        continue
+      }
       byNode[task.node] = task
     }
     var complete = 0

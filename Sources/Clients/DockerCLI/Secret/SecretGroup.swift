@@ -1,5 +1,8 @@
 extension CommandTree {
   static let secret = Command.group(
     "secret", "Manage Swarm secrets", needs: .manager,
-    [SecretCreate.command, SecretOrConfigCommands.secrets.inspect, SecretOrConfigCommands.secrets.list, SecretOrConfigCommands.secrets.remove])
+    [
+      SecretCreate.command, SecretOrConfigCommands.secrets.inspect, SecretOrConfigCommands.secrets.list,
+      SecretOrConfigCommands.secrets.remove,
+    ])
 }

@@ -64,7 +64,9 @@ struct SecretOrConfigCommands: Sendable {
     let now = call.session.now
     let rows = objects.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map { object in
       let labels = labelTable(object["Spec"]["Labels"])
-      func age(_ field: String) -> GoValue { .string(humanAge(parseGoTime(object[field].string ?? ""), now: now) + " ago") }
+      func age(_ field: String) -> GoValue {
+        .string(humanAge(parseGoTime(object[field].string ?? ""), now: now) + " ago")
+      }
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
         ("CreatedAt", age("CreatedAt")), ("UpdatedAt", age("UpdatedAt")), ("Labels", .string(joinedLabels(labels))),

@@ -10,7 +10,8 @@ enum ServiceCreate {
     options: ServiceOptions.create + ServiceOptions.shared(statesDefaults: true), endsFlagsAtArgument: true, run: run)
 
   private static func run(_ call: Invocation) throws(CLIError) {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     let builder = ServiceSpecBuilder(
       flags: flags, session: session, image: call.arguments[0], arguments: Array(call.arguments.dropFirst()))
     var spec = try builder.spec()

@@ -51,7 +51,8 @@ enum ServiceList {
 
   private static func replicas(_ service: JSON) -> String {
     let status = service["ServiceStatus"]
-    let (running, desired) = (status["RunningTasks"].int ?? 0, status["DesiredTasks"].int ?? 0)
+    let running = status["RunningTasks"].int ?? 0
+    let desired = status["DesiredTasks"].int ?? 0
     let completed = status["CompletedTasks"].int ?? 0
     let mode = service["Spec"]["Mode"]
     if !mode["ReplicatedJob"].isNull {
@@ -80,12 +81,14 @@ enum ServiceList {
   /// Formats the ingress ports, merging consecutive ones: `*:9000-9001->90-91/udp`.
   private static func ports(_ ports: [JSON]) -> String {
     let sorted = ports.filter { $0["PublishMode"].string == "ingress" }.sorted { a, b in
-      let (x, y) = (a["Protocol"].string ?? "", b["Protocol"].string ?? "")
+      let x = a["Protocol"].string ?? ""
+      let y = b["Protocol"].string ?? ""
       return x == y ? (a["PublishedPort"].int ?? 0) < (b["PublishedPort"].int ?? 0) : x < y
     }
     var ranges: [PortRange] = []
     for port in sorted {
-      let (published, target) = (port["PublishedPort"].int ?? 0, port["TargetPort"].int ?? 0)
+      let published = port["PublishedPort"].int ?? 0
+      let target = port["TargetPort"].int ?? 0
       let transport = port["Protocol"].string ?? ""
       // Two published ports with the same target can start a range, but an existing target range must advance by one.
       if let last = ranges.last, last.transport == transport, (0...1).contains(published - last.published.upperBound),

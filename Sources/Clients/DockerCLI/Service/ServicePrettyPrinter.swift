@@ -87,7 +87,8 @@ struct ServicePrettyPrinter {
     if container["Dir"].isTrue { out += " Dir:\t\t\(container["Dir"].printed)\n" }
     if container["Init"].isTrue { out += " Init:\t\t\(container["Init"].printed)\n" }
     if container["User"].isTrue { out += " User: \(container["User"].printed)\n" }
-    let (add, drop) = (container["CapabilityAdd"].texts, container["CapabilityDrop"].texts)
+    let add = container["CapabilityAdd"].texts
+    let drop = container["CapabilityDrop"].texts
     if !add.isEmpty || !drop.isEmpty {
       out += "Capabilities:\n"
       if !add.isEmpty { out += " Add: \(add.joined(separator: ", "))\n" }
@@ -142,7 +143,9 @@ struct ServicePrettyPrinter {
     guard resources.isTrue else { return "" }
     var out = "Resources:\n"
     func section(_ title: String, _ value: GoValue, _ memoryTitle: String) {
-      let (cpus, memory, pids) = (value["NanoCPUs"].integer, value["MemoryBytes"].integer, value["Pids"].integer)
+      let cpus = value["NanoCPUs"].integer
+      let memory = value["MemoryBytes"].integer
+      let pids = value["Pids"].integer
       if (cpus ?? 0) == 0, (memory ?? 0) == 0, (pids ?? 0) == 0 { return }
       out += " \(title):\n"
       if let cpus, cpus > 0 { out += "  CPU:\t\t\(goFloat(Double(cpus) / 1e9))\n" }

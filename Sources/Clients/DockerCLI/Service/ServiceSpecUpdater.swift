@@ -142,7 +142,8 @@ struct ServiceSpecUpdater {
     let removed = flags.list("mount-rm")
     mounts.removeAll { removed.contains($0["Target"].string ?? "") }
     spec["Mounts"].elements = mounts.sorted { a, b in
-      let (x, y) = (a["Source"].string ?? "", b["Source"].string ?? "")
+      let x = a["Source"].string ?? ""
+      let y = b["Source"].string ?? ""
       return x == y ? (a["Target"].string ?? "") < (b["Target"].string ?? "") : x < y
     }
   }
@@ -195,7 +196,8 @@ struct ServiceSpecUpdater {
   /// Applies `--cap-add` and `--cap-drop`. Adding wins over dropping, and `RESET` first empties a list. A capability in
   /// the opposite list is only removed from that list, so an added capability must be dropped twice to be dropped.
   private func changeCapabilities(_ spec: inout GoValue) {
-    var (adds, drops) = (Set(spec["CapabilityAdd"].texts), Set(spec["CapabilityDrop"].texts))
+    var adds = Set(spec["CapabilityAdd"].texts)
+    var drops = Set(spec["CapabilityDrop"].texts)
     var toAdd = normalizedCapabilities(flags.list("cap-add"))
     var toDrop = normalizedCapabilities(flags.list("cap-drop"))
     if toAdd.contains("RESET") { adds = [] }
@@ -255,7 +257,8 @@ struct ServiceSpecUpdater {
 
   private func changePorts(_ endpoint: inout GoValue) {
     func words(_ port: GoValue) -> (published: String, target: String, transport: String, mode: String) {
-      let (transport, mode) = (port["Protocol"].string ?? "", port["PublishMode"].string ?? "")
+      let transport = port["Protocol"].string ?? ""
+      let mode = port["PublishMode"].string ?? ""
       return (
         port["PublishedPort"].printed, port["TargetPort"].printed, transport.isEmpty ? "tcp" : transport,
         mode.isEmpty ? "ingress" : mode

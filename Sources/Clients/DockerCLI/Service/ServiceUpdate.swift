@@ -10,7 +10,8 @@ enum ServiceUpdate {
     options: ServiceOptions.update + ServiceOptions.shared(statesDefaults: false), run: run)
 
   private static func run(_ call: Invocation) throws(CLIError) {
-    let (flags, session) = (call.flags, call.session)
+    let flags = call.flags
+    let session = call.session
     let engine = session.engine()
     let name = call.arguments[0]
     var service = GoValue(

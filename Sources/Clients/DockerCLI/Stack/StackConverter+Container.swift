@@ -24,7 +24,8 @@ extension StackConverter {
     truth("read_only", "ReadOnly")
     if let grace = duration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
     spec["Hosts"] = optional(hosts(service["extra_hosts"]))
-    let (dns, search) = (service["dns"].texts, service["dns_search"].texts)
+    let dns = service["dns"].texts
+    let search = service["dns_search"].texts
     if !service["dns"].isNull || !service["dns_search"].isNull {
       spec["DNSConfig"]["Nameservers"] = optional(dns)
       spec["DNSConfig"]["Search"] = optional(search)
@@ -102,7 +103,8 @@ extension StackConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func references(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue] {
+  private func references(_ json: JSON, kind: String, _ declared: SortedMap<String, JSON>) throws(CLIError) -> [GoValue]
+  {
     var values: [FileReferenceValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""

@@ -14,7 +14,9 @@ extension StackConverter {
     let type = json["type"].string ?? "volume"
     try check(json, as: type)
     var mount = GoValue.zero("mount.Mount")
-    for key in ["type", "source", "target", "consistency"] { mount[capitalizedWord(key)] = .string(json[key].string ?? "") }
+    for key in ["type", "source", "target", "consistency"] {
+      mount[capitalizedWord(key)] = .string(json[key].string ?? "")
+    }
     mount["ReadOnly"] = .bool(json["read_only"].bool ?? false)
     if !json["bind"].isNull { mount["BindOptions"]["Propagation"] = .string(json["bind"]["propagation"].string ?? "") }
     if !json["tmpfs"].isNull { mount["TmpfsOptions"]["SizeBytes"] = .int(json["tmpfs"]["size"].int ?? 0) }

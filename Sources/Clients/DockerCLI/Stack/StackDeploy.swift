@@ -245,9 +245,8 @@ private struct StackDeployment {
     let isSameImage = service["Spec"]["Labels"].textMap[StackNamespace.imageLabel] == image
     let policy = call.flags.text("resolve-image")
     let asksRegistry = policy == "always" || policy == "changed" && !isSameImage
-    let (stored, forced) = (
-      service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"], service["Spec"]["TaskTemplate"]["ForceUpdate"]
-    )
+    let stored = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
+    let forced = service["Spec"]["TaskTemplate"]["ForceUpdate"]
     service["Spec"] = spec
     // An unchanged image that is not resolved again keeps its pinned digest.
     if !asksRegistry, isSameImage { service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = stored }

@@ -11,7 +11,10 @@ struct ComposeDecoder {
   private let dates: [String]
   private var errors: [String] = []
 
-  init(session: Session, dates: [String]) { (self.session, self.dates) = (session, dates) }
+  init(session: Session, dates: [String]) {
+    self.session = session
+    self.dates = dates
+  }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
   func decodeEntry(_ value: JSON, as record: ComposeRecord, at place: String = "") throws(CLIError) -> JSON {
@@ -22,7 +25,9 @@ struct ComposeDecoder {
   }
 
   private mutating func decode(_ value: JSON, _ shape: ComposeValueType, at place: String) -> JSON {
-    do throws(FlagError) { return try longForm(value, shape, at: place) } catch { return recordDecodingError(error, at: place) }
+    do throws(FlagError) { return try longForm(value, shape, at: place) } catch {
+      return recordDecodingError(error, at: place)
+    }
   }
 
   private mutating func longForm(_ value: JSON, _ shape: ComposeValueType, at place: String) throws(FlagError) -> JSON {
@@ -33,7 +38,8 @@ struct ComposeDecoder {
       return recordError(
         "'\(place)' expected type 'string', got unconvertible type '\(goType(value))', value: '\(ComposeForms.scalar(value))'"
       )
-    case .unsigned where value.double ?? 0 < 0: return recordError("cannot parse '\(place)', \(value.text) overflows uint")
+    case .unsigned where value.double ?? 0 < 0:
+      return recordError("cannot parse '\(place)', \(value.text) overflows uint")
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let duration = Duration(go: value.string ?? "") else {
@@ -120,7 +126,9 @@ struct ComposeDecoder {
 
   private mutating func mount(_ entry: JSON, at place: String) -> JSON {
     guard let text = entry.string else { return fields(entry, ComposeSchema.mount, at: place) }
-    do throws(FlagError) { return try ComposeVolume.longForm(of: text) } catch { return recordDecodingError(error, at: place) }
+    do throws(FlagError) { return try ComposeVolume.longForm(of: text) } catch {
+      return recordDecodingError(error, at: place)
+    }
   }
 
   private mutating func attachment(_ entry: JSON, at place: String) -> JSON {

@@ -10,7 +10,9 @@ import SimBase
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
 struct ComposeFile {
   /// A top-level section other than `services`. The section `networks:` has the kind `network`.
-  typealias Section = (kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, SortedMap<String, JSON>>)
+  typealias Section = (
+    kind: String, record: ComposeRecord, entries: WritableKeyPath<ComposeFile, SortedMap<String, JSON>>
+  )
 
   let version: String
   /// Each section's entries by name, ascending.

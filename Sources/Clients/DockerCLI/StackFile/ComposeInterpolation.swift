@@ -130,7 +130,8 @@ struct ComposeInterpolation {
   private func value(of expression: Substring) throws(FlagError) -> String {
     for mark in Self.operators {
       guard let place = expression.firstRange(of: mark) else { continue }
-      let (name, argument) = (String(expression[..<place.lowerBound]), String(expression[place.upperBound...]))
+      let name = String(expression[..<place.lowerBound])
+      let argument = String(expression[place.upperBound...])
       if let value = host.environment(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
       if mark.hasSuffix("-") { return argument }
       throw FlagError("required variable \(name) is missing a value: \(argument)")

@@ -39,7 +39,10 @@ struct ComposeRule: Sendable {
   private(set) var kinds: [Kind]
   let demand: ValueConstraint
 
-  init(_ kinds: Kind..., demand: ValueConstraint = .nothing) { (self.kinds, self.demand) = (kinds, demand) }
+  init(_ kinds: Kind..., demand: ValueConstraint = .nothing) {
+    self.kinds = kinds
+    self.demand = demand
+  }
 
   init(_ record: ComposeRecord) { self.init(.mapping, demand: .fields(record)) }
 

@@ -51,7 +51,10 @@ struct ComposeRecord: Sendable {
   let required: [String]
 
   init(openSince: Int = .max, extendsSince: Int = .max, required: [String] = [], _ fields: [ComposeField]) {
-    (self.fields, self.openSince, self.extendsSince, self.required) = (fields, openSince, extendsSince, required)
+    self.fields = fields
+    self.openSince = openSince
+    self.extendsSince = extendsSince
+    self.required = required
   }
 
   subscript(key: String) -> ComposeField? { fields.first { $0.key == key } }
@@ -88,7 +91,11 @@ struct ComposeField: Sendable {
     _ key: String, _ shape: ComposeValueType = .text, kept keeping: Retention = .unlessZero, since: Int = 0,
     rule: ComposeRule? = nil, title: String? = nil
   ) {
-    (self.key, self.shape, self.keeping, self.since, self.rule) = (key, shape, keeping, since, rule)
+    self.key = key
+    self.shape = shape
+    self.keeping = keeping
+    self.since = since
+    self.rule = rule
     self.title = title ?? (key.contains("_") || key.contains("-") ? key : capitalizedWord(key))
   }
 }

@@ -42,5 +42,7 @@ extension JSON {
   package var texts: [String] { (array ?? []).map { ComposeForms.scalar($0) } }
 
   /// The object's fields as a map of strings.
-  package var textTable: SortedMap<String, String> { SortedMap((fields ?? []).map { ($0.key, ComposeForms.scalar($0.value)) }) }
+  package var textTable: SortedMap<String, String> {
+    SortedMap((fields ?? []).map { ($0.key, ComposeForms.scalar($0.value)) })
+  }
 }

@@ -61,7 +61,8 @@ package enum YAMLWriter {
   /// Source: go-yaml v3 `sorter.go`.
   private static func precedes(_ one: String, _ other: String) -> Bool {
     let common = zip(one, other).prefix { $0 == $1 }.count
-    let (left, right) = (one.dropFirst(common), other.dropFirst(common))
+    let left = one.dropFirst(common)
+    let right = other.dropFirst(common)
     guard let a = left.first, let b = right.first else { return !right.isEmpty }
     let sharedDigits = String(one.prefix(common).reversed().prefix(while: \.isNumber).reversed())
     if a.isLetter && b.isLetter { return a < b }

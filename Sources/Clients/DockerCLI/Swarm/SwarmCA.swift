@@ -77,7 +77,9 @@ enum SwarmCA {
   private static func waitForRotation(in session: Session, isQuiet: Bool) throws(CLIError) {
     let engine = session.engine()
     var progress = ProgressPrinter(session: session, isQuiet: isQuiet)
-    let (digest, tls, ca) = ("desired root digest", "  rotated TLS certificates", "  rotated CA certificates")
+    let digest = "desired root digest"
+    let tls = "  rotated TLS certificates"
+    let ca = "  rotated CA certificates"
     for id in [digest, tls, ca] { progress.show(id, id == ca ? " " : "") }
     var isDone = false
     while !session.host.isInterrupted {
@@ -86,7 +88,8 @@ enum SwarmCA {
       let nodes = try engine.get("/nodes").array ?? []
       let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
       progress.show(digest, "sha256:" + SHA256.hex(root))
-      let (issuer, subject) = (cluster["TLSInfo"]["CertIssuerPublicKey"], cluster["TLSInfo"]["CertIssuerSubject"])
+      let issuer = cluster["TLSInfo"]["CertIssuerPublicKey"]
+      let subject = cluster["TLSInfo"]["CertIssuerSubject"]
       let issued = nodes.count {
         let trust = $0["Description"]["TLSInfo"]
         return trust["CertIssuerPublicKey"].string == issuer.json.string

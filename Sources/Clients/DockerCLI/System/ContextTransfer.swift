@@ -65,7 +65,8 @@ enum ContextTransfer {
 
   private static func runImport(_ call: Invocation) throws(CLIError) {
     let session = call.session
-    let (name, source) = (call.arguments[0], call.arguments[1])
+    let name = call.arguments[0]
+    let source = call.arguments[1]
     try ContextCommands.checkNameIsAvailable(name, session)
     let bytes = source == "-" ? session.readAllInput() : try session.host.contents(of: source)
     guard let archive = TarArchive(bytes) else { throw CLIError("unexpected context file") }

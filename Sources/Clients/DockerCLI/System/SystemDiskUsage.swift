@@ -45,7 +45,8 @@ enum SystemDiskUsage {
     let size = usage["LayersSize"].int ?? 0
     var used: Int64 = 0
     for image in images where (image["Containers"].int ?? 0) != 0 {
-      let (whole, shared) = (image["Size"].int ?? 0, image["SharedSize"].int ?? 0)
+      let whole = image["Size"].int ?? 0
+      let shared = image["SharedSize"].int ?? 0
       if whole == -1 || shared == -1 { continue }
       used += whole - shared
     }
@@ -68,7 +69,8 @@ enum SystemDiskUsage {
     let volumes = usage["Volumes"].array ?? []
     var (size, free): (Int64, Int64) = (0, 0)
     for volume in volumes {
-      let (own, links) = (volume["UsageData"]["Size"].int ?? -1, volume["UsageData"]["RefCount"].int ?? 0)
+      let own = volume["UsageData"]["Size"].int ?? -1
+      let links = volume["UsageData"]["RefCount"].int ?? 0
       if own == -1 { continue }
       size += own
       if links == 0 { free += own }

@@ -72,7 +72,9 @@ private struct ServerInfoFormatter {
   init(info: JSON) { self.info = info }
 
   private mutating func appendLine(_ text: String) { out += text + "\n" }
-  private mutating func appendField(_ title: String, _ key: String) { appendLine(" \(title): \(scalarText(info[key]))") }
+  private mutating func appendField(_ title: String, _ key: String) {
+    appendLine(" \(title): \(scalarText(info[key]))")
+  }
 
   private func scalarText(_ value: JSON) -> String {
     switch value {
@@ -166,7 +168,9 @@ private struct ServerInfoFormatter {
     let externals = authority["ExternalCAs"].array ?? []
     if !externals.isEmpty {
       appendLine("   External CAs:")
-      for external in externals { appendLine("     \(scalarText(external["Protocol"])): \(scalarText(external["URL"]))") }
+      for external in externals {
+        appendLine("     \(scalarText(external["Protocol"])): \(scalarText(external["URL"]))")
+      }
     }
     appendLine("  Autolock Managers: \(spec["EncryptionConfig"]["AutoLockManagers"].bool ?? false)")
     appendLine("  Root Rotation In Progress: \(cluster["RootRotationInProgress"].bool ?? false)")
@@ -189,7 +193,11 @@ private struct ServerInfoFormatter {
     for option in options {
       for pair in option.split(separator: ",").map(String.init) {
         guard let (key, value) = pair.cut("=") else { continue }
-        if key == "name" { appendLine("  \(value)") } else { appendLine("   \(key == "profile" ? "Profile" : key): \(value)") }
+        if key == "name" {
+          appendLine("  \(value)")
+        } else {
+          appendLine("   \(key == "profile" ? "Profile" : key): \(value)")
+        }
       }
     }
   }

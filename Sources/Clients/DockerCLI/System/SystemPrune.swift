@@ -16,7 +16,8 @@ enum SystemPrune {
   private static func run(_ call: Invocation) throws(CLIError) {
     let engine = call.session.engine()
     let filters = call.flags.filters()
-    let (takesAll, takesVolumes) = (call.flags.isOn("all"), call.flags.isOn("volumes"))
+    let takesAll = call.flags.isOn("all")
+    let takesVolumes = call.flags.isOn("volumes")
     if takesVolumes, filters.contains("until") {
       throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }

@@ -3,8 +3,10 @@
 /// Digits sort before other characters; of equal numbers the one with fewer leading zeros comes first.
 /// Source: fvbommel/sortorder `natsort.go`.
 package func naturallyPrecedes(_ a: String, _ b: String) -> Bool {
-  let (x, y) = (Array(a.utf8), Array(b.utf8))
-  var (i, j) = (0, 0)
+  let x = Array(a.utf8)
+  let y = Array(b.utf8)
+  var i = 0
+  var j = 0
   func isDigit(_ byte: UInt8) -> Bool { (48...57).contains(byte) }
   while i < x.count, j < y.count {
     if isDigit(x[i]) != isDigit(y[j]) { return isDigit(x[i]) }
@@ -14,15 +16,19 @@ package func naturallyPrecedes(_ a: String, _ b: String) -> Bool {
       j += 1
       continue
     }
-    let (startX, startY) = (i, j)
+    let startX = i
+    let startY = j
     while i < x.count, x[i] == 48 { i += 1 }
     while j < y.count, y[j] == 48 { j += 1 }
-    let (zerosX, zerosY) = (i - startX, j - startY)
-    let (digitsX, digitsY) = (i, j)
+    let zerosX = i - startX
+    let zerosY = j - startY
+    let digitsX = i
+    let digitsY = j
     while i < x.count, isDigit(x[i]) { i += 1 }
     while j < y.count, isDigit(y[j]) { j += 1 }
     if i - digitsX != j - digitsY { return i - digitsX < j - digitsY }
-    let (numberX, numberY) = (x[digitsX..<i], y[digitsY..<j])
+    let numberX = x[digitsX..<i]
+    let numberY = y[digitsY..<j]
     if !numberX.elementsEqual(numberY) { return numberX.lexicographicallyPrecedes(numberY) }
     if zerosX != zerosY { return zerosX < zerosY }
   }

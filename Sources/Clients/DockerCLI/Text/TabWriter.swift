@@ -8,7 +8,10 @@ package struct TabWriter {
   package var minimum = 10
   package var padding = 3
 
-  package init(minimum: Int = 10, padding: Int = 3) { (self.minimum, self.padding) = (minimum, padding) }
+  package init(minimum: Int = 10, padding: Int = 3) {
+    self.minimum = minimum
+    self.padding = padding
+  }
 
   /// Returns the text with its tabs replaced by padding spaces.
   package func aligned(_ text: String) -> String {

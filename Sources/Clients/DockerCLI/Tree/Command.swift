@@ -41,12 +41,20 @@ package struct Command: Sendable {
     isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.Requirement? = nil,
     children: [Command] = [], run: Run? = nil
   ) {
-    (self.use, self.short, self.long, self.aliases, self.otherNames) = (use, short, long, aliases, otherNames)
-    (self.arity, self.options, self.endsFlagsAtArgument) = (arity, options, endsFlagsAtArgument)
-    (self.isHidden, self.isExperimental, self.needsExperimentalEngine) = (
-      isHidden, isExperimental, needsExperimentalEngine
-    )
-    (self.need, self.children, self.run) = (need, children, run)
+    self.use = use
+    self.short = short
+    self.long = long
+    self.aliases = aliases
+    self.otherNames = otherNames
+    self.arity = arity
+    self.options = options
+    self.endsFlagsAtArgument = endsFlagsAtArgument
+    self.isHidden = isHidden
+    self.isExperimental = isExperimental
+    self.needsExperimentalEngine = needsExperimentalEngine
+    self.need = need
+    self.children = children
+    self.run = run
   }
 
   package var name: String { use.cut(" ")?.before ?? use }
@@ -93,8 +101,11 @@ package struct Invocation {
   package var command: Command
 
   package init(session: Session, flags: Flags, arguments: [String], path: String, command: Command) {
-    (self.session, self.flags, self.arguments) = (session, flags, arguments)
-    (self.path, self.command) = (path, command)
+    self.session = session
+    self.flags = flags
+    self.arguments = arguments
+    self.path = path
+    self.command = command
   }
 }
 

@@ -50,7 +50,8 @@ package struct CommandParser {
   private enum Help { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagError) -> Bool?
+  private func parseLongFlag(_ text: String, _ rest: inout ArraySlice<String>, _ flags: inout Flags) throws(FlagError)
+    -> Bool?
   {
     if text.isEmpty || text.hasPrefix("-") || text.hasPrefix("=") { throw FlagError("bad flag syntax: --\(text)") }
     let (name, value) = text.cut("=").map { ($0.before, Optional($0.after)) } ?? (text, nil)

@@ -11,7 +11,8 @@ package enum Completion: Equatable {
   package init(after words: [String], wantsFlag: Bool, plugins: [Command]) {
     var command = CommandTree.root
     command.children += plugins
-    var (rest, arguments) = (words[...], 0)
+    var rest = words[...]
+    var arguments = 0
     while let word = rest.popFirst() {
       if word.hasPrefix("-") {
         let option = command.options.first { word == "--" + $0.name || word == $0.short.map { "-\($0)" } }

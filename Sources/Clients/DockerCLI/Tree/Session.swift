@@ -14,8 +14,11 @@ package struct GlobalOptions: Sendable {
     host: String? = nil, context: String? = nil, configFolder: String? = nil, isDebug: Bool = false,
     tls: TLSOptions? = nil
   ) {
-    (self.host, self.context, self.configFolder) = (host, context, configFolder)
-    (self.isDebug, self.tls) = (isDebug, tls)
+    self.host = host
+    self.context = context
+    self.configFolder = configFolder
+    self.isDebug = isDebug
+    self.tls = tls
   }
 }
 
@@ -115,7 +118,9 @@ package final class Session {
     }
     guard usesTLS, let tls = globals.tls else { return }
     credentials = try tls.credentials(in: host)
-    do throws(EngineUnreachableError) { _ = try client() } catch { throw CLIError("Failed to initialize: \(error.reason)") }
+    do throws(EngineUnreachableError) { _ = try client() } catch {
+      throw CLIError("Failed to initialize: \(error.reason)")
+    }
   }
 
   /// The name of the context in use.

@@ -58,7 +58,10 @@ package struct Listing {
     rawQuiet: String = "id: {{.ID}}"
   ) {
     self.headers = headers.map { (field: $0.0, header: $0.1) }
-    (self.table, self.quiet, self.raw, self.rawQuiet) = (table, quiet, raw, rawQuiet)
+    self.table = table
+    self.quiet = quiet
+    self.raw = raw
+    self.rawQuiet = rawQuiet
   }
 
   /// Returns the formatted listing. `format` is the value of `--format`; empty means the default table.

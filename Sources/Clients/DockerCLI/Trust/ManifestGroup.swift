@@ -55,7 +55,9 @@ enum ManifestCommands {
   static let remove = makeCommand(
     "rm MANIFEST_LIST [MANIFEST_LIST...]", "Delete one or more manifest lists from local storage", .atLeast(1), [])
 
-  private static func makeCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option]) -> Command {
+  private static func makeCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option])
+    -> Command
+  {
     Command(
       use: use, short: short, arity: arity, options: options, isExperimental: true,
       run: { (call: Invocation) throws(CLIError) in

@@ -45,7 +45,9 @@ enum TrustCommands {
     "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", "Remove a signer", .atLeast(2),
     [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
 
-  private static func unsupportedCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option]) -> Command {
+  private static func unsupportedCommand(_ use: String, _ short: String, _ arity: Command.Arity, _ options: [Option])
+    -> Command
+  {
     Command(
       use: use, short: short, arity: arity, options: options,
       run: { (call: Invocation) throws(CLIError) in

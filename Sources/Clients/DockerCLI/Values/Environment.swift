@@ -60,7 +60,8 @@ package func normalizedCapabilities(_ names: [String]) -> [String] {
 
 /// Returns the effective capabilities: `ALL` replaces the rest of its list, and an added capability is not dropped.
 package func effectiveCapabilities(add: [String], drop: [String]) -> (add: [String], drop: [String]) {
-  var (adds, drops) = (normalizedCapabilities(add), normalizedCapabilities(drop))
+  var adds = normalizedCapabilities(add)
+  var drops = normalizedCapabilities(drop)
   if drops.contains("ALL") { drops = ["ALL"] }
   if adds.contains("ALL") {
     adds = ["ALL"]

@@ -32,7 +32,8 @@ enum PublishedPorts {
 
   private static func parseLongSyntax(_ text: String) throws(FlagError) -> GoValue {
     var (target, published): (UInt64, UInt64) = (0, 0)
-    var (transport, mode) = ("tcp", "ingress")
+    var transport = "tcp"
+    var mode = "ingress"
     for field in try csvFields(text) {
       guard let (key, value) = field.lowercased().cut("="), !key.isEmpty else {
         throw FlagError("invalid field: \(field)")

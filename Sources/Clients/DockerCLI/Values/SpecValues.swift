@@ -63,7 +63,8 @@ struct FileReferenceValue {
   init(_ text: String, kind: String) throws(FlagError) {
     let fields = try csvFields(text)
     if fields.count == 1, !fields[0].contains("=") {
-      (source, target) = (fields[0], fields[0])
+      source = fields[0]
+      target = fields[0]
       return
     }
     for field in fields {

@@ -69,7 +69,8 @@ enum VolumeCreate {
         .object(
           topology("Requisite", flags.list("topology-required"))
             + topology("Preferred", flags.list("topology-preferred")))))
-    let (least, most) = (flags.size("required-bytes"), flags.size("limit-bytes"))
+    let least = flags.size("required-bytes")
+    let most = flags.size("limit-bytes")
     spec.append(.init("CapacityRange", ["RequiredBytes": .int(least), "LimitBytes": .int(most)]))
     let secrets = flags.map("secret").map { key, secret in
       JSON.object([.init("Key", .string(key)), .init("Secret", .string(secret))])

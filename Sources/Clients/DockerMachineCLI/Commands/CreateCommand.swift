@@ -37,7 +37,8 @@ enum CreateCommand {
   }
 
   private static func create(_ call: MachineInvocation, _ driver: Driver) throws(CLIError) {
-    let (session, store) = (call.session, call.session.store)
+    let session = call.session
+    let store = call.session.store
     let name = try checkedName(call)
     if try call.inventory.find(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
     for need in driver.requiredFlags where need.flags.contains(where: { call.flags.text($0).isEmpty }) {
@@ -92,7 +93,8 @@ enum CreateCommand {
   }
 
   private static func createAndProvision(_ name: String, _ driver: Driver, _ call: MachineInvocation) throws(CLIError) {
-    let (session, inventory) = (call.session, call.inventory)
+    let session = call.session
+    let inventory = call.inventory
     func lines(_ texts: [String]) -> [String] {
       driver.lines(texts, about: name, flags: call.flags, store: session.store)
     }

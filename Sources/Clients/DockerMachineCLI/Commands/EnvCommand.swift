@@ -74,7 +74,8 @@ enum EnvCommand {
     guard call.session.host.environment("SWARMLAB_LAB") != nil, let laptop = call.session.address else {
       return names.map(syntax.unset)
     }
-    return [syntax.terminated(syntax.set("DOCKER_HOST", laptop))] + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
+    return [syntax.terminated(syntax.set("DOCKER_HOST", laptop))]
+      + names.filter { $0 != "DOCKER_HOST" }.map(syntax.unset)
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.

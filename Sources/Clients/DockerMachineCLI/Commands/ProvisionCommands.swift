@@ -66,7 +66,8 @@ enum ProvisionCommands {
   }
 
   private static func upgrade(_ machine: Machine, in call: MachineInvocation) throws(CLIError) {
-    let (session, driver) = (call.session, Driver.of(machine))
+    let session = call.session
+    let driver = Driver.of(machine)
     if !machine.isRunning {
       session.log("Starting machine so machine can be upgraded...")
       try MachineControl.start(machine, in: call)

@@ -49,7 +49,8 @@ struct Driver: Sendable {
   /// Returns the driver of an existing machine.
   static func of(_ machine: Machine) -> Driver { named(machine.driver) ?? lab }
 
-  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver {
+  private static func makeDriver(_ name: String, _ flags: String, _ change: (inout Driver) -> Void = { _ in }) -> Driver
+  {
     var driver = Driver(name, flags)
     change(&driver)
     return driver

@@ -101,7 +101,8 @@ struct MachineDocument {
   }
 
   private func authentication(_ flags: MachineFlags) -> JSON {
-    let (certificates, folder) = (store.certificates, store.folder(of: machine.name))
+    let certificates = store.certificates
+    let folder = store.folder(of: machine.name)
     return [
       "CertDir": .string(certificates), "CaCertPath": .string(certificates + "/ca.pem"),
       "CaPrivateKeyPath": .string(certificates + "/ca-key.pem"), "CaCertRemotePath": "",

@@ -39,8 +39,9 @@ struct MachineExec {
   }
 
   /// Runs the command and returns its output and exit status.
-  func runCapturingOutput(_ machine: Machine, in inventory: MachineInventory) throws(CLIError) -> (output: String, errors: String, status: Int)
-  {
+  func runCapturingOutput(_ machine: Machine, in inventory: MachineInventory) throws(CLIError) -> (
+    output: String, errors: String, status: Int
+  ) {
     var output: [UInt8] = []
     var errors: [UInt8] = []
     let status = try run(in: machine, of: inventory) { (stream) throws(CLIError) in

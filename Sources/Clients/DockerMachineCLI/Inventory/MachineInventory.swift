@@ -79,7 +79,8 @@ struct MachineInventory {
       let answer = try SimpleEngineClient(address: machine.url, host: store.host).get("/version")
       return answer["Version"].string ?? ""
     }
-    let answer = try MachineExec(["docker", "version", "--format", "{{.Server.Version}}"]).runCapturingOutput(machine, in: self)
+    let answer = try MachineExec(["docker", "version", "--format", "{{.Server.Version}}"]).runCapturingOutput(
+      machine, in: self)
     if answer.status == 0 { return answer.output.trimmed() }
     throw CLIError("Unable to query docker version: \(answer.errors.trimmed())")
   }

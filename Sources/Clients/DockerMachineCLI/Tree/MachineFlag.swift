@@ -43,11 +43,15 @@ struct MachineFlag: Sendable {
     guard let (word, rest) = String(line).cut(" "), let kind = Kind(rawValue: word) else { return nil }
     var (name, usage) = rest.cut(" ") ?? (rest, "")
     var standard = ""
-    if let parts = name.cut("=") { (name, standard) = (parts.before, parts.after.replacing("·", with: " ")) }
+    if let parts = name.cut("=") {
+      name = parts.before
+      standard = parts.after.replacing("·", with: " ")
+    }
     var variable: String?
     if usage.hasPrefix("$") {
       let parts = usage.cut(" ") ?? (usage, "")
-      (variable, usage) = (String(parts.before.dropFirst()), parts.after)
+      variable = String(parts.before.dropFirst())
+      usage = parts.after
     }
     self.init(kind, name, standard: standard, variable: variable, usage: usage)
   }

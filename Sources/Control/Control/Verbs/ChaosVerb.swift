@@ -62,7 +62,8 @@ package struct ChaosVerb: ParsableCommand {
       if !outcome.isMoot { return remark + "\n" }
       throw LabError.undecided(
         remark
-          + " `swarmlab chaos ls\(lab.nameArgument)` lists the active faults, and `swarmlab status\(lab.nameArgument)` the nodes.")
+          + " `swarmlab chaos ls\(lab.nameArgument)` lists the active faults, and `swarmlab status\(lab.nameArgument)` the nodes."
+      )
     }
   }
 

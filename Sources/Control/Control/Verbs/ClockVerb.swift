@@ -81,8 +81,8 @@ package struct ClockVerb: ParsableCommand {
       commandName: "advance", abstract: "Advance virtual time as fast as possible. Ctrl+C stops early.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:)) var duration:
-      Duration
+    @Argument(help: "How far to advance, such as 30s, 5m, 2h45m or 3d.", transform: Duration.init(argument:))
+    var duration: Duration
 
     var command: ControlCommand { .clock(.advance(duration)) }
   }
@@ -93,7 +93,8 @@ package struct ClockVerb: ParsableCommand {
       discussion: "Open connections are closed. The history reaches back to the lab's last start.")
 
     @OptionGroup var lab: LabOption
-    @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration: Duration?
+    @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration:
+      Duration?
     @Option(help: Instant.argumentHelp("Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 

@@ -51,7 +51,8 @@ package struct PromptVerbs: ParsableCommand {
       program.write(Array("swarmlab: \(error)\n".utf8), to: .error)
       return Int(error.exitCode)
     } catch {
-      let (text, code) = (fullMessage(for: error, columns: 80), exitCode(for: error))
+      let text = fullMessage(for: error, columns: 80)
+      let code = exitCode(for: error)
       if !text.isEmpty { program.write(Array((text + "\n").utf8), to: code.isSuccess ? .output : .error) }
       return Int(code.rawValue)
     }

@@ -79,22 +79,26 @@ public struct DaemonFlags: Sendable, Equatable {
 
   /// The options of the default log driver.
   var logOptions: SortedMap<String, String> {
-    SortedMap(settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
+    SortedMap(
+      settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
   }
 
   /// Returns these flags merged with the `daemon.json` found in `files`.
   public func configured(by files: FileTree) throws(ConfigurationError) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
     guard let bytes = try? files.read(path) else { return self }
-    var (all, flags) = (settings, self)
+    var all = settings
+    var flags = self
     do throws(ConfigurationError) {
       try all.add(configuration: bytes)
       flags = try DaemonFlags(all)
     } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(of: path, error.text)) }
     var host = HostConfig()
-    (host.logDriver, host.logOptions) = (flags.logDriver, flags.logOptions)
+    host.logDriver = flags.logDriver
+    host.logOptions = flags.logOptions
     if let error = host.logConfigError {
-      throw ConfigurationError(text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(error).message)")
+      throw ConfigurationError(
+        text: "failed to start daemon: failed to set log opts: \(EngineError.invalidConfig(error).message)")
     }
     flags.arguments = arguments
     return flags
@@ -110,7 +114,8 @@ public struct DaemonFlags: Sendable, Equatable {
   private func size(_ name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
     guard let value = settings[name] else { return nil }
     guard let size = Int(value), (1...limit).contains(size) else {
-      throw ConfigurationError(text: "invalid argument \"\(value)\" for \"--\(name)\" flag: write a whole number above 0")
+      throw ConfigurationError(
+        text: "invalid argument \"\(value)\" for \"--\(name)\" flag: write a whole number above 0")
     }
     return size
   }
@@ -139,7 +144,9 @@ public struct DaemonFlags: Sendable, Equatable {
 
   private static func resource(_ kind: String, _ values: [String]) throws(ConfigurationError) -> Resource {
     if values.count == 1, let count = Int64(values[0]) {
-      if count < 0 { throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)") }
+      if count < 0 {
+        throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)")
+      }
       return .discrete(kind: kind, count: count)
     }
     if values.contains(where: { Int64($0) != nil }) {

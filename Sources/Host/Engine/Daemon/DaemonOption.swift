@@ -15,7 +15,9 @@ package struct DaemonOption: Sendable {
   let help: String?
 
   private init(_ name: String, _ kind: Kind, _ help: String? = nil) {
-    (self.name, self.kind, self.help) = (name, kind, help)
+    self.name = name
+    self.kind = kind
+    self.help = help
   }
 
   /// All `dockerd` options of Docker 28.5, plus `--allow-other-users`.

@@ -99,7 +99,9 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError) -> [String] {
+  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError)
+    -> [String]
+  {
     func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.ConfigurationError {
       let kind: String =
         if value.string != nil {

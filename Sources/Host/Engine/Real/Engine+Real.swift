@@ -39,7 +39,9 @@ extension Engine {
     return hasRealLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
   }
 
-  func hasRealLabel(_ asked: ContainerConfig) -> Bool { config.real != nil && asked.labels[RealContainerSelector.label] == "true" }
+  func hasRealLabel(_ asked: ContainerConfig) -> Bool {
+    config.real != nil && asked.labels[RealContainerSelector.label] == "true"
+  }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
   public func realRun(of id: ContainerID) -> RealProcessID? {

@@ -34,7 +34,9 @@ public struct RealIncomingConnection: Sendable {
   public var caller: SocketAddress
 
   public init(_ socket: SocketNumber, to port: ListeningPort, from caller: SocketAddress) {
-    (self.socket, self.port, self.caller) = (socket, port, caller)
+    self.socket = socket
+    self.port = port
+    self.caller = caller
   }
 }
 

@@ -28,7 +28,10 @@ extension Image {
   /// Creates a node's record of an image whose files are stored on the real engine.
   public init(real id: ImageID, digest: String, config: ImageConfig, size: UInt64, created: Instant) {
     self = .scratch(at: created)
-    (self.id, self.digest, self.config, personaTag) = (id, digest, config, Image.realTag)
+    self.id = id
+    self.digest = digest
+    self.config = config
+    personaTag = Image.realTag
     layers = [Layer(digest: id.description, size: size, downloadSize: 0)]
   }
 

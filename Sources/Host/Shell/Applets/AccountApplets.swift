@@ -33,7 +33,8 @@ enum AccountApplets {
   }
 
   static func addGroup(_ call: inout Applet.Call) -> Applet.StartResult {
-    let (words, groups) = (ParsedArguments(call.arguments), AccountFile.groups(call.files))
+    let words = ParsedArguments(call.arguments)
+    let groups = AccountFile.groups(call.files)
     guard let name = words.operands.first else { return call.fail("missing operand") }
     if words.operands.count > 1 { return addToGroups(name, to: [words.operands[1]], &call) }
     if groups.entry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
@@ -42,8 +43,10 @@ enum AccountApplets {
   }
 
   static func addUser(_ call: inout Applet.Call) -> Applet.StartResult {
-    let (words, isShadows) = (ParsedArguments(call.arguments), call.name == "useradd")
-    let (users, groups) = (AccountFile.users(call.files), AccountFile.groups(call.files))
+    let words = ParsedArguments(call.arguments)
+    let isShadows = call.name == "useradd"
+    let users = AccountFile.users(call.files)
+    let groups = AccountFile.groups(call.files)
     guard let name = words.operands.first else { return call.fail("missing operand") }
     if words.operands.count > 1, users.entry(name) != nil { return addToGroups(name, to: [words.operands[1]], &call) }
     if users.entry(name) != nil { return call.fail("user '\(name)' in use") }

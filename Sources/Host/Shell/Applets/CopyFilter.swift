@@ -24,8 +24,11 @@ struct CopyFilter: Filter {
 
   static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = CopyFilter()
-    var (source, target) = (String?.none, String?.none)
-    var (count, skips, seeks) = (Int?.none, 0, 0)
+    var source = String?.none
+    var target = String?.none
+    var count = Int?.none
+    var skips = 0
+    var seeks = 0
     var truncates = true
     for word in call.arguments {
       let (name, given) = splitAssignment(word)

@@ -23,7 +23,8 @@ enum FileApplets {
   }
 
   static func remove(_ call: inout Applet.Call) -> Applet.StartResult {
-    var (isRecursive, isForced) = (false, false)
+    var isRecursive = false
+    var isForced = false
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
       switch option {
@@ -103,7 +104,8 @@ enum FileApplets {
   }
 
   static func link(_ call: inout Applet.Call) -> Applet.StartResult {
-    var (isSymbolic, isForced) = (false, false)
+    var isSymbolic = false
+    var isForced = false
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
       if option == "s" { isSymbolic = true }
@@ -169,7 +171,8 @@ enum FileApplets {
     guard call.arguments.contains(where: { recursionFlags.contains($0) }) else { return words }
     return words.flatMap { word in
       let inside = ((try? call.files.list(call.absolute(word))) ?? []).map { "\(word)/\($0)" }
-      return [word] + includingDescendants(inside.filter { call.files.linkEntry(call.absolute($0))?.isLink == false }, call)
+      return [word]
+        + includingDescendants(inside.filter { call.files.linkEntry(call.absolute($0))?.isLink == false }, call)
     }
   }
 
@@ -243,7 +246,9 @@ enum FileApplets {
       switch entry.content {
       case .directory: kind = "directory"
       case .file: kind = entry.size == 0 ? "regular empty file" : "regular file"
-      case .link(let target): (kind, quoted) = ("symbolic link", "'\(word)' -> '\(target)'")
+      case .link(let target):
+        kind = "symbolic link"
+        quoted = "'\(word)' -> '\(target)'"
       }
       let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
       var line = format

@@ -45,7 +45,8 @@ struct FilterRun: Sendable {
     guard isAtEnd, filter.needsNoMoreInput || unread.isEmpty && !filter.hasPendingInput else { return }
     filter.endSource(&sink)
     unread = ByteQueue()
-    (hasBegun, isAtEnd) = (false, false)
+    hasBegun = false
+    isAtEnd = false
     next += 1
   }
 }
@@ -183,14 +184,17 @@ extension ShellProcess {
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
-  private func open(_ source: String, _ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
+  private func open(
+    _ source: String, _ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
+  ) {
     do throws(FileError) {
       let bytes = try context.files.read(task.absolute(source))
       run.filter.begin(source, &sink)
       run.opened += 1
       run.last = source
       run.unread = ByteQueue(bytes)
-      (run.hasBegun, run.isAtEnd) = (true, true)
+      run.hasBegun = true
+      run.isAtEnd = true
       run.feedFilter(&sink)
     } catch {
       let opens = run.name == "cat" || run.name == "tail"
@@ -217,7 +221,9 @@ extension ShellProcess {
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
-  private mutating func flush(_ sink: AppletOutput, of name: String, _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
+  private mutating func flush(
+    _ sink: AppletOutput, of name: String, _ task: inout ShellTask, _ context: inout ShellContext
+  ) -> Bool {
     context.work += sink.work
     var isWritten = true
     for addition in sink.additions {

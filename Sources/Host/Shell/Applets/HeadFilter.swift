@@ -20,7 +20,8 @@ struct HeadFilter: Filter {
         guard let text = reader.value(), let count = Applet.size(text) else { return call.fail("invalid number") }
         if count < 0 {
           return .filter(
-            DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"), reader.remainingOperands())
+            DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
+            reader.remainingOperands())
         }
         filter.count = count
       case "q": isQuiet = true

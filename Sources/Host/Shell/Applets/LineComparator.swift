@@ -107,9 +107,11 @@ struct LineComparator: Sendable {
     var one = a
     var other = b
     while !one.isEmpty && !other.isEmpty {
-      let (x, y) = (one.prefix(while: isDigit), other.prefix(while: isDigit))
+      let x = one.prefix(while: isDigit)
+      let y = other.prefix(while: isDigit)
       if !x.isEmpty && !y.isEmpty {
-        let (m, n) = (x.drop { $0 == 48 }, y.drop { $0 == 48 })
+        let m = x.drop { $0 == 48 }
+        let n = y.drop { $0 == 48 }
         if m.count != n.count { return m.count < n.count ? -1 : 1 }
         let order = compareBytes(m, n)
         if order != 0 { return order }

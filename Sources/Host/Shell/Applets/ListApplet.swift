@@ -22,7 +22,9 @@ enum ListApplet {
     while let option = reader.next() {
       switch option {
       case "l", "g", "o": options.isLong = true
-      case "n": (options.isLong, options.showsNumbers) = (true, true)
+      case "n":
+        options.isLong = true
+        options.showsNumbers = true
       case "a":
         options.showsHidden = true
         options.showsDots = true
@@ -92,7 +94,9 @@ enum ListApplet {
     return (entry.size + 4095) / 4096 * 4
   }
 
-  private static func printEntries(_ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.Call) {
+  private static func printEntries(
+    _ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.Call
+  ) {
     var sorted = rows.compactMap { row in call.files.linkEntry(row.path).map { (row.name, $0) } }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
     if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }

@@ -62,7 +62,8 @@ enum PrintApplets {
   }
 
   static func id(_ call: inout Applet.Call) -> Applet.StartResult {
-    let (users, groups) = (AccountFile.users(call.files), AccountFile.groups(call.files))
+    let users = AccountFile.users(call.files)
+    let groups = AccountFile.groups(call.files)
     var user = call.user
     var words = call.arguments
     if let name = words.last, !name.hasPrefix("-") {

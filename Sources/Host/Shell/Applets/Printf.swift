@@ -29,7 +29,8 @@ enum Printf {
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func writeConversion(
-    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call, _ status: inout Int
+    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call,
+    _ status: inout Int
   ) -> Bool {
     var spec = conversion
     if spec.widthIsWord { spec.setWidth(words.popFirst().flatMap { Int($0) } ?? 0) }

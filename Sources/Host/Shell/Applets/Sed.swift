@@ -95,7 +95,9 @@ struct Sed: LineFilter {
 
   static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var scripts: [String] = []
-    var (isQuiet, isExtended, isInPlace) = (false, false, false)
+    var isQuiet = false
+    var isExtended = false
+    var isInPlace = false
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
       switch option {
@@ -142,7 +144,12 @@ struct Sed: LineFilter {
     guard let fresh else { return }
     commands = fresh
     file = FileTree.absolute(source, from: directory)
-    (number, hold, lastRegex, hasQuit, resumption, edited) = (0, [], nil, false, nil, [])
+    number = 0
+    hold = []
+    lastRegex = nil
+    hasQuit = false
+    resumption = nil
+    edited = []
   }
 
   mutating func resume(_ sink: inout AppletOutput) {
@@ -174,7 +181,8 @@ struct Sed: LineFilter {
       sink.additions += more.additions
       if status != nil { break }
     }
-    (working, waiting) = (nil, nil)
+    working = nil
+    waiting = nil
     sink.additions.append(FileWrite(path: file, bytes: edited, empties: true))
     edited = []
   }
@@ -338,7 +346,8 @@ struct Sed: LineFilter {
     return isIn != commands[place].isNegated
   }
 
-  private mutating func updateRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool) -> Bool
+  private mutating func updateRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool)
+    -> Bool
   {
     if commands[place].isInRange {
       switch second {

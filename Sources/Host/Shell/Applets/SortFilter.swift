@@ -27,12 +27,16 @@ struct SortFilter: LineFilter {
     var reader = OptionReader(call.arguments)
     while let option = reader.next() {
       switch option {
-      case "u": (filter.isUnique, filter.order.onlyKeysCount) = (true, true)
+      case "u":
+        filter.isUnique = true
+        filter.order.onlyKeysCount = true
       case "s": filter.order.onlyKeysCount = true
       case "m": break
       case "c": filter.onlyChecks = true
       case "k":
-        guard let key = LineComparator.parseKey(reader.value() ?? "") else { return call.fail("bad field specification", 2) }
+        guard let key = LineComparator.parseKey(reader.value() ?? "") else {
+          return call.fail("bad field specification", 2)
+        }
         filter.order.keys.append(key)
       case "t":
         let text = reader.value() ?? ""
@@ -147,7 +151,8 @@ private struct LineMerge: Sendable {
   }
 
   private func isOrdered(_ a: Int, before b: Int) -> Bool {
-    let (one, other) = (heads[a], heads[b])
+    let one = heads[a]
+    let other = heads[b]
     let order = order.compare(runs[one.run][one.next], runs[other.run][other.next])
     return order != 0 ? order < 0 : one.run < other.run
   }

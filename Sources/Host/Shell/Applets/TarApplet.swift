@@ -69,7 +69,8 @@ struct TarApplet {
     if names.contains(where: { $0.hasPrefix("/") }) {
       call.sink.writeError("tar: Removing leading `/' from member names")
     }
-    var (archive, open) = (TarArchive(), Array(names.reversed()))
+    var archive = TarArchive()
+    var open = Array(names.reversed())
     while let name = open.popLast() {
       let path = FileTree.absolute(name, from: call.absolute(directory))
       if path == call.absolute(file) { continue }
@@ -107,7 +108,8 @@ struct TarApplet {
       throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.message)")
     }
     func matches(_ item: TarArchive.Item, _ name: String) -> Bool {
-      (FileTree.normalized(item.path) + "/").hasPrefix(FileTree.normalized(name) == "/" ? "/" : FileTree.normalized(name) + "/")
+      (FileTree.normalized(item.path) + "/").hasPrefix(
+        FileTree.normalized(name) == "/" ? "/" : FileTree.normalized(name) + "/")
     }
     for name in names where !archive.items.contains(where: { matches($0, name) }) {
       throw TarCommandError(text: "\(name): Not found in archive")

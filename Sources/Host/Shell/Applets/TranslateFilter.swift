@@ -9,7 +9,9 @@ struct TranslateFilter: Filter {
 
   static func start(_ call: inout Applet.Call) -> Applet.StartResult {
     var filter = TranslateFilter()
-    var (deletes, squeezes, complements) = (false, false, false)
+    var deletes = false
+    var squeezes = false
+    var complements = false
     var reader = OptionReader(call.arguments, permutes: false)
     while let option = reader.next() {
       switch option {

@@ -110,7 +110,8 @@ struct XargsFilter: Filter {
   mutating func takeCommands(isLast: Bool) -> [[String]] {
     if !isLast && !isBatchReady { return [] }
     let batch = words
-    (words, size) = ([], 0)
+    words = []
+    size = 0
     defer { hasRun = true }
     if let placeholder {
       return batch.map { line in command.map { $0.replacing(placeholder, with: line) } }

@@ -11,7 +11,8 @@ extension AwkMachine {
       if a.isNumeric && b.isNumeric {
         order = a.number < b.number ? -1 : a.number == b.number ? 0 : 1
       } else {
-        let (left, right) = (text(a), text(b))
+        let left = text(a)
+        let right = text(b)
         order = left == right ? 0 : left.utf8.lexicographicallyPrecedes(right.utf8) ? -1 : 1
       }
     }

@@ -82,7 +82,11 @@ struct AwkMachine: Sendable {
   /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
   mutating func start(_ part: Int) {
     programCounter = part
-    (stack, calls, locals, localArrays, walks) = ([], [], [], [], [])
+    stack = []
+    calls = []
+    locals = []
+    localArrays = []
+    walks = []
     dropArrays(from: code.names.count)
   }
 
@@ -108,7 +112,10 @@ struct AwkMachine: Sendable {
     self[.NF] = .number(Double(fields.count))
   }
 
-  private mutating func stop() { (programCounter, hasExited) = (nil, true) }
+  private mutating func stop() {
+    programCounter = nil
+    hasExited = true
+  }
 
   private mutating func fail(_ message: String) {
     errorMessage = message
@@ -151,10 +158,12 @@ struct AwkMachine: Sendable {
       set(place, .number(old + by), address)
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
-      let (b, a) = (pop(), pop())
+      let b = pop()
+      let a = pop()
       stack.append(evaluateBinary(sign, a, b))
     case .join:
-      let (b, a) = (pop(), pop())
+      let b = pop()
+      let a = pop()
       let joined = text(a) + text(b)
       sink.work += WorkBudget.copyCost(joined.utf8.count)
       push(text: joined)
@@ -363,7 +372,8 @@ struct AwkMachine: Sendable {
   private mutating func call(_ function: AwkCode.Function, _ given: [AwkArray?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { number(of: $0) } }
-    let call = CallFrame(returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
+    let call = CallFrame(
+      returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
     for place in 0..<function.parameterCount {
       locals.append(place < values.count ? values[place] : .unset)
       if place < known.count, let array = known[place] {

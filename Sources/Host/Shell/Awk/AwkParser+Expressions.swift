@@ -8,7 +8,8 @@ extension AwkParser {
 
   private mutating func parseAssignment() throws(ParseError) -> AwkExpression {
     let left = try parseTernary()
-    guard case .sign(let sign) = token, ["=", "+=", "-=", "*=", "/=", "%=", "^="].contains(sign), isAssignable(left) else {
+    guard case .sign(let sign) = token, ["=", "+=", "-=", "*=", "/=", "%=", "^="].contains(sign), isAssignable(left)
+    else {
       return left
     }
     try advance()
@@ -130,7 +131,8 @@ extension AwkParser {
   private mutating func parseUnary() throws(ParseError) -> AwkExpression {
     if case .sign(let sign) = token, ["!", "-", "+"].contains(sign) {
       try advance()
-      return .unary(sign, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
+      return .unary(
+        sign, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
     }
     return try parsePower()
   }
@@ -138,7 +140,8 @@ extension AwkParser {
   private mutating func parsePower() throws(ParseError) -> AwkExpression {
     let base = try parsePostfix()
     guard try accept("^") else { return base }
-    return .binary("^", base, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
+    return .binary(
+      "^", base, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
   }
 
   private mutating func parsePostfix() throws(ParseError) -> AwkExpression {
@@ -172,7 +175,8 @@ extension AwkParser {
     case .sign("("):
       try advance()
       let saved = (forbidsIn, forbidsGreater)
-      (forbidsIn, forbidsGreater) = (false, false)
+      forbidsIn = false
+      forbidsGreater = false
       let values = try parseExpressionList()
       (forbidsIn, forbidsGreater) = saved
       try expect(")")

@@ -97,7 +97,9 @@ struct AwkParser {
   private static let tooDeep = ParseError(message: "program nested too deeply")
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
-  mutating func withNestingLimit<Result>(_ read: (inout AwkParser) throws(ParseError) -> Result) throws(ParseError) -> Result {
+  mutating func withNestingLimit<Result>(_ read: (inout AwkParser) throws(ParseError) -> Result) throws(ParseError)
+    -> Result
+  {
     depth += 1
     defer { depth -= 1 }
     if depth > 100 { throw AwkParser.tooDeep }
@@ -273,7 +275,9 @@ struct AwkParser {
   }
 
   mutating func skipNewlines() throws(ParseError) { while token == .newline { try advance() } }
-  private mutating func skipTerminators() throws(ParseError) { while token == .newline || token == .sign(";") { try advance() } }
+  private mutating func skipTerminators() throws(ParseError) {
+    while token == .newline || token == .sign(";") { try advance() }
+  }
 
   mutating func advance() throws(ParseError) { try lexer.advance() }
 }

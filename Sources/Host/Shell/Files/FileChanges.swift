@@ -31,7 +31,8 @@ public struct FileChanges: Sendable, Equatable, Archivable {
   public mutating func archive(_ a: inout Archive) {
     var list = entries.map { (path: $0.key, entry: $0.value) }
     a.list(&list, ("", nil)) { a, item in
-      var (isThere, entry) = (item.entry != nil, item.entry ?? FileEntry(.directory, mode: 0, modified: .zero))
+      var isThere = item.entry != nil
+      var entry = item.entry ?? FileEntry(.directory, mode: 0, modified: .zero)
       a.field(&item.path)
       a.field(&isThere)
       if isThere { entry.archive(&a) }
@@ -64,7 +65,8 @@ extension FileTree {
 
   /// Whether two absolute paths are the same, or one is below the other.
   public static func overlap(_ first: String, _ second: String) -> Bool {
-    let (first, second) = (normalized(first), normalized(second))
+    let first = normalized(first)
+    let second = normalized(second)
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 

@@ -56,8 +56,12 @@ public struct FileEntry: Sendable, Equatable {
     var bytes: [UInt8] = []
     switch content {
     case .directory: kind = 0
-    case .file(let content): (kind, bytes) = (1, content)
-    case .link(let target): (kind, bytes) = (2, Array(target.utf8))
+    case .file(let content):
+      kind = 1
+      bytes = content
+    case .link(let target):
+      kind = 2
+      bytes = Array(target.utf8)
     }
     a.field(&kind)
     a.field(sharing: &bytes)

@@ -220,7 +220,10 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolve(path, followingLast: false)
     try checkWritable(real)
     if !mayChangeOwner(real, to: user, group) { throw .notPermitted }
-    let found: Void? = entries.update(real) { ($0.user, $0.group) = (user, group) }
+    let found: Void? = entries.update(real) {
+      $0.user = user
+      $0.group = group
+    }
     if found == nil { throw .notFound }
     logWrite(.attributes, at: real)
   }
@@ -258,7 +261,8 @@ public struct FileTree: Sendable, Equatable {
     if let user {
       let directory = FileTree.directory(of: real)
       try checkAccess(.write, directory)
-      (entry.user, entry.group) = (UInt32(clamping: user.userID), UInt32(clamping: user.groupID))
+      entry.user = UInt32(clamping: user.userID)
+      entry.group = UInt32(clamping: user.groupID)
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
       if !entries.contains(directory) { try add(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
     }
@@ -299,7 +303,8 @@ public struct FileTree: Sendable, Equatable {
 
   /// Returns true if a path is certainly normalized. This fast check avoids splitting, which costs more than a lookup.
   private static func isNormal(_ path: String) -> Bool {
-    let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
+    let slash = UInt8(ascii: "/")
+    let dot = UInt8(ascii: ".")
     var last: UInt8 = 0
     for byte in path.utf8 {
       if last == slash, byte == slash || byte == dot { return false }

@@ -5,7 +5,8 @@ public struct KernelFiles: Sendable {
 
   /// Creates virtual files that `make` generates. They are writable only in a privileged container.
   public init(isWritable: Bool, _ make: @escaping @Sendable () -> FileTree) {
-    (self.isWritable, self.make) = (isWritable, make)
+    self.isWritable = isWritable
+    self.make = make
   }
 
   /// Returns whether a path is under `/proc` or `/sys`.

@@ -8,7 +8,8 @@ extension TarArchive {
   public mutating func add(_ path: String, _ entry: FileEntry) {
     let seconds = Epoch.fixed.date(entry.modified).unixNanoseconds / 1_000_000_000
     var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
-    (item.user, item.group) = (entry.user, entry.group)
+    item.user = entry.user
+    item.group = entry.group
     add(item)
   }
 }

@@ -194,7 +194,8 @@ struct ArithmeticEvaluator {
   private mutating func readLiteral() throws(EvaluationError) -> Int64 {
     let start = at
     while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
-    guard at > start, let value = ArithmeticEvaluator.parseLiteral(String(decoding: bytes[start..<at], as: UTF8.self)) else {
+    guard at > start, let value = ArithmeticEvaluator.parseLiteral(String(decoding: bytes[start..<at], as: UTF8.self))
+    else {
       throw EvaluationError(message: "arithmetic syntax error")
     }
     return value

@@ -178,7 +178,9 @@ extension ShellProcess {
 
   /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
-  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
+  mutating func write(_ bytes: [UInt8], to descriptor: Int, _ task: inout ShellTask, _ context: inout ShellContext)
+    -> Bool
+  {
     guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
     context.work += WorkBudget.copyCost(bytes.count)
     if openFiles.isStandard(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
@@ -210,10 +212,13 @@ extension ShellProcess {
     var target: String
   }
 
-  func resolve(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError) -> [ResolvedRedirection] {
+  func resolve(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError)
+    -> [ResolvedRedirection]
+  {
     var resolved: [ResolvedRedirection] = []
     for one in redirections {
-      resolved.append(ResolvedRedirection(descriptor: one.descriptor, kind: one.kind, target: try expander.expandText(one.target)))
+      resolved.append(
+        ResolvedRedirection(descriptor: one.descriptor, kind: one.kind, target: try expander.expandText(one.target)))
     }
     return resolved
   }
@@ -266,7 +271,8 @@ extension ShellProcess {
       if one.target == "-" { return nil }
       guard let number = Int(one.target) else {
         // `>&file`, as in `&>file`.
-        return try open(ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), task, &context)
+        return try open(
+          ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), task, &context)
       }
       guard let file = task.descriptors[number] else {
         throw RedirectionError(message: "\(one.target): Bad file descriptor")

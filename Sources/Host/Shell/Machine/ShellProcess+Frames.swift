@@ -168,7 +168,8 @@ extension ShellProcess {
       switch expansion.purpose {
       case .simple(let command): try expandSimple(command, &expander, &task, &context)
       case .forEach(let loop):
-        let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words) }
+        let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words)
+        }
         task.variables = expander.variables
         if (values ?? task.positional).isEmpty { task.status = 0 }
         task.frames.append(.forEach(loop, values: values ?? task.positional, next: 0))
@@ -188,7 +189,9 @@ extension ShellProcess {
     }
   }
 
-  private func matchCase(_ subject: Word, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander.ExpansionError) -> CaseBranch? {
+  private func matchCase(_ subject: Word, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander
+    .ExpansionError) -> CaseBranch?
+  {
     let text = try expander.expandText(subject)
     for branch in cases {
       for pattern in branch.patterns where try expander.expandPattern(pattern).matches(text) { return branch }
@@ -361,11 +364,14 @@ extension ShellProcess {
       task.wait = .readable(file)
     case .end:
       if !pending.isEmpty { runInteractiveInput(pending, isLast: true, &task, &context) }
-    case .bytes(let line): runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, &task, &context)
+    case .bytes(let line):
+      runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, &task, &context)
     }
   }
 
-  private mutating func runInteractiveInput(_ text: String, isLast: Bool, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func runInteractiveInput(
+    _ text: String, isLast: Bool, _ task: inout ShellTask, _ context: inout ShellContext
+  ) {
     context.work += text.utf8.count * WorkBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(text)
     if !isLast {

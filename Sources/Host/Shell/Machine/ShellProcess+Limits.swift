@@ -6,7 +6,10 @@ public struct ProcessLimit: Sendable {
   var hard: Int64
 
   /// Creates a limit from its current value and the maximum to which that may be raised.
-  public init(soft: Int64, hard: Int64) { (self.soft, self.hard) = (soft, hard) }
+  public init(soft: Int64, hard: Int64) {
+    self.soft = soft
+    self.hard = hard
+  }
 }
 
 /// The `ulimit` builtin.
@@ -24,7 +27,10 @@ extension ShellProcess {
     let usual: ProcessLimit
 
     init(_ letter: String, _ name: String, _ title: String, unit: Int64 = 1, soft: Int64? = nil, hard: Int64 = -1) {
-      (self.letter, self.name, self.title, self.unit) = (letter, name, title, unit)
+      self.letter = letter
+      self.name = name
+      self.title = title
+      self.unit = unit
       usual = ProcessLimit(soft: soft ?? hard, hard: hard)
     }
   }
@@ -47,7 +53,8 @@ extension ShellProcess {
     var reader = OptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.next() { letters.append(letter) }
-    let (isHard, isSoft) = (letters.contains("H"), letters.contains("S"))
+    let isHard = letters.contains("H")
+    let isSoft = letters.contains("S")
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
     func refuse(_ text: String) -> Int {

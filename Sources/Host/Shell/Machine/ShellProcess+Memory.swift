@@ -78,7 +78,8 @@ extension ShellProcess {
       if case .ended? = task.wait { continue }
       for part in [
         ProcessMemory(task: id, isApplet: false, held: task.memoryUsage + openFiles.bufferedByteCount(for: task)),
-        ProcessMemory(task: id, isApplet: true, held: task.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
+        ProcessMemory(
+          task: id, isApplet: true, held: task.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
       ] {
         held += part.held
         if part.held > largest?.held ?? -1 { largest = part }
@@ -106,7 +107,9 @@ extension ShellProcess {
 extension ShellTask {
   /// The memory use of the process in bytes, excluding a running applet.
   var memoryUsage: Int {
-    frames.reduce(variables.memoryUsage + (hasOwnPositional ? ShellTask.byteCount(positional) : 0)) { $0 + $1.memoryUsage }
+    frames.reduce(variables.memoryUsage + (hasOwnPositional ? ShellTask.byteCount(positional) : 0)) {
+      $0 + $1.memoryUsage
+    }
   }
 
   static func byteCount(_ words: [String]) -> Int { words.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }

@@ -27,7 +27,9 @@ extension ShellProcess {
     }
   }
 
-  private mutating func deliver(_ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ context: inout ShellContext) {
+  private mutating func deliver(
+    _ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ context: inout ShellContext
+  ) {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
     else { return }
@@ -81,7 +83,9 @@ extension ShellProcess {
     }
     if !hasRun {
       // Blocking on a timer or on input resets the backoff, unless this instant has already used half the budget.
-      if budgetUsage.frames < WorkBudget.frames / 2 && budgetUsage.work < configuration.work / 2 { consecutivePreemptions = 0 }
+      if budgetUsage.frames < WorkBudget.frames / 2 && budgetUsage.work < configuration.work / 2 {
+        consecutivePreemptions = 0
+      }
       nextDeadline = earliestTimer
       return
     }
@@ -223,7 +227,9 @@ extension ShellProcess {
   }
 
   /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
-  private mutating func interrupt(_ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func interrupt(
+    _ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext
+  ) {
     guard signal == Signal.interrupt else { return }
     if case .external(let id)? = task.wait {
       externals[id.number] = nil
@@ -261,7 +267,8 @@ extension ShellProcess {
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
   mutating func spawn(
-    below parent: inout ShellTask, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [], title: String? = nil
+    below parent: inout ShellTask, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [],
+    title: String? = nil
   ) -> Int {
     lastProcessID += 1
     var child = parent.child(processID: lastProcessID)

@@ -12,7 +12,10 @@ struct Variables: Sendable {
 
     /// Sets the value and returns the change in this process's memory use, in bytes.
     fileprivate mutating func setValue(_ value: String, in generation: Int32) -> Int {
-      defer { (self.value, self.generation) = (value, generation) }
+      defer {
+        self.value = value
+        self.generation = generation
+      }
       return value.utf8.count - size(in: generation)
     }
 

@@ -198,7 +198,9 @@ struct WordExpander {
 
   private mutating func segments(_ parameter: Parameter, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     let name = parameter.name
-    if case .plain = parameter.operation, name == "@" || name == "*" { return try expandPositional(name, isQuoted: isQuoted) }
+    if case .plain = parameter.operation, name == "@" || name == "*" {
+      return try expandPositional(name, isQuoted: isQuoted)
+    }
     let value = try self.value(of: name)
     let isUnset = value == nil
     func other(_ colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }

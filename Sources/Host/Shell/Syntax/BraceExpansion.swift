@@ -127,9 +127,12 @@ struct BraceExpansion {
     if let first = Int64(parts[0]), let last = Int64(parts[1]), first.magnitude < 1 << 40,
       last.magnitude < 1 << 40
     {
-      (from, to) = (first, last)
+      from = first
+      to = last
     } else if let first = letter(parts[0]), let last = letter(parts[1]) {
-      (from, to, isLetters) = (Int64(first), Int64(last), true)
+      from = Int64(first)
+      to = Int64(last)
+      isLetters = true
     } else {
       return nil
     }

@@ -165,7 +165,9 @@ extension ShellParser {
         break
       }
     }
-    if command.words.isEmpty && command.assignments.isEmpty && command.redirections.isEmpty { throw unexpectedTokenError() }
+    if command.words.isEmpty && command.assignments.isEmpty && command.redirections.isEmpty {
+      throw unexpectedTokenError()
+    }
     return .simple(command)
   }
 

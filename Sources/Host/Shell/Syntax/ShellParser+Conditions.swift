@@ -68,7 +68,10 @@ extension ShellParser {
     case "=", "==", "!=":
       let matches = Command.choice(
         first.quoted,
-        [CaseBranch(patterns: [second], body: makeCommand("true")), CaseBranch(patterns: [Word(text: "*")], body: makeCommand("false"))])
+        [
+          CaseBranch(patterns: [second], body: makeCommand("true")),
+          CaseBranch(patterns: [Word(text: "*")], body: makeCommand("false")),
+        ])
       return sign == "!=" ? .pipeline([matches], isNegated: true) : matches
     default: return makeTestCommand([first.quoted, Word(text: sign), second.quoted])
     }
@@ -137,7 +140,9 @@ extension ShellParser {
   /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
   ///
   /// The step runs before every test of the condition except the first, so that `continue` does not skip it.
-  mutating func parseArithmeticFor(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError) -> Command? {
+  mutating func parseArithmeticFor(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError)
+    -> Command?
+  {
     let start = at
     guard let text = takeDoubleParentheses() else { return nil }
     let parts = text.split(separator: UInt8(ascii: ";"), omittingEmptySubsequences: false).map { Array($0) }
@@ -145,7 +150,8 @@ extension ShellParser {
     let marker = "__round_\(start)"
     let isLater = makeNonZeroTest(try makeArithmeticWord(Array("\(marker)++".utf8)))
     let step = Command.and(isLater, try makeEvaluationCommand(parts[2]))
-    let holds = parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
+    let holds =
+      parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
     let first = Command.simple(SimpleCommand(assignments: [Assignment(name: marker, value: Word(text: "0"))]))
     let loop = Loop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
     return .sequence([first, try makeEvaluationCommand(parts[0]), .loop(loop)])

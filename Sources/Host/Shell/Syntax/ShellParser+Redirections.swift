@@ -31,7 +31,8 @@ extension ShellParser {
     case (UInt8(ascii: "<"), UInt8(ascii: "&")), (UInt8(ascii: ">"), UInt8(ascii: "&")):
       let isInput = peek == UInt8(ascii: "<")
       at += 2
-      return Redirection(descriptor: number ?? (isInput ? 0 : 1), kind: .duplicate, target: try parseRedirectionTarget())
+      return Redirection(
+        descriptor: number ?? (isInput ? 0 : 1), kind: .duplicate, target: try parseRedirectionTarget())
     case (UInt8(ascii: "<"), _):
       at += 1
       return Redirection(descriptor: number ?? 0, kind: .read, target: try parseRedirectionTarget())

@@ -103,7 +103,9 @@ extension ShellParser {
   // MARK: Expansions
 
   private mutating func parseDollar(isQuoted: Bool) throws(SyntaxError) -> WordPart {
-    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in try parser.parseExpansion(isQuoted: isQuoted) }
+    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in
+      try parser.parseExpansion(isQuoted: isQuoted)
+    }
   }
 
   private mutating func parseExpansion(isQuoted: Bool) throws(SyntaxError) -> WordPart {

@@ -50,7 +50,10 @@ extension GlobPattern {
     for at in start...bytes.count {
       let next = at < bytes.count ? bytes[at] : nil
       for place in pieces.indices {
-        if inside[place], next.map({ $0 & 0xC0 != 0x80 }) ?? true { (inside[place], ready[place + 1]) = (false, true) }
+        if inside[place], next.map({ $0 & 0xC0 != 0x80 }) ?? true {
+          inside[place] = false
+          ready[place + 1] = true
+        }
         if ready[place], case .many = pieces[place] { ready[place + 1] = true }
       }
       if ready[pieces.count] {

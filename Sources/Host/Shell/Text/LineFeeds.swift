@@ -31,7 +31,8 @@ extension [UInt8] {
     withUnsafeBytes { bytes in
       var end = range.upperBound
       while end - 8 >= range.lowerBound {
-        let marks = [UInt8].lineFeedMask(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: end - 8, as: UInt64.self)))
+        let marks = [UInt8].lineFeedMask(
+          UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: end - 8, as: UInt64.self)))
         if marks != 0 { return end - 1 - marks.leadingZeroBitCount / 8 }
         end -= 8
       }

@@ -66,8 +66,12 @@ struct NFASimulation {
       let single: RegexProgram.CharacterTest
       let next: Int
       switch program.steps[step] {
-      case .single(let one): (single, next) = (one, step + 1)
-      case .run(let one): (single, next) = (one, step)
+      case .single(let one):
+        single = one
+        next = step + 1
+      case .run(let one):
+        single = one
+        next = step
       default: continue
       }
       guard let width = program.width(of: single, bytes, at) else { continue }

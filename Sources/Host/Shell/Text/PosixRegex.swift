@@ -203,7 +203,8 @@ private struct RegexParser {
     switch byte {
     case UInt8(ascii: "."): return .any
     case UInt8(ascii: "^") where isExtended || isFirst: return .lineStart
-    case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"): return .lineEnd
+    case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"):
+      return .lineEnd
     case UInt8(ascii: "["):
       guard let set = ByteClass.parseBracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
         throw PosixRegex.CompileError(message: "Unmatched [, [^, [:, [., or [=")

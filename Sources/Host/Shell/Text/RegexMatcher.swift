@@ -133,7 +133,8 @@ struct RegexMatcher {
     while let choice = choices.popLast() {
       switch choice {
       case .way(let other, let place):
-        (step, at) = (other, place)
+        step = other
+        at = place
         return true
       case .run(let next, let from, let to):
         // Shorten the repetition by one character.
@@ -141,7 +142,8 @@ struct RegexMatcher {
         while end > from, bytes[end] & 0xC0 == 0x80 { end -= 1 }
         if bytes[end] & 0xC0 != 0xC0 { end = to - 1 }
         if end > from { choices.append(.run(step: next, from: from, to: end)) }
-        (step, at) = (next, end)
+        step = next
+        at = end
         return true
       case .opened(let number, let old): opened[number] = old
       case .group(let number, let old): groups[number] = old

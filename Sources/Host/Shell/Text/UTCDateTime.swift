@@ -20,7 +20,9 @@ struct UTCDateTime: Sendable {
     self.nanosecond = nanosecond
     let days = Int((Double(unixSeconds) / 86_400).rounded(.down))
     let rest = Int(unixSeconds) - days * 86_400
-    (hour, minute, second) = (rest / 3_600, rest / 60 % 60, rest % 60)
+    hour = rest / 3_600
+    minute = rest / 60 % 60
+    second = rest % 60
     weekday = ((days + 4) % 7 + 7) % 7
     let shifted = days + 719_468
     let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
@@ -119,7 +121,8 @@ enum DateApplet {
         guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
           return call.fail("invalid date '\(text)'")
         }
-        (seconds, nanosecond) = (given, 0)
+        seconds = given
+        nanosecond = 0
       default: return call.fail("unrecognized option: \(option)")
       }
     }

@@ -149,7 +149,8 @@ struct CaddyReader {
   private mutating func forward(_ route: inout ProxyRoute, to addresses: [String], _ options: [Line]) {
     let servers = addresses.map { address in
       var server = Upstream.Server(address)
-      (server.resolvesPerRequest, server.usesAllAddresses) = (true, false)
+      server.resolvesPerRequest = true
+      server.usesAllAddresses = false
       return server
     }
     let triesNext = options.contains { ["lb_retries", "lb_try_duration", "health_uri"].contains($0.words.first) }

@@ -96,7 +96,8 @@ struct HAProxyReader {
         port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
         action: .notModelled("HAProxy's statistics page"))
     }
-    for words in section.arguments("http-request") + section.arguments("redirect").map({ ["redirect"] + $0 }) where !words.isEmpty {
+    for words in section.arguments("http-request") + section.arguments("redirect").map({ ["redirect"] + $0 })
+    where !words.isEmpty {
       if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
         where: words[0].hasPrefix)
       {
@@ -123,20 +124,22 @@ struct HAProxyReader {
   private func upstream(_ backend: Section) -> Upstream {
     let common = backend.arguments("default-server").flatMap { $0 }
     let lines =
-      backend.arguments("server").map { ($0, false) } + backend.arguments("server-template").map { (Array($0.dropFirst()), true) }
+      backend.arguments("server").map { ($0, false) }
+      + backend.arguments("server-template").map { (Array($0.dropFirst()), true) }
     let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { words, isTemplate in
       var server = Upstream.Server(words[1])
       let options = words + common
-      (server.resolvesPerRequest, server.isBackup, server.usesAllAddresses) = (
-        options.contains("resolvers"), options.contains("backup"), isTemplate
-      )
+      server.resolvesPerRequest = options.contains("resolvers")
+      server.isBackup = options.contains("backup")
+      server.usesAllAddresses = isTemplate
       if !options.contains(where: { $0.hasSuffix("none") }) {
         server.unknownNameError =
           "[ALERT]    (1) : 'server \(backend.name)/\(words[0])' : could not resolve address '\(server.host)'."
       }
       return server
     }
-    let avoidsDead = (lines.flatMap(\.0) + common).contains("check") || !backend.arguments("option", "redispatch").isEmpty
+    let avoidsDead =
+      (lines.flatMap(\.0) + common).contains("check") || !backend.arguments("option", "redispatch").isEmpty
     return Upstream(
       name: backend.name, servers: servers, triesNext: avoidsDead,
       connectTimeout: backend.timeout("connect") ?? .seconds(127),
@@ -146,7 +149,9 @@ struct HAProxyReader {
   /// Parses the `if` or `unless` condition of a line. Returns nil if it uses a test that is not modelled.
   private func condition(in words: [String], of section: Section) -> ProxyRoute.Match? {
     guard let start = words.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
-    var (rest, alternatives, isNegated) = (words[(start + 1)...], [[ProxyRoute.Match]()], false)
+    var rest = words[(start + 1)...]
+    var alternatives = [[ProxyRoute.Match]()]
+    var isNegated = false
     while let word = rest.popFirst() {
       if word == "or" || word == "||" { alternatives.append([]) }
       if word.hasPrefix("!") { isNegated = true }

@@ -80,7 +80,10 @@ struct NginxReader {
       if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
     }
-    var (open, words, line, start) = ([(words: [String], origin: String, body: [Directive])](), [String](), 1, 1)
+    var open = [(words: [String], origin: String, body: [Directive])]()
+    var words = [String]()
+    var line = 1
+    var start = 1
     var body: [Directive] = []
     for token in text.matches(of: /#.*|\n|"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|[;{}]|(?:\$\{\w+\}|[^\s;{}])+/) {
       switch token.0 {
@@ -88,7 +91,8 @@ struct NginxReader {
       case let comment where comment.hasPrefix("#"): break
       case "{" where !words.isEmpty && open.count < InputLimits.nesting:
         open.append((words, "\(path):\(start)", body))
-        (words, body) = ([], [])
+        words = []
+        body = []
       case "}" where words.isEmpty && !open.isEmpty:
         let outer = open.removeLast()
         body =
@@ -169,9 +173,9 @@ struct NginxReader {
     }
     let locations = server.block.filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
     func path(_ location: Directive) -> String { location.arguments.last ?? "" }
-    var (exact, regexes, prefixes) = (
-      [ProxyRoute](), [ProxyRoute](), [(path: String, isFinal: Bool, route: ProxyRoute)]()
-    )
+    var exact = [ProxyRoute]()
+    var regexes = [ProxyRoute]()
+    var prefixes = [(path: String, isFinal: Bool, route: ProxyRoute)]()
     for location in locations {
       let mark = location.arguments.count > 1 ? location.arguments[0] : ""
       let own = route(outer + [location.block], prefix: mark.hasPrefix("~") ? nil : path(location), port: port)
@@ -215,7 +219,8 @@ struct NginxReader {
     {
       route.action = .notModelled("\(what) in nginx")
     } else if let words = own.first(where: { $0.name == "return" })?.arguments, let first = words.first {
-      let (status, text) = (Int(first) ?? 302, Int(first) == nil ? first : words.dropFirst().first)
+      let status = Int(first) ?? 302
+      let text = Int(first) == nil ? first : words.dropFirst().first
       route.action = (301...308).contains(status) ? .redirect(status, to: text ?? "") : .respond(status, text: text)
     } else if let pass = own.first(where: { $0.name == "proxy_pass" }), var url = pass.arguments.first {
       let followsName = url.contains("$")
@@ -231,7 +236,10 @@ struct NginxReader {
       if followsName, !path.isEmpty {
         return ProxyRoute(port: port, action: .notModelled("proxy_pass with a variable and a path in nginx"))
       }
-      if !path.isEmpty { (route.strippedPrefix, route.addedPrefix) = (prefix ?? "", path) }
+      if !path.isEmpty {
+        route.strippedPrefix = prefix ?? ""
+        route.addedPrefix = path
+      }
       func timeout(_ name: String) -> Duration {
         inherited(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
       }
@@ -259,7 +267,8 @@ struct NginxReader {
   private func servers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
     func server(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
       var server = Upstream.Server(words[0])
-      (server.resolvesPerRequest, server.isBackup) = (followsName, words.contains("backup"))
+      server.resolvesPerRequest = followsName
+      server.isBackup = words.contains("backup")
       if !followsName { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
       return server
     }

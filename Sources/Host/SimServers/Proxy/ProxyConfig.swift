@@ -49,7 +49,10 @@ public struct ProxyConfig: Hashable, Sendable {
   /// The error message with which the proxy refuses to start, if any.
   public internal(set) var error: String?
 
-  public init(_ kind: ProxyKind, error: String? = nil) { (self.kind, self.error) = (kind, error) }
+  public init(_ kind: ProxyKind, error: String? = nil) {
+    self.kind = kind
+    self.error = error
+  }
 
   /// Creates a configuration that is not modelled. Its ports are unknown, so it uses port 0, which matches any port.
   init(_ kind: ProxyKind, notModelling what: String) {
@@ -157,10 +160,8 @@ struct Upstream: Hashable, Sendable {
     init(_ address: some StringProtocol, defaultPort: UInt16 = 80) {
       let parts = String(address).replacing("http://", with: "").prefix { $0 != "/" }.split(
         separator: ":", omittingEmptySubsequences: false)
-      (host, port) = (
-        parts[0].isEmpty ? "localhost" : String(parts[0]),
-        parts.count > 1 ? UInt16(parts[1]) ?? defaultPort : defaultPort
-      )
+      host = parts[0].isEmpty ? "localhost" : String(parts[0])
+      port = parts.count > 1 ? UInt16(parts[1]) ?? defaultPort : defaultPort
     }
   }
 
@@ -208,7 +209,9 @@ func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = 
 
 extension ProgramContext {
   /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
-  var startupScriptsAndArguments: [String] { arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments }
+  var startupScriptsAndArguments: [String] {
+    arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments
+  }
 
   /// Returns the arguments of the last call of a program in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {

@@ -14,7 +14,9 @@ struct TraefikDiscovery: Hashable, Sendable {
   private var services: [UInt8]?
 
   init(kind: ProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
-    (self.kind, self.settings, self.fromFiles) = (kind, settings, fromFiles)
+    self.kind = kind
+    self.settings = settings
+    self.fromFiles = fromFiles
   }
 
   private var provider: TraefikSettings {
@@ -66,9 +68,11 @@ struct TraefikDiscovery: Hashable, Sendable {
       return nil
     }
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
-    var (labels, upstreams) = (TraefikSettings(), [Upstream]())
+    var labels = TraefikSettings()
+    var upstreams = [Upstream]()
     for service in (try? JSON.parse(listed))?.array ?? [] {
-      addRoutes(service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, &labels, &upstreams, into: &out)
+      addRoutes(
+        service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, &labels, &upstreams, into: &out)
     }
     return configuration(labels: labels, upstreams: upstreams)
   }
@@ -79,9 +83,8 @@ struct TraefikDiscovery: Hashable, Sendable {
     into out: inout Outbox<NetAction>
   ) {
     let all = TraefikSettings((service["Spec"]["Labels"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
-    let (own, name) = (
-      all.section("traefik"), String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
-    )
+    let own = all.section("traefik")
+    let name = String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
     let constraint = provider["constraints"]?.firstMatch(of: /Label\(`([^`]*)`,\s*`([^`]*)`\)/)
     let usesVirtual = own.has("docker.lbswarm") || own.has("swarm.lbswarm")
     guard (own["enable"] ?? provider["exposedbydefault"] ?? "true").lowercased() == "true",
@@ -133,7 +136,9 @@ struct TraefikDiscovery: Hashable, Sendable {
 
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
-  func applyingDiscovery(_ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  func applyingDiscovery(
+    _ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  )
     -> ProxyConfig
   {
     var config = self

@@ -51,7 +51,9 @@ struct TraefikSettings: Hashable, Sendable {
   }
 
   /// The distinct first components of the keys, sorted.
-  var names: [String] { SortedMap(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty } }
+  var names: [String] {
+    SortedMap(entries.map { (String($0.key.prefix { $0 != "." }), true) }).keys.filter { !$0.isEmpty }
+  }
 
   static func + (a: Self, b: Self) -> Self { Self((a.entries + b.entries).map { ($0.key, $0.value) }) }
 }
@@ -182,7 +184,8 @@ struct TraefikReader {
     var route = ProxyRoute(port: port, match: match, action: .notModelled("the service \(service) in Traefik"))
     route.requestHeaders =
       ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
-    var (upstream, prefixes) = (upstreams.first { $0.name == bare(service) } ?? fileProviderUpstream(bare(service)), [String]())
+    var upstream = upstreams.first { $0.name == bare(service) } ?? fileProviderUpstream(bare(service))
+    var prefixes = [String]()
     if upstream == nil, !service.hasSuffix("@internal"), !dynamic.has("services.\(bare(service)).weighted") {
       return []
     }
@@ -219,7 +222,8 @@ struct TraefikReader {
     let servers = dynamic.section("services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
       entry in
       var server = Upstream.Server(entry.value)
-      (server.resolvesPerRequest, server.usesAllAddresses) = (true, false)
+      server.resolvesPerRequest = true
+      server.usesAllAddresses = false
       return server
     }
     return servers.isEmpty ? nil : Upstream(name: name, servers: servers, connectTimeout: .seconds(30))

@@ -33,14 +33,18 @@ struct ProxyState: Sendable {
 
 extension WebServer {
   /// Handles DNS, upstream and timer events. Returns false if the web server must also handle the event.
-  mutating func stepProxy(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  mutating func stepProxy(
+    _ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+  )
     -> Bool
   {
     switch event {
     case .started: startProxy(at: now, into: &out)
     case .resolved(let question, let answer): handleDNSAnswer(question.name, answer, in: place, at: now, into: &out)
     case .answered(_, let response):
-      if let config = proxy?.config { proxy?.config = config.applyingDiscovery(response, in: place, at: now, into: &out) }
+      if let config = proxy?.config {
+        proxy?.config = config.applyingDiscovery(response, in: place, at: now, into: &out)
+      }
       reportUnmodelledFeatures(into: &out)
     case .connected(.own(let number)):
       guard let forward = proxy?.forwards[number] else { break }
@@ -163,7 +167,8 @@ extension WebServer {
   }
 
   private mutating func answerFile(
-    _ path: String, _ root: String, index: [String], tries: [String], _ filling: TemplateContext, _ socket: SocketNumber,
+    _ path: String, _ root: String, index: [String], tries: [String], _ filling: TemplateContext,
+    _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     func exists(_ name: String) -> Bool {
@@ -221,7 +226,8 @@ extension WebServer {
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let (main, counter) = (addresses(backup: false), proxy?.roundRobinCounters[upstream.name] ?? 0)
+    let main = addresses(backup: false)
+    let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
     proxy?.roundRobinCounters[upstream.name] = counter + 1
     let ordered = main.indices.map { main[(counter + $0) % main.count] } + addresses(backup: true)
     proxy?.forwards[existing: number].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
@@ -230,7 +236,8 @@ extension WebServer {
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
   private mutating func tryNextServer(
-    _ number: Int, _ failure: ConnectFailure?, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ number: Int, _ failure: ConnectFailure?, in place: ProgramContext, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) {
     guard var forward = proxy?.forwards[number], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
@@ -253,7 +260,8 @@ extension WebServer {
       return
     }
     closeUpstream(number, into: &out)
-    let (next, socket) = (forward.untried.removeFirst(), (proxy?.lastSocket ?? 0) + 1)
+    let next = forward.untried.removeFirst()
+    let socket = (proxy?.lastSocket ?? 0) + 1
     proxy?.lastSocket = socket
     proxy?.forwards[socket] = forward
     proxy?.deadlines.set(socket, to: now + forward.upstream.connectTimeout)

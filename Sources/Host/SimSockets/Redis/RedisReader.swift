@@ -5,7 +5,10 @@ public struct RedisProtocolError: Error, Hashable {
   /// The invalid type byte, if that caused the error.
   public var mark: UInt8?
 
-  init(_ message: String, mark: UInt8? = nil) { (self.message, self.mark) = (message, mark) }
+  init(_ message: String, mark: UInt8? = nil) {
+    self.message = message
+    self.mark = mark
+  }
 }
 
 /// An incremental parser for the Redis protocol (RESP 2).
@@ -37,7 +40,9 @@ public struct RedisReader: Sendable {
       if replies.isEmpty { throw error }
     }
     if offset == buffer.count { buffer = [] } else if offset > 0 { buffer.removeFirst(offset) }
-    if buffer.count > 2 * RedisReader.longest { throw RedisProtocolError("ERR Protocol error: too big mbulk count string") }
+    if buffer.count > 2 * RedisReader.longest {
+      throw RedisProtocolError("ERR Protocol error: too big mbulk count string")
+    }
     return replies
   }
 
@@ -104,7 +109,8 @@ public struct RedisReader: Sendable {
       let (tens, tooMany) = result.multipliedReportingOverflow(by: 10)
       let (sum, tooLarge) = tens.addingReportingOverflow(Int(byte - 48))
       if tooMany || tooLarge { return nil }
-      (result, digits) = (sum, digits + 1)
+      result = sum
+      digits = digits + 1
     }
     if digits == 0 { return nil }
     return isNegative ? -result : result

@@ -69,7 +69,9 @@ package struct ExperimentFile {
 
   private func duration(_ field: YAMLField, least: Duration = .zero) throws(YAMLFileError) -> Duration {
     let duration = try field.duration()
-    guard (least...ExperimentSpec.maxDuration).contains(duration) else { throw field.validationError("write a span from \(least) to 1h.") }
+    guard (least...ExperimentSpec.maxDuration).contains(duration) else {
+      throw field.validationError("write a span from \(least) to 1h.")
+    }
     return duration
   }
 
@@ -157,7 +159,9 @@ package struct ExperimentFile {
         default: throw value.unknownKeyError(["name", "steps", "storm", "for"])
         }
       }
-      if scenario.steps.isEmpty == (scenario.storm == nil) { throw element.validationError("give either `steps` or `storm`.") }
+      if scenario.steps.isEmpty == (scenario.storm == nil) {
+        throw element.validationError("give either `steps` or `storm`.")
+      }
       if scenarios.contains(where: { $0.name == scenario.name }) {
         throw element.validationError("two scenarios are called '\(scenario.name)'; give each a name of its own.")
       }
@@ -183,7 +187,9 @@ package struct ExperimentFile {
         actions.append(.update(updated[0]))
       case "fault":
         let line = try value.text()
-        do { actions.append(try FaultScenario.Action(fault: line)) } catch { throw value.validationError(error.reason + ".") }
+        do { actions.append(try FaultScenario.Action(fault: line)) } catch {
+          throw value.validationError(error.reason + ".")
+        }
       default: throw value.unknownKeyError(["fault", "run", "update", "at", "when", "after"])
       }
     }

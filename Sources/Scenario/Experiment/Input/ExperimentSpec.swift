@@ -7,7 +7,10 @@ package struct ExperimentSpec: Sendable {
     package var name: String
     package var files: [String]
 
-    package init(name: String, files: [String]) { (self.name, self.files) = (name, files) }
+    package init(name: String, files: [String]) {
+      self.name = name
+      self.files = files
+    }
   }
 
   /// A label for the nodes whose names match a pattern.
@@ -19,7 +22,10 @@ package struct ExperimentSpec: Sendable {
     let origin: String
 
     package init(nodes: String, key: String, value: String, origin: String) {
-      (self.nodes, self.key, self.value, self.origin) = (nodes, key, value, origin)
+      self.nodes = nodes
+      self.key = key
+      self.value = value
+      self.origin = origin
     }
   }
 

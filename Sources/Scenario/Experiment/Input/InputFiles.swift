@@ -28,11 +28,16 @@ package final class InputReader {
 
   /// `size` gives the size of a plain file without reading it, and nil for anything else.
   package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
-    (self.machine, self.size, recorded) = (machine, size, InputFiles())
+    self.machine = machine
+    self.size = size
+    recorded = InputFiles()
     recorded.workingDirectory = machine.workingDirectory
   }
 
-  package init(_ recorded: InputFiles) { (machine, self.recorded) = (nil, recorded) }
+  package init(_ recorded: InputFiles) {
+    machine = nil
+    self.recorded = recorded
+  }
 
   func absolute(_ path: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)

@@ -9,7 +9,8 @@ struct StackDiagnosis {
 
   var message: String {
     if let variable = complaint.firstMatch(of: /required variable (\w+)/)?.1 {
-      return "\(location(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
+      return
+        "\(location(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
         + "Export it, or add --env \(variable)=VALUE."
     }
     for (path, text) in files {

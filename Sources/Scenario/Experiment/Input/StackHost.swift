@@ -21,7 +21,10 @@ final class StackHost: CLIHost {
     _ input: InputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil
   ) {
-    (self.input, self.variables, self.substitutes, self.engine) = (input, variables, substitutes, engine)
+    self.input = input
+    self.variables = variables
+    self.substitutes = substitutes
+    self.engine = engine
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.

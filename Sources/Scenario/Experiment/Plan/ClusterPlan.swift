@@ -22,7 +22,9 @@ package struct ClusterPlan: Sendable {
 
     init?(_ text: String) {
       guard let match = text.wholeMatch(of: /\s*([^\s!=]+)\s*([!=])=\s*(.*?)\s*/) else { return nil }
-      (subject, wantsEqual, value) = (String(match.1), match.2 == "=", String(match.3))
+      subject = String(match.1)
+      wantsEqual = match.2 == "="
+      value = String(match.3)
     }
 
     var label: (table: WritableKeyPath<Node, SortedMap<String, String>>, key: String)? {

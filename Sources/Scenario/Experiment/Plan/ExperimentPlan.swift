@@ -25,9 +25,11 @@ package struct ExperimentPlan: Sendable {
     if design.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
-    (self.design, self.isReal) = (design, isReal)
+    self.design = design
+    self.isReal = isReal
     let host = StackHost(input, variables: design.variables)
-    let update = design.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: design.stacks[0].name, files: design.updateFiles)
+    let update =
+      design.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: design.stacks[0].name, files: design.updateFiles)
     let later = design.scenarios.flatMap(\.steps).compactMap {
       if case .update(let stack) = $0.action { stack } else { nil }
     }
@@ -45,7 +47,8 @@ package struct ExperimentPlan: Sendable {
     services = first.filter {
       $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
     }.map(\.key)
-    (files, substitutes) = (input.recorded, host.substitutes)
+    files = input.recorded
+    substitutes = host.substitutes
     if services.isEmpty { throw .cannotTell("\(design.stacks[0].files[0]) has no service that keeps running.") }
     assumptions =
       supplies.assumptions + host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" }
@@ -119,7 +122,8 @@ package struct ExperimentPlan: Sendable {
         throw .badInput(
           "\(probe.origin): no service publishes port \(probe.port)\(ports.isEmpty ? "" : "; there are " + ports).")
       }
-      (probe.service, probe.isHostMode) = (known.service, known.isHostMode)
+      probe.service = known.service
+      probe.isHostMode = known.isHostMode
       probes.append(probe)
     }
   }

@@ -26,7 +26,9 @@ package struct ImagePlan: Sendable {
   private(set) var standIns: [StandIn] = []
   private(set) var assumptions: [String] = []
 
-  init(_ design: ExperimentSpec, images: [String], outsideServers: [String], _ input: InputReader) throws(ExperimentError) {
+  init(_ design: ExperimentSpec, images: [String], outsideServers: [String], _ input: InputReader)
+    throws(ExperimentError)
+  {
     var files: [PersonaFile] = []
     if let path = design.personas {
       let names = input.list(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map { path + "/" + $0 }

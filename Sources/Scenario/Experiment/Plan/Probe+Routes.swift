@@ -17,7 +17,9 @@ extension Probe {
         var probe = port
         probe.hostHeader = rule.firstMatch(of: /Host\([`"]([\w.-]+)[`"]/).map { String($0.1) }
         probe.path = rule.firstMatch(of: /(?:^|[^!])Path(?:Prefix)?\([`"](\/[\w.\/-]*)[`"]/).map { String($0.1) } ?? "/"
-        (probe.onlyConnects, probe.needsSuccess, probe.routedTo) = (false, true, service)
+        probe.onlyConnects = false
+        probe.needsSuccess = true
+        probe.routedTo = service
         return probe
       }
     }

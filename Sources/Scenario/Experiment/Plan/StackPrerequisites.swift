@@ -23,7 +23,9 @@ struct StackPrerequisites: Sendable {
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
   init(for stacks: [(description: StackDescription, folder: String)], _ input: InputReader, reachesNodes: Bool) {
     let descriptions = stacks.map(\.description)
-    func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = []) -> [String] {
+    func external(_ section: KeyPath<StackDescription, SortedMap<String, JSON>>, besides known: [String] = [])
+      -> [String]
+    {
       let entries = descriptions.flatMap { $0[keyPath: section] }
       let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
       return Set(entries.map(\.key)).subtracting(made).sorted()

@@ -14,7 +14,8 @@ extension ExperimentReport {
       "<li><p><strong>\(weakness.finding.evidence.markupEscaped)</strong> \(weakness.provenance.markupEscaped)</p>"
         + "<p>\(weakness.finding.remedy.markupEscaped)</p>\(weakness.command.isEmpty ? "" : "<pre>\(weakness.command.markupEscaped)</pre>")</li>"
     }
-    let (table, longest) = (table, sections.flatMap { $0.ports + $0.services }.map(\.outage.max).max() ?? 0)
+    let table = table
+    let longest = sections.flatMap { $0.ports + $0.services }.map(\.outage.max).max() ?? 0
     return """
       <!doctype html>
       <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -53,7 +54,9 @@ extension ExperimentReport.Section {
     guard let run = worstRun else { return "" }
     let hurt = (ports + services).filter { $0.outage.max > 0 || $0.samples.contains { !$0.measure.shortages.isEmpty } }
     let rows = hurt.isEmpty ? Array((ports + services).prefix(1)) : hurt
-    let (timeline, dots, bottom) = (180.0...720.0, 780.0...1_040.0, rows.count * 20 + 2)
+    let timeline = 180.0...720.0
+    let dots = 780.0...1_040.0
+    let bottom = rows.count * 20 + 2
     func x(_ value: Double, of whole: Double, in range: ClosedRange<Double>) -> Int {
       Int(range.lowerBound + (range.upperBound - range.lowerBound) * min(1, value / max(whole, 0.1)))
     }

@@ -97,7 +97,8 @@ package struct ExperimentReport {
     sections = unsorted.indices.sorted {
       severities[$0] == severities[$1] ? $0 < $1 : severities[$1].lexicographicallyPrecedes(severities[$0])
     }.map { unsorted[$0] }
-    (self.plans, seeds) = (plans, results.compactMap(\.runs.first?.seed))
+    self.plans = plans
+    seeds = results.compactMap(\.runs.first?.seed)
     var weaknesses: [Weakness] = []
     for section in sections {
       for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
@@ -191,7 +192,8 @@ extension ExperimentReport.Section {
         .init(name: $0.key, service: $0.value[0].measure.service, isPort: measures == \.ports, samples: $0.value)
       }
     }
-    let (ports, services) = (rows(\.ports), rows(\.services))
+    let ports = rows(\.ports)
+    let services = rows(\.services)
     var undecided = all.lazy.compactMap(\.undecided).first.map {
       runs.isEmpty ? $0 : "\($0) (\(all.count - runs.count) of \(all.count) seeds)"
     }

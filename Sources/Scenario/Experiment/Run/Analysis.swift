@@ -73,7 +73,9 @@ struct Analysis {
   let explain: (_ service: String) -> [String]
 
   var findings: [Finding] {
-    let rules = [singleReplica, replicasTogether, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update]
+    let rules = [
+      singleReplica, replicasTogether, notReplaced, slowHealthCheck, emptyVolume, earlyTraffic, hostPort, update,
+    ]
     return (after == nil ? [lostQuorum] : []) + result.services.flatMap { service in rules.compactMap { $0(service) } }
   }
 
@@ -86,9 +88,8 @@ struct Analysis {
   }
 
   private var lostQuorum: Finding {
-    let (count, lost) = (
-      plan.cluster.managers, plan.cluster.nodes.filter { $0.isManager && causes.lostNodes.contains($0.name) }
-    )
+    let count = plan.cluster.managers
+    let lost = plan.cluster.nodes.filter { $0.isManager && causes.lostNodes.contains($0.name) }
     let remedy =
       if count < 3 {
         "Run 3 managers (--managers 3), so that one may fail."
@@ -132,7 +133,8 @@ struct Analysis {
   /// Reports a service that still lacked replicas at the end, although the swarm had a leader.
   private func notReplaced(_ service: RunResult.Measure) -> Finding? {
     guard let after, service.endsShort, !observation.isProgressing else { return nil }
-    let (name, spec) = (service.name, spec(of: service))
+    let name = service.name
+    let spec = spec(of: service)
     func finding(_ kind: Finding.Kind, _ evidence: String, _ remedy: String) -> Finding {
       Finding(kind: kind, service: name, evidence: evidence, remedy: remedy)
     }

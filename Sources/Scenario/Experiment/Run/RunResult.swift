@@ -9,7 +9,10 @@ package struct RunResult: Sendable, Archivable {
     package var command: String = ""
 
     package init() {}
-    init(time: Duration, command: String) { (self.time, self.command) = (time, command) }
+    init(time: Duration, command: String) {
+      self.time = time
+      self.command = command
+    }
 
     package mutating func archive(_ a: inout Archive) {
       a.field(&time)
@@ -58,7 +61,10 @@ package struct RunResult: Sendable, Archivable {
 
   package init() {}
 
-  package init(seed: UInt64, undecided: String) { (self.seed, self.undecided) = (seed, undecided) }
+  package init(seed: UInt64, undecided: String) {
+    self.seed = seed
+    self.undecided = undecided
+  }
 
   var longestOutage: Duration { (ports + services).map(\.outages.length).max() ?? .zero }
 

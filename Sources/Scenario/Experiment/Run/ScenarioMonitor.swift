@@ -38,9 +38,11 @@ final class ScenarioMonitor {
 
   init(of steady: SteadyState, on testbed: any Testbed) {
     (self.steady, self.testbed, began) = (steady, testbed, testbed.now)
-    (names, desired) = (steady.replicas.keys, steady.replicas.values)
+    names = steady.replicas.keys
+    desired = steady.replicas.values
     services = names.map { RunResult.Measure(name: $0, service: $0) }
-    (senders, losses) = (steady.probes.map { _ in nil }, steady.probes.map { _ in [] })
+    senders = steady.probes.map { _ in nil }
+    losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
     census = testbed.census(of: names, from: observer)
   }
@@ -66,8 +68,10 @@ final class ScenarioMonitor {
   }
 
   func sample() {
-    let (previous, now) = (lastSample, elapsed)
-    (census, lastSample) = (testbed.census(of: names, from: observer), now)
+    let previous = lastSample
+    let now = elapsed
+    census = testbed.census(of: names, from: observer)
+    lastSample = now
     for (index, count) in census.services.enumerated() {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
@@ -95,7 +99,9 @@ final class ScenarioMonitor {
   /// Waits for the requests in flight, and returns the measurements.
   func finish() throws(ExperimentError) -> RunResult {
     var result = RunResult()
-    (result.window, result.services, result.gaps) = (lastSample, services, steady.gaps)
+    result.window = lastSample
+    result.services = services
+    result.gaps = steady.gaps
     try testbed.advanceTime(until: testbed.now + (steady.probes.map(\.timeout).max() ?? .zero))
     collectLosses()
     for (probe, all) in zip(steady.probes, losses) {

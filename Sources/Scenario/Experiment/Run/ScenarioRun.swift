@@ -39,7 +39,11 @@ final class ScenarioRun {
   init(
     _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any Testbed, seed: UInt64
   ) {
-    (self.scenario, self.plan, self.steady, self.testbed, self.seed) = (scenario, plan, steady, testbed, seed)
+    self.scenario = scenario
+    self.plan = plan
+    self.steady = steady
+    self.testbed = testbed
+    self.seed = seed
     observation = ScenarioMonitor(of: steady, on: testbed)
     firstLeader = observation.census.leader
   }
@@ -77,7 +81,9 @@ final class ScenarioRun {
   private var isOver: Bool {
     if let window { return observation.elapsed >= window }
     let since = observation.elapsed - busyUntil
-    if hasOnlyImmediateEffects, since >= Self.stablePeriod, observation.elapsed - observation.lastDisruption >= Self.stablePeriod {
+    if hasOnlyImmediateEffects, since >= Self.stablePeriod,
+      observation.elapsed - observation.lastDisruption >= Self.stablePeriod
+    {
       return true
     }
     return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
@@ -94,7 +100,8 @@ final class ScenarioRun {
   private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
     try watch { observation.elapsed >= step.time }
     if let trigger = step.trigger {
-      let (since, limit) = (observation.elapsed, window ?? observation.elapsed + Self.longestRecovery)
+      let since = observation.elapsed
+      let limit = window ?? observation.elapsed + Self.longestRecovery
       try watch { observation.elapsed > since && holds(trigger, since: since) || observation.elapsed >= limit }
       if !holds(trigger, since: since) {
         throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
@@ -158,7 +165,8 @@ final class ScenarioRun {
     moveProbesAway(from: actions.map(\.fault))
     for action in actions {
       let line =
-        FaultParser.commandText(for: action.fault, in: testbed.faultContext) + (action.duration.map { " --for \($0)" } ?? "")
+        FaultParser.commandText(for: action.fault, in: testbed.faultContext)
+        + (action.duration.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
       do { try testbed.inject(action) } catch { throw .cannotTell("\(error)") }
       busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
@@ -190,7 +198,8 @@ final class ScenarioRun {
 
   private var partition: [String] {
     var rng = SeededRNG(seed: seed, label: "experiment/partition")
-    let (names, managers) = (testbed.firstNodeNames, plan.cluster.managers)
+    let names = testbed.firstNodeNames
+    let managers = plan.cluster.managers
     var workers = Array(names.dropFirst(managers))
     rng.shuffle(&workers)
     let leader = names[firstLeader?.index ?? 0]
@@ -222,7 +231,8 @@ final class ScenarioRun {
   private func update(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
     moveProbesAway(from: [])
     let host = plan.host(on: testbed.client(at: manager))
-    (hadEffect, causes.isUpdate) = (true, true)
+    hadEffect = true
+    causes.isUpdate = true
     if let stack {
       // A new version may begin to fail well after its update has completed.
       hasOnlyImmediateEffects = false
@@ -244,7 +254,8 @@ final class ScenarioRun {
     var outcome: (output: [UInt8], status: Int?)?
     testbed.scheduler.start { outcome = session.run(line, limit: Self.longestRecovery) }
     try watch { outcome != nil }
-    (hadEffect, hasOnlyImmediateEffects) = (true, false)
+    hadEffect = true
+    hasOnlyImmediateEffects = false
     moveProbesAway(from: [])
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""

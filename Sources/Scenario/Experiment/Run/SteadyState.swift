@@ -38,7 +38,8 @@ struct SteadyState {
 
   /// Returns the node to which a probe connects: the first that is not in `victims` and, in host mode, runs a task.
   func entry(of probe: Probe, sparing victims: Set<HostID>, on testbed: any Testbed) -> HostID {
-    let (names, holders) = (testbed.firstNodeNames, view.nodes(of: probe.service))
+    let names = testbed.firstNodeNames
+    let holders = view.nodes(of: probe.service)
     let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
     return candidates.first { !victims.contains($0) } ?? candidates.first ?? Self.manager
   }
@@ -49,7 +50,8 @@ struct SteadyState {
   > {
     var names = SortedMap<String, String>()
     for node in try testbed.call("GET", "/nodes", at: manager).array ?? [] {
-      let (id, name) = (node["ID"].string ?? "", node["Description"]["Hostname"].string ?? "")
+      let id = node["ID"].string ?? ""
+      let name = node["Description"]["Hostname"].string ?? ""
       names[id] = name
       guard let labels = plan.cluster.nodes.first(where: { $0.name == name })?.labels, !labels.isEmpty else { continue }
       let host = plan.host(on: testbed.client(at: manager))
@@ -83,7 +85,10 @@ struct SteadyState {
   private static func awaitReplicas(
     of services: [String], on testbed: any Testbed, nodeNames: SortedMap<String, String>
   ) throws(ExperimentError) -> SortedMap<String, Int> {
-    var (services, began, calmSince, nextLook) = (services, testbed.now, testbed.now, testbed.now + .seconds(20))
+    var services = services
+    var began = testbed.now
+    var calmSince = testbed.now
+    var nextLook = testbed.now + .seconds(20)
     while true {
       try testbed.advanceTime(until: testbed.now + .milliseconds(500))
       let counts = zip(services, testbed.census(of: services, from: manager).services)

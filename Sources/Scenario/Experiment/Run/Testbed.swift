@@ -74,7 +74,8 @@ final class TestbedWaiter: Waiter {
 extension Testbed {
   func client(at host: HostID) -> BlockingClient {
     let place = LabLocation.node(firstNodeNames[host.index])
-    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in try self.open(request, at: place)
+    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in
+      try self.open(request, at: place)
     }
   }
 

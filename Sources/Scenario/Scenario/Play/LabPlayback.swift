@@ -38,7 +38,9 @@ public final class LabPlayback {
   /// Creates a playback at the first cue, on the running lab `live` if given. `fresh` must create an identical
   /// simulated cluster on every call.
   package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
-    (self.live, self.fresh, runner) = (live, fresh, try fresh())
+    self.live = live
+    self.fresh = fresh
+    runner = try fresh()
     cues = runner.document.cues
   }
 
@@ -126,7 +128,9 @@ public final class LabPlayback {
   }
 
   private func rewind(to index: Int) throws {
-    (runner, position, hasStrayed) = (try fresh(), 0, false)
+    runner = try fresh()
+    position = 0
+    hasStrayed = false
     skip(to: index)
   }
 

@@ -14,7 +14,9 @@ public struct LabPlayer {
 
   /// Creates a player that prints with `show` and reads input with `listen`, which returns nil at the end of input.
   public init(_ performance: LabPlayback, show: @escaping (String) -> Void, listen: @escaping () -> String?) {
-    (self.performance, self.show, self.listen) = (performance, show, listen)
+    self.performance = performance
+    self.show = show
+    self.listen = listen
   }
 
   /// Plays the lab to its end, or until the user types `quit`.

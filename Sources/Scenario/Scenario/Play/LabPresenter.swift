@@ -34,7 +34,8 @@ public struct LabPresenter {
 
   /// Creates a presenter that starts at the playback's current cue.
   public init(_ performance: LabPlayback, on stage: PresenterTerminal) {
-    (self.performance, self.stage) = (performance, stage)
+    self.performance = performance
+    self.stage = stage
   }
 
   /// Rehearses the lab, shows the differences from the lab file, and then presents it.
@@ -155,7 +156,8 @@ public struct LabPresenter {
 
   /// Reads an ad hoc command up to Enter. While the line is empty, any non-editing key also ends the read.
   private mutating func readLine() -> (line: String, last: PresenterKey) {
-    var (line, earlier) = ("", ownLines)
+    var line = ""
+    var earlier = ownLines
     while true {
       stage.type(line, after: "!" + place.prompt.printable, .remark)
       switch stage.keys.next() {

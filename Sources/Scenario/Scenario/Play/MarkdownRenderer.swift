@@ -114,7 +114,8 @@ struct MarkdownRenderer {
   private func size(_ letters: [Letter]) -> Int { displayWidth(String(letters.map(\.character))) }
 
   private func text(_ letters: [Letter]) -> String {
-    var (text, rest) = ("", letters[...])
+    var text = ""
+    var rest = letters[...]
     while let style = rest.first?.style {
       let run = rest.prefix { $0.style == style }
       text += stage.styled(String(run.map(\.character)), style)

@@ -22,7 +22,10 @@ public struct PresenterTerminal {
     hasStyles: Bool, columns: @escaping () -> Int, read: @escaping (_ waits: Bool) -> UInt8?,
     write: @escaping (String) -> Void
   ) {
-    (self.hasStyles, measure, keys, self.write) = (hasStyles, columns, PresenterKeyReader(read: read), write)
+    self.hasStyles = hasStyles
+    measure = columns
+    keys = PresenterKeyReader(read: read)
+    self.write = write
   }
 
   var columns: Int { max(measure(), 1) }
@@ -34,7 +37,8 @@ public struct PresenterTerminal {
   /// Prints finished lines, replacing the line that was being typed.
   mutating func show(_ lines: [String], _ style: Style = .plain) {
     write(erasure + lines.map { styled($0, style) + "\n" }.joined())
-    (typed, endsWithGap) = ("", lines.last?.isEmpty ?? endsWithGap)
+    typed = ""
+    endsWithGap = lines.last?.isEmpty ?? endsWithGap
   }
 
   /// Redraws the line that is being typed.
@@ -49,17 +53,22 @@ public struct PresenterTerminal {
   /// Ends the typed line, and leaves it on the screen.
   mutating func enter() {
     write("\n")
-    (typed, endsWithGap) = ("", false)
+    typed = ""
+    endsWithGap = false
   }
 
   /// The escape sequence that erases the typed line, including any rows onto which it has wrapped.
   private var erasure: String {
     if typed.isEmpty { return "" }
     let columns = columns
-    var (row, column) = (0, 0)
+    var row = 0
+    var column = 0
     for character in typed {
       let width = character == "\n" ? 0 : displayWidth(String(character))
-      if character == "\n" || column + width > columns { (row, column) = (row + 1, 0) }
+      if character == "\n" || column + width > columns {
+        row = row + 1
+        column = 0
+      }
       column += width
     }
     return (row > 0 ? "\u{1B}[\(row)A" : "") + "\r\u{1B}[J"

@@ -28,7 +28,10 @@ package final class Console {
 
   /// Removes and returns the output since the last command, with cursor movements applied.
   func takeOutput() -> [UInt8] {
-    defer { (printed, wasDrawnOn) = ([], false) }
+    defer {
+      printed = []
+      wasDrawnOn = false
+    }
     return wasDrawnOn || size != nil ? Screen.text(of: printed) : printed
   }
 }

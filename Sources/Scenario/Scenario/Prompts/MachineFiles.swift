@@ -18,7 +18,9 @@ package final class MachineFiles {
   private let sizeLimit: Int
 
   init(at place: LabLocation, among prompts: PromptSessions, _ tree: FileTree?) {
-    (self.place, backend, sizeLimit) = (place, prompts.backend, prompts.fileSpace)
+    self.place = place
+    backend = prompts.backend
+    sizeLimit = prompts.fileSpace
     self.tree = tree ?? Self.initialTree(at: place, backend.now)
     self.tree.freeSpace = sizeLimit - self.tree.size()
   }

@@ -35,7 +35,8 @@ struct NodeExec {
       default:
         // Leave a detached exec or an unknown option to the docker CLI.
         if !word.hasPrefix("--env=") && !word.hasPrefix("--workdir=") { return nil }
-        let (name, value) = (word.prefix { $0 != "=" }, String(word.drop { $0 != "=" }.dropFirst()))
+        let name = word.prefix { $0 != "=" }
+        let value = String(word.drop { $0 != "=" }.dropFirst())
         if name == "--env" { environment.append(value) } else { directory = value }
       }
     }

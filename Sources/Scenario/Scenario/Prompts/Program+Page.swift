@@ -10,7 +10,8 @@ extension LabLocation {
 
 extension Program {
   func runPageProgram(_ name: String, _ arguments: [String]) -> Int {
-    name == "help" ? printMessage(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
+    name == "help"
+      ? printMessage(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
   }
 
   private func edit(_ paths: [String], as name: String) -> Int {

@@ -29,7 +29,9 @@ final class Program {
   private static let laptopAddress: String = "unix:///run/laptop.sock"
 
   init(_ id: ExternalID, _ command: ExternalCommand, in shell: ShellDriver) {
-    (self.id, self.command, self.shell) = (id, command, shell)
+    self.id = id
+    self.command = command
+    self.shell = shell
     if shell.console.size == nil { return }
     if shell.isKeyboard(of: id) { terminals.append(.input) }
     if shell.goesToTerminal(.output, of: self) { terminals.append(.output) }
@@ -44,7 +46,9 @@ final class Program {
 
   /// Runs the program, and returns its exit status, or nil if there is no such program.
   func run() -> Int? {
-    let (name, rest, prompts) = (words.first ?? "", Array(words.dropFirst()), shell.prompts)
+    let name = words.first ?? ""
+    let rest = Array(words.dropFirst())
+    let prompts = shell.prompts
     if isVerb {
       return PromptVerbs.run(
         rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
@@ -130,7 +134,8 @@ final class Program {
   }
 
   func abandon() {
-    (isInterrupted, isAbandoned) = (true, true)
+    isInterrupted = true
+    isAbandoned = true
     for exchange in exchanges { exchange.close() }
     exchanges = []
   }
@@ -158,7 +163,9 @@ final class Program {
 
   private func client(of place: LabLocation) -> any EngineClient {
     BlockingClient(self) { [self] request throws(EngineUnreachableError) in
-      let mayAsk = !isInterrupted || cleansUpAfterInterrupt || request.method == "GET" || request.target.hasSuffix("/kill?signal=INT")
+      let mayAsk =
+        !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
+        || request.target.hasSuffix("/kill?signal=INT")
       if isAbandoned || !mayAsk { throw EngineUnreachableError(reason: "context canceled") }
       let exchange = try backend.open(request, at: place)
       exchanges = exchanges.filter { $0.end == nil } + [exchange]
@@ -204,7 +211,9 @@ extension Program: CLIHost {
   func write(_ bytes: [UInt8], to stream: CLIStream) {
     if isInterrupted {
       // After Ctrl+C, show the program's final output, but not its errors about the closed connection.
-      if !isAbandoned, stream == .output || cleansUpAfterInterrupt, terminals.contains(stream) { shell.console.write(bytes) }
+      if !isAbandoned, stream == .output || cleansUpAfterInterrupt, terminals.contains(stream) {
+        shell.console.write(bytes)
+      }
       return
     }
     var bytes = bytes

@@ -29,7 +29,9 @@ package final class PromptSession {
   private var hasInputEnded: Bool = false
 
   init(at place: LabLocation, _ state: PromptState?, among prompts: PromptSessions) {
-    (self.place, self.prompts, stored) = (place, prompts, state ?? PromptState())
+    self.place = place
+    self.prompts = prompts
+    stored = state ?? PromptState()
     files = MachineFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
   }
 
@@ -40,7 +42,10 @@ package final class PromptSession {
     get {
       var state = stored
       if place == .laptop { state.files = files.tree }
-      if let shell, shell.status != nil { (state.directory, state.variables) = (directory, shell.variables) }
+      if let shell, shell.status != nil {
+        state.directory = directory
+        state.variables = shell.variables
+      }
       return state
     }
     set {
@@ -86,7 +91,10 @@ package final class PromptSession {
       return (console.takeOutput(), 1)
     }
     let shell = shell ?? newShell()
-    (self.shell, isBusy, hasInputEnded, prompts.startedPrograms) = (shell, true, false, 0)
+    self.shell = shell
+    isBusy = true
+    hasInputEnded = false
+    prompts.startedPrograms = 0
     shell.run(script)
     var status = shell.waitForEnd(limit: limit)
     files.push()

@@ -19,7 +19,8 @@ package final class PromptSessions {
   package static let startTime: Duration = .milliseconds(40)
 
   package init(on backend: any ClusterBackend, labName: String? = nil) {
-    (self.backend, self.labName) = (backend, labName)
+    self.backend = backend
+    self.labName = labName
   }
 
   package var scheduler: CooperativeScheduler { backend.scheduler }

@@ -25,7 +25,8 @@ package struct Screen {
       rest.removeFirst()
       let parameter = rest.prefix { (0x20..<0x40).contains($0) }
       rest = rest.dropFirst(parameter.count)
-      applyEscapeSequence(rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
+      applyEscapeSequence(
+        rest.popFirst() ?? 0, Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
     default:
       while lines[row].count < column { lines[row].append(0x20) }
       if column < lines[row].count { lines[row][column] = byte } else { lines[row].append(byte) }

@@ -26,11 +26,16 @@ package final class ShellDriver {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at place: LabLocation, files: MachineFiles, console: Console, among prompts: PromptSessions,
+    _ process: ShellProcess, at place: LabLocation, files: MachineFiles, console: Console,
+    among prompts: PromptSessions,
     write: @escaping (ShellStream, [UInt8]) -> Void
   ) {
-    (self.process, self.place, self.files) = (process, place, files)
-    (self.console, self.prompts, self.write) = (console, prompts, write)
+    self.process = process
+    self.place = place
+    self.files = files
+    self.console = console
+    self.prompts = prompts
+    self.write = write
   }
 
   private var backend: any ClusterBackend { prompts.backend }
@@ -54,11 +59,13 @@ package final class ShellDriver {
 
   /// Waits for the script's exit status. After `limit`, interrupts the script as Ctrl+C does, and returns nil.
   func waitForEnd(limit: Duration?) -> Int? {
-    var (left, began) = (limit, backend.now)
+    var left = limit
+    var began = backend.now
     while !scheduler.wait(atMost: left, for: { [self] in status != nil || backend.failure != nil }), let limit {
       // The time limit does not apply to `swarmlab` commands such as `wait`, as long as virtual time advances.
       let isExcused = programs.values.contains(where: \.isVerb) && backend.now > began
-      (left, began) = (isExcused ? limit : lastVerbEnd + limit - backend.elapsed, backend.now)
+      left = isExcused ? limit : lastVerbEnd + limit - backend.elapsed
+      began = backend.now
       if left ?? .zero <= .zero { break }
     }
     if let status { return status }
@@ -99,7 +106,8 @@ package final class ShellDriver {
 
   private func tick() {
     while !isClosed, let deadline = process.nextDeadline {
-      let (rest, hasMoved) = (deadline - now, { self.isClosed || self.process.nextDeadline != deadline })
+      let rest = deadline - now
+      let hasMoved = { self.isClosed || self.process.nextDeadline != deadline }
       if rest > Self.longestRest {
         scheduler.wait(until: backend.now + rest, for: hasMoved)
       } else if !scheduler.wait(atMost: max(rest, .zero), for: hasMoved) {
@@ -159,14 +167,20 @@ package final class ShellDriver {
 
   /// A script that gives another shell this session's variables.
   var variables: String {
-    var (copy, tree, rng, out) = (process, FileTree(), rng, Outbox<ShellAction>())
+    var copy = process
+    var tree = FileTree()
+    var rng = rng
+    var out = Outbox<ShellAction>()
     copy.run("{ set; export -p; } >/variables")
     copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
     return tree.text("/variables") ?? ""
   }
 
   private func actions(after inputs: ShellInput...) -> [ShellAction] {
-    var (copy, tree, rng, out) = (process, files.tree, rng, Outbox<ShellAction>())
+    var copy = process
+    var tree = files.tree
+    var rng = rng
+    var out = Outbox<ShellAction>()
     for input in inputs { copy.step(input, at: now, files: &tree, rng: &rng, into: &out) }
     return out.drain()
   }

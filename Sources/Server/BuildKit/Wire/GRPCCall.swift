@@ -24,7 +24,9 @@ final class GRPCCall {
   static let headerLimit: Int = 15_000
 
   init(on connection: GRPCConnection, stream: HTTP2StreamID, headers: [HTTPHeader]) {
-    (self.connection, self.stream, self.headers) = (connection, stream, headers)
+    self.connection = connection
+    self.stream = stream
+    self.headers = headers
   }
 
   /// The method's path, such as `/moby.buildkit.v1.Control/Solve`.
@@ -69,7 +71,10 @@ final class GRPCCall {
   /// Calls `ended` and releases all handlers.
   func end(_ error: GRPCError?) {
     let onEnd = ended
-    (decode, onEndOfInput, ended, connection) = ({ _ in }, {}, { _ in }, nil)
+    decode = { _ in }
+    onEndOfInput = {}
+    ended = { _ in }
+    connection = nil
     onEnd(error)
   }
 }

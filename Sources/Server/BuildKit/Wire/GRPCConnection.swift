@@ -21,7 +21,9 @@ public final class GRPCConnection {
   private static let contentType: HTTPHeader = HTTPHeader("content-type", "application/grpc")
 
   init(write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void, serve: ((GRPCCall) -> Void)? = nil) {
-    (self.write, self.hangUp, self.serve) = (write, hangUp, serve)
+    self.write = write
+    self.hangUp = hangUp
+    self.serve = serve
     var configuration = NIOHTTP2Handler.ConnectionConfiguration()
     // A stream's window exceeds any build's input, so only the connection's window needs updates.
     configuration.initialSettings = [
@@ -40,7 +42,9 @@ public final class GRPCConnection {
   /// Ends the connection and all calls on it.
   public func close() {
     let hangUp = hangUp
-    (isClosed, write, self.hangUp) = (true, { _ in }, {})
+    isClosed = true
+    write = { _ in }
+    self.hangUp = {}
     for call in calls.values { end(call, .canceled) }
     hangUp()
   }
@@ -99,7 +103,8 @@ public final class GRPCConnection {
 
   private func open(_ stream: HTTP2StreamID, _ headers: [HTTPHeader]) -> GRPCCall {
     let call = GRPCCall(on: self, stream: stream, headers: headers)
-    (calls[stream], lastStream) = (call, Int(stream))
+    calls[stream] = call
+    lastStream = Int(stream)
     return call
   }
 

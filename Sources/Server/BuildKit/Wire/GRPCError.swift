@@ -16,7 +16,10 @@ struct GRPCError: Error {
 
   static var canceled: GRPCError { GRPCError("context canceled", .canceled) }
 
-  init(_ message: String, _ code: Code = .unknown) { (status.message, status.code) = (message, code.rawValue) }
+  init(_ message: String, _ code: Code = .unknown) {
+    status.message = message
+    status.code = code.rawValue
+  }
 
   init(status: PBStatus) { self.status = status }
 

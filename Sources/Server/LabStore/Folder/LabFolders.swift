@@ -176,7 +176,8 @@ public struct LabFolder: Sendable {
   /// renamed to `unfinished` first, and the files that show that a lab exists are removed last.
   private var files: [String] {
     [
-      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath, lessonPath,
+      disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
+      lessonPath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }
@@ -203,7 +204,9 @@ public struct LabFolder: Sendable {
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
   public var sockets: LabSockets {
-    if let kept = try? Files.read(socketsPointerPath) { return LabSockets(folder: String(decoding: kept, as: UTF8.self)) }
+    if let kept = try? Files.read(socketsPointerPath) {
+      return LabSockets(folder: String(decoding: kept, as: UTF8.self))
+    }
     return LabSockets(folder: folders.runtime + "/" + name)
   }
 

@@ -21,7 +21,10 @@ public struct RealSettings: Sendable, Equatable {
   public var owner: String
 
   public init(host: String, choice: RealContainerSelector, shared: [String], owner: String) {
-    (self.host, self.choice, self.shared, self.owner) = (host, choice, shared, owner)
+    self.host = host
+    self.choice = choice
+    self.shared = shared
+    self.owner = owner
   }
 
   /// Derives the owner ID from the hostname and folder, so that a later lab there finds any leftover containers.
@@ -35,7 +38,8 @@ public struct RealSettings: Sendable, Equatable {
   public init?(_ json: JSON) {
     guard let host = json["engine"].string, let owner = json["owner"].string else { return nil }
     func texts(_ key: String) -> [String] { json[key].array?.compactMap(\.string) ?? [] }
-    self.init(host: host, choice: RealContainerSelector(patterns: texts("images")), shared: texts("shared"), owner: owner)
+    self.init(
+      host: host, choice: RealContainerSelector(patterns: texts("images")), shared: texts("shared"), owner: owner)
   }
 
   /// Writes the `real` object of `lab.json`.

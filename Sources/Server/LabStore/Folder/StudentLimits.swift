@@ -19,7 +19,9 @@ package enum StudentLimits {
   }
 
   static func limit(_ engine: inout EngineConfig) {
-    (engine.machineLimit, engine.taskLimit) = (nodes, tasks)
-    (engine.fileSpace, engine.logSpace) = (fileBytes, 4 << 20)
+    engine.machineLimit = nodes
+    engine.taskLimit = tasks
+    engine.fileSpace = fileBytes
+    engine.logSpace = 4 << 20
   }
 }

@@ -105,7 +105,10 @@ package final class BlobStore {
   package func has(_ bytes: [UInt8]) -> Bool { bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil }
 
   /// Clears the set of used digests.
-  func resetUsage() { (used, codes) = ([], [:]) }
+  func resetUsage() {
+    used = []
+    codes = [:]
+  }
 
   /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {

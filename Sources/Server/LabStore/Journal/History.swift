@@ -32,7 +32,9 @@ package struct PastEpoch {
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
       let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
-      (world, number, startBodies) = (ServedWorld(plan, isFormat1: isFormat1), 0, [])
+      world = ServedWorld(plan, isFormat1: isFormat1)
+      number = 0
+      startBodies = []
       journal = try Journal.read(path, bodies: bodies)
       if journal.header.epoch > 0 { throw .refused("\(Files.absolute(folder))/start is missing.") }
       return
@@ -42,9 +44,9 @@ package struct PastEpoch {
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
     let kept = try start.world(plan, folder + "/start")
-    (world, number, startBodies) = (
-      ServedWorld(plan, from: kept, epoch: start.serverState.epoch), start.serverState.epoch, blobs.used
-    )
+    world = ServedWorld(plan, from: kept, epoch: start.serverState.epoch)
+    number = start.serverState.epoch
+    startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
     if start.serverState.journalStart == 0, journal.header.epoch != number {
       throw .refused("\(Files.absolute(path)) is of another start of the lab.")

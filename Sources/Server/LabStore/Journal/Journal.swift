@@ -143,7 +143,9 @@ package final class Journal {
 
   /// Reads the records in a byte range up to and including `instant`, and returns the offset after the last one.
   func records(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
-    var (frames, records, end) = (RecordFrames(try bytes(in: range), from: 0), [JournalRecord](), range.lowerBound)
+    var frames = RecordFrames(try bytes(in: range), from: 0)
+    var records = [JournalRecord]()
+    var end = range.lowerBound
     while end < range.upperBound {
       guard case .record(let content) = frames.next() else { throw .damaged(path, why: "a record cannot be read") }
       let record = try Journal.record(content, bodies: bodies, path: path)
@@ -157,7 +159,8 @@ package final class Journal {
   /// Replaces everything from an offset on with these encoded records.
   func replace(from start: Int, by records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
-    (length, buffered) = (start, records)
+    length = start
+    buffered = records
     try flush()
     // Sync, so that the truncated records cannot reappear after a power cut.
     if fsync(file) != 0 { throw .system(doing: "sync", path, errno) }
@@ -191,14 +194,17 @@ package final class Journal {
     guard archive.isValid else { throw .damaged(path, why: "its header is broken") }
     if start > 0 { frames = RecordFrames(bytes, from: min(start, bytes.count)) }
     while true {
-      let (offset, next) = (frames.offset, frames.next())
+      let offset = frames.offset
+      let next = frames.next()
       past.isFull = next == .record([])
       if case .record(let content) = next, !past.isFull {
         past.records.append(try record(content, bodies: bodies, path: path))
         if past.records.last?.input.isChange == true { past.changeOffsets.append(offset) }
         continue
       }
-      (past.end, past.isDamaged, past.repairedCount) = (frames.offset, next == .damage, frames.repairedCount)
+      past.end = frames.offset
+      past.isDamaged = next == .damage
+      past.repairedCount = frames.repairedCount
       return past
     }
   }
@@ -309,7 +315,8 @@ extension Journal {
       archive.field(&words)
       record.input = .run(id, node: place == 0 ? nil : place - 1, words)
     case 8:
-      var (node, kept) = (0, ReportRecord())
+      var node = 0
+      var kept = ReportRecord()
       archive.field(&node)
       archive.field(&kept)
       if let report = kept.report { record.input = .real(node: node, report) } else { archive.markBroken() }

@@ -55,6 +55,9 @@ package struct LabPort: Sendable, Hashable {
   package init() {}
 
   package init(node: Int, number: UInt16, isUDP: Bool = false, isWithin: Bool = false) {
-    (self.node, self.number, self.isUDP, self.isLoopbackOnly) = (node, number, isUDP, isWithin)
+    self.node = node
+    self.number = number
+    self.isUDP = isUDP
+    self.isLoopbackOnly = isWithin
   }
 }

@@ -102,7 +102,8 @@ package final class LabStore {
       let others = waiting
       waiting = []
       if others.isEmpty { return }
-      persist(synced: others.contains(where: \.synced), on: loop) { failure in for other in others { other.resume(failure) }
+      persist(synced: others.contains(where: \.synced), on: loop) { failure in
+        for other in others { other.resume(failure) }
       }
     }
   }
@@ -118,7 +119,8 @@ package final class LabStore {
   /// - Returns: Why the history could not be stored, if only the state was.
   func replaceHistory(from start: Int, by records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
-    (marked.hasGap, marked.journalEnd) = (true, start)
+    marked.hasGap = true
+    marked.journalEnd = start
     hasFailed = true
     try state.writeWhole(marked, world.wholeState(), keeping: startBodies)
     hasFailed = false
@@ -140,7 +142,8 @@ package final class LabStore {
     serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
     let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
     parts.append(
-      PendingWrite(isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))
+      PendingWrite(
+        isWhole: isWhole, serverState: serverState, pieces: isWhole ? world.wholeState() : world.stateChanges()))
   }
 
   private func write(synced: Bool) throws(LabError) {

@@ -79,7 +79,8 @@ struct RecordFrames {
 
   /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
   private func repairedContent() -> (content: [UInt8], end: Int)? {
-    let (length, check) = (word(offset), word(offset + 4))
+    let length = word(offset)
+    let check = word(offset + 4)
     for bit in 0..<UInt32(32) {
       if let content = content(at: offset, length: length ^ 1 << bit), !content.isEmpty {
         return (Array(bytes[content]), content.upperBound)
@@ -108,7 +109,8 @@ struct RecordFrames {
   private var hasRecordLater: Bool {
     let length = Int(word(offset))
     if length < bytes.count - offset - RecordFrames.headSize { return true }
-    for start in offset + 1..<min(bytes.count, offset + RecordFrames.searchLimit) where word(start) <= RecordFrames.repairLimit {
+    for start in offset + 1..<min(bytes.count, offset + RecordFrames.searchLimit)
+    where word(start) <= RecordFrames.repairLimit {
       if let content = content(at: start, length: word(start)), content.count > 2 { return true }
     }
     return false

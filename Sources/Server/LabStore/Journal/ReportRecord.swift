@@ -17,14 +17,34 @@ public struct ReportRecord: Archivable {
 
   public init(_ report: RealReport) {
     switch report {
-    case .image(let image, let name): (kind, bytes, text) = (1, image.archived(), name)
-    case .fetched(let call, let image): (kind, numbers, bytes) = (2, [call], image.archived())
-    case .notFetched(let call, let why): (kind, numbers, text) = (3, [call], why)
-    case .started(let id): (kind, process) = (4, id)
-    case .failed(let id, let why): (kind, process, text) = (5, id, why)
-    case .wrote(let id, let stream, let piece): (kind, process, numbers, bytes) = (6, id, [Int(stream.rawValue)], piece)
+    case .image(let image, let name):
+      kind = 1
+      bytes = image.archived()
+      text = name
+    case .fetched(let call, let image):
+      kind = 2
+      numbers = [call]
+      bytes = image.archived()
+    case .notFetched(let call, let why):
+      kind = 3
+      numbers = [call]
+      text = why
+    case .started(let id):
+      kind = 4
+      process = id
+    case .failed(let id, let why):
+      kind = 5
+      process = id
+      text = why
+    case .wrote(let id, let stream, let piece):
+      kind = 6
+      process = id
+      numbers = [Int(stream.rawValue)]
+      bytes = piece
     case .exited(let id, let code, let isOutOfMemory):
-      (kind, process, numbers) = (7, id, [Int(code), isOutOfMemory ? 1 : 0])
+      kind = 7
+      process = id
+      numbers = [Int(code), isOutOfMemory ? 1 : 0]
     case .talked(let id, let order):
       process = id
       encode(order)
@@ -34,14 +54,28 @@ public struct ReportRecord: Archivable {
   private mutating func encode(_ action: NetAction) {
     switch action {
     case .resolve(let question):
-      (kind, text, numbers) = (8, question.name, [ReportRecord.questions.firstIndex(of: question.kind) ?? 0])
+      kind = 8
+      text = question.name
+      numbers = [ReportRecord.questions.firstIndex(of: question.kind) ?? 0]
     case .dial(let socket, let target, let transport):
-      (kind, numbers) = (9, [socket.signed, Int(target.ip.raw), Int(target.port), Int(transport.rawValue)])
-    case .send(let socket, let piece): (kind, numbers, bytes) = (10, [socket.signed], piece)
-    case .finish(let socket): (kind, numbers) = (11, [socket.signed])
-    case .close(let socket): (kind, numbers) = (12, [socket.signed])
-    case .reset(let socket): (kind, numbers) = (13, [socket.signed])
-    case .echo(let number, let address, let hops, _): (kind, numbers) = (14, [number, Int(address.raw), hops])
+      kind = 9
+      numbers = [socket.signed, Int(target.ip.raw), Int(target.port), Int(transport.rawValue)]
+    case .send(let socket, let piece):
+      kind = 10
+      numbers = [socket.signed]
+      bytes = piece
+    case .finish(let socket):
+      kind = 11
+      numbers = [socket.signed]
+    case .close(let socket):
+      kind = 12
+      numbers = [socket.signed]
+    case .reset(let socket):
+      kind = 13
+      numbers = [socket.signed]
+    case .echo(let number, let address, let hops, _):
+      kind = 14
+      numbers = [number, Int(address.raw), hops]
     case .ask, .readInput, .write, .save, .exit: preconditionFailure("no packet leads to \(action)")
     }
   }

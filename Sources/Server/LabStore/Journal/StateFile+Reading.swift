@@ -51,12 +51,16 @@ private struct RecordReader {
   var blobs: [[UInt8]: [UInt8]] = [:]
 
   mutating func decode(_ record: [UInt8]) -> (ServerState, [[UInt8]])? {
-    var (archive, serverState, count) = (Archive(reading: record), ServerState(), 0)
+    var archive = Archive(reading: record)
+    var serverState = ServerState()
+    var count = 0
     archive.field(&serverState)
     archive.field(&count)
     var pieces: [[UInt8]] = []
     while pieces.count < count && archive.isValid {
-      var (isBlob, code, stored) = (false, RepairCode(), [UInt8]())
+      var isBlob = false
+      var code = RepairCode()
+      var stored = [UInt8]()
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
       if isBlob, blobs[stored] == nil {

@@ -88,7 +88,8 @@ package final class StateFile {
   package var needsCompaction: Bool { file < 0 || length > limit }
 
   /// Replaces the file with one that contains the whole state.
-  package func writeWhole(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = []) throws(LabError)
+  package func writeWhole(_ serverState: ServerState, _ whole: [[UInt8]], keeping others: Set<[UInt8]> = [])
+    throws(LabError)
   {
     let before = bodies.used
     bodies.resetUsage()
@@ -101,8 +102,11 @@ package final class StateFile {
     if file >= 0 { close(file) }
     file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
-    (length, limit, isDirty) = (bytes.count, max(StateFile.leastLimit, 2 * (bytes.count + written)), false)
-    (blobBytes, removedBytes) = (written, 0)
+    length = bytes.count
+    limit = max(StateFile.leastLimit, 2 * (bytes.count + written))
+    isDirty = false
+    blobBytes = written
+    removedBytes = 0
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 

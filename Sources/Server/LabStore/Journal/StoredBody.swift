@@ -34,7 +34,8 @@ package struct StoredBody: Sendable {
   }
 
   private init(_ body: [UInt8], in folder: String) throws(LabError) {
-    (bytes, digest) = (body, SHA256.digest(body))
+    bytes = body
+    digest = SHA256.digest(body)
     let path = folder + "/" + hexText(digest)
     if Files.exists(path) { return }
     try Files.makeFolder(folder)

@@ -107,7 +107,8 @@ extension LabOpener {
     let old = folder.recoveryPath
     let start = (try? StateFile.read(old + "/start", bodies: BlobStore(old + "/blobs")))?.serverState.journalStart ?? 0
     let offsets =
-      (try? Journal.read(old + "/journal", bodies: BlobStore(old + "/bodies"), from: start))?.changeOffsets.suffix(steps)
+      (try? Journal.read(old + "/journal", bodies: BlobStore(old + "/bodies"), from: start))?.changeOffsets.suffix(
+        steps)
       ?? []
     let candidates = [
       ("disks", offsets.first ?? 0, "its last \(offsets.count) recorded changes and all after them"),

@@ -119,7 +119,8 @@ package struct LabOpener {
     {
       throw .refused("the journal is of another build.")
     }
-    (serverState.isStopped, serverState.hasGap) = (false, false)
+    serverState.isStopped = false
+    serverState.hasGap = false
     let reached = (try? state.world(plan, folder.disksPath))?.now ?? .zero
     var watched = Instant.zero
     let replay = Replay(world: past.world, build: past.journal.header.build, report: progress) {
@@ -140,7 +141,8 @@ package struct LabOpener {
   /// that wrote them.
   private func openFormat1() throws(LabError) -> Opened {
     let past = try PastEpoch(folder.path, plan)
-    let (records, end) = (past.journal.records, past.journal.end)
+    let records = past.journal.records
+    let end = past.journal.end
     if past.journal.isDamaged {
       throw .refused(
         "\(folder.journalPath) is damaged at byte \(end), behind input \(records.count): nothing was changed. Put the file "
@@ -175,9 +177,11 @@ package struct LabOpener {
     var serverState = serverState
     serverState.epoch += 1
     // Until the new journal is there, a kill must not lead to a replay of the old one.
-    (serverState.journalStart, serverState.journalEnd, serverState.work, serverState.hasGap, serverState.isStopped) = (
-      start, start, 0, true, false
-    )
+    serverState.journalStart = start
+    serverState.journalEnd = start
+    serverState.work = 0
+    serverState.hasGap = true
+    serverState.isStopped = false
     let state = StateFile(folder.disksPath, bodies: blobs)
     let whole = persisted.fullEncoding
     try state.writeWhole(serverState, whole)

@@ -54,7 +54,10 @@ package final class Rewinder {
   package init(
     _ store: LabStore, _ served: ServedWorld, _ folder: LabFolder, openRequests: @escaping () -> [RequestID]
   ) {
-    (self.store, self.served, self.folder, self.openRequests) = (store, served, folder, openRequests)
+    self.store = store
+    self.served = served
+    self.folder = folder
+    self.openRequests = openRequests
     progress = ProgressHistory(of: folder)
     snapshots = Snapshots(first: present)
     recordProgressFile()
@@ -73,7 +76,10 @@ package final class Rewinder {
 
   /// Takes a snapshot if one is due. No input may be pending.
   package func snapshotIfDue() {
-    if store.serverState.hasGap { (snapshots, left) = (nil, nil) }
+    if store.serverState.hasGap {
+      snapshots = nil
+      left = nil
+    }
     if snapshots?.isDue(in: served.world) == true { snapshots?.add(present) }
   }
 
@@ -123,7 +129,8 @@ package final class Rewinder {
           + "\((served.world.now - snapshots.all[0].now).seconds) s ago: go back less far.")
     }
     let index = snapshots.index(atOrBefore: instant, journalEnd: journalEnd)
-    let (start, next) = (snapshots.all[index], snapshots.all.dropFirst(index + 1).first ?? present)
+    let start = snapshots.all[index]
+    let next = snapshots.all.dropFirst(index + 1).first ?? present
     let share = Double((instant - start.now).nanoseconds) / Double(max(1, (next.now - start.now).nanoseconds))
     if share * Double(next.events - start.events) > Self.replayLimit {
       throw .refused("so long ago the history is kept only in part: go to \(start.now) s or to \(next.now) s.")

@@ -29,7 +29,8 @@ import NIOPosix
       channel.closeFuture.whenComplete { _ in head.succeed(EngineResponse(status: 502)) }
       do {
         let http = try HTTPClientHandler(on: channel, before: reader.value)
-        (http.onHead, http.onEnd) = (head.succeed, { _ in channel.close(promise: nil) })
+        http.onHead = head.succeed
+        http.onEnd = { _ in channel.close(promise: nil) }
         http.send(request, host: "docker")
       } catch { head.fail(error) }
       return head.futureResult
@@ -81,7 +82,8 @@ private final class DuplexReader: ChannelInboundHandler {
     guard let promise = waiting else { return }
     if bytes.isEmpty && !hasEnded { return channel.read() }
     let piece = bytes
-    (waiting, bytes) = (nil, [])
+    waiting = nil
+    bytes = []
     promise.succeed(piece.isEmpty ? nil : piece)
   }
 }

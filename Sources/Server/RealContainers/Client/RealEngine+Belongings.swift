@@ -69,6 +69,8 @@ extension RealEngine {
     try await remove(containers: ownContainers())
     for name in try await ownVolumes() { try await callIgnoringNotFound("DELETE", "/volumes/" + name) }
     try await removeAliases(andHolds: true)
-    for id in try await ownImages().compactMap({ $0["Id"].string }) { try await callIgnoringNotFound("DELETE", "/images/" + id) }
+    for id in try await ownImages().compactMap({ $0["Id"].string }) {
+      try await callIgnoringNotFound("DELETE", "/images/" + id)
+    }
   }
 }

@@ -11,7 +11,10 @@ public struct RealEngineError: Error, CustomStringConvertible {
   /// The HTTP status, or nil if there was no response.
   var status: Int?
 
-  init(_ description: String, status: Int? = nil) { (self.description, self.status) = (description, status) }
+  init(_ description: String, status: Int? = nil) {
+    self.description = description
+    self.status = status
+  }
 }
 
 /// One lab's client for the real Docker engine. Requests have no API version, so each engine uses its own.
@@ -20,7 +23,10 @@ public struct RealEngine: Sendable {
   let lab: String
   var owner: String { settings.owner }
 
-  public init(_ settings: RealSettings, lab: String) { (self.settings, self.lab) = (settings, lab) }
+  public init(_ settings: RealSettings, lab: String) {
+    self.settings = settings
+    self.lab = lab
+  }
 
   /// Sends a request and returns the JSON response. Throws on an error status.
   @discardableResult

@@ -4,7 +4,9 @@
 struct StreamFrames {
   private var held: [UInt8] = []
 
-  static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] { [kind, 0, 0, 0] + UInt32(bytes.count).bigEndianBytes + bytes }
+  static func frame(_ kind: UInt8, _ bytes: [UInt8]) -> [UInt8] {
+    [kind, 0, 0, 0] + UInt32(bytes.count).bigEndianBytes + bytes
+  }
 
   /// Adds received bytes and returns the frames that are now complete.
   mutating func decode(_ bytes: [UInt8]) -> [(kind: UInt8, bytes: [UInt8])] {

@@ -41,7 +41,10 @@ struct DNSQuery {
       2..<12, with: [0x81, 0x80 | code, 0, 1] + UInt16(clamping: records.count).bigEndianBytes + [0, 0, 0, 0])
     for record in records {
       // The question's name, type and class, and Docker's TTL of 600 s.
-      for part in [[0xC0, 12], Array(queryBytes.suffix(4)), UInt32(600).bigEndianBytes, UInt16(record.count).bigEndianBytes, record] {
+      for part in [
+        [0xC0, 12], Array(queryBytes.suffix(4)), UInt32(600).bigEndianBytes, UInt16(record.count).bigEndianBytes,
+        record,
+      ] {
         message += part
       }
     }

@@ -45,7 +45,9 @@ import World
 
   /// Replaces a simulated DNS answer for an external name with a real lookup. Returns false for all other events.
   func intercept(_ event: NetEvent) -> Bool {
-    guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else { return false }
+    guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else {
+      return false
+    }
     Task {
       let answer = try? await onThread { InternetGateway.lookUp(question.name) }
       router?.handle(.resolved(question, answer ?? .failure))
@@ -78,7 +80,8 @@ import World
 
   private nonisolated static func lookUp(_ name: String) -> NameAnswer {
     var hints = addrinfo()
-    (hints.ai_family, hints.ai_protocol) = (AF_INET, Int32(IPPROTO_TCP))
+    hints.ai_family = AF_INET
+    hints.ai_protocol = Int32(IPPROTO_TCP)
     var list: UnsafeMutablePointer<addrinfo>?
     let outcome = getaddrinfo(name, nil, &hints, &list)
     guard outcome == 0, let list else { return outcome == EAI_NONAME ? .unknown : .failure }

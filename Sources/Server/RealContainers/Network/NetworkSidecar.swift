@@ -16,7 +16,8 @@ import SimSockets
 
   init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
     let outside = InternetGateway(of: container)
-    (self.connection, self.outside) = (connection, outside)
+    self.connection = connection
+    self.outside = outside
     lost = { container.report(.failed(run, $0)) }
     router = PacketRouter {
       connection.write(StreamFrames.frame($0.rawValue, $1))

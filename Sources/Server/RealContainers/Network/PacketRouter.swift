@@ -37,7 +37,8 @@ final class PacketRouter {
   private var (lastSocket, lastPing) = (0, 0)
 
   init(toPlug: @escaping (SidecarFrame, [UInt8]) -> Void, order: @escaping (NetAction) -> Void) {
-    (self.toPlug, self.order) = (toPlug, order)
+    self.toPlug = toPlug
+    self.order = order
   }
 
   /// Returns the number of bytes on a connection that the container has not yet acknowledged.
@@ -60,7 +61,8 @@ final class PacketRouter {
     case .icmp:
       guard packet.body[0] == 8 else { return }
       lastPing += 1
-      (pings[lastPing], pings[lastPing - PacketRouter.pendingPingLimit]) = (packet, nil)
+      pings[lastPing] = packet
+      pings[lastPing - PacketRouter.pendingPingLimit] = nil
       order(.echo(lastPing, to: packet.target))
     case .udp:
       let socket = sockets[ends] ?? dial(ends, by: bytes, nil)
@@ -114,7 +116,10 @@ final class PacketRouter {
 
   /// Opens an incoming connection to the container.
   func accept(_ offer: RealIncomingConnection) {
-    let (socket, caller, port, transport) = (offer.socket, offer.caller, offer.port.number, offer.port.transport)
+    let socket = offer.socket
+    let caller = offer.caller
+    let port = offer.port.number
+    let transport = offer.port.transport
     guard let near = interfaces.first(where: { $0.subnet.contains(caller.ip) }) ?? interfaces.last else {
       return order(.reset(socket))
     }
@@ -159,7 +164,8 @@ final class PacketRouter {
     change(&tcp)
     for segment in tcp.segments { send(segment.bytes, on: ends) }
     tcp.actions.forEach(order)
-    (tcp.segments, tcp.actions) = ([], [])
+    tcp.segments = []
+    tcp.actions = []
     if tcp.isOver { forget(socket) } else { connections[socket]?.tcp = tcp }
   }
 

@@ -40,7 +40,10 @@ import SimBase
   nonisolated static let libraryPath =
     "LD_LIBRARY_PATH=" + libraries.map { $0[..<($0.lastIndex(of: "/") ?? $0.endIndex)] }.joined(separator: ":")
 
-  nonisolated init(_ engine: RealEngine, build: String) { (self.engine, self.build) = (engine, build) }
+  nonisolated init(_ engine: RealEngine, build: String) {
+    self.engine = engine
+    self.build = build
+  }
 
   /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
   func id() async throws -> String {

@@ -48,14 +48,16 @@ public struct SidecarProgram {
       var waits = files.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
       poll(&waits, nfds_t(waits.count), -1)
       for wait in waits where wait.revents != 0 {
-        var (asker, size) = (sockaddr(), socklen_t(SidecarFrame.askerSize))
+        var asker = sockaddr()
+        var size = socklen_t(SidecarFrame.askerSize)
         let count =
           wait.fd == plug.names
           ? recvfrom(wait.fd, &buffer, 1 << 16, 0, &asker, &size) : read(wait.fd, &buffer, 1 << 16)
         if count <= 0, wait.fd != plug.names { exit(0) }
         let bytes = Array(buffer[..<max(0, count)])
         switch wait.fd {
-        case 0: for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrame(rawValue: frame.kind)) }
+        case 0:
+          for frame in frames.decode(bytes) { plug.handleFrame(frame.bytes, as: SidecarFrame(rawValue: frame.kind)) }
         case plug.names: writeFrame(.name, native(asker) + bytes)
         default: writeFrame(.packet, bytes)
         }
@@ -113,7 +115,9 @@ public struct SidecarProgram {
   private func control(_ control: Control, _ request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
     var request = padded(request, to: 128)
     let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
-    if outcome != 0 { throw RealEngineError("\(SidecarProgram.device), \(control): \(String(cString: strerror(errno)))") }
+    if outcome != 0 {
+      throw RealEngineError("\(SidecarProgram.device), \(control): \(String(cString: strerror(errno)))")
+    }
     return request
   }
 }

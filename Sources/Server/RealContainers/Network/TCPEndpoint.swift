@@ -39,8 +39,14 @@ struct TCPEndpoint {
 
   /// Creates the peer for a container's outgoing `syn`. If `syn` is nil, starts an incoming connection instead.
   init(_ socket: SocketNumber, calledBy syn: Segment?) {
-    (self.socket, phase) = (socket, syn == nil ? .calling : .asked)
-    if let syn { (expected, window) = (syn.number &+ 1, Int(syn.window)) } else { post(.syn, at: 0) }
+    self.socket = socket
+    phase = syn == nil ? .calling : .asked
+    if let syn {
+      expected = syn.number &+ 1
+      window = Int(syn.window)
+    } else {
+      post(.syn, at: 0)
+    }
   }
 
   mutating func handle(_ event: NetEvent) {
@@ -70,7 +76,9 @@ struct TCPEndpoint {
     case .calling:
       // The container still has an earlier connection on these ports, so reset that.
       guard segment.flags.contains([.syn, .ack]) else { return post(.reset, at: segment.acknowledged) }
-      (phase, expected, window) = (.open, segment.number &+ 1, Int(segment.window))
+      phase = .open
+      expected = segment.number &+ 1
+      window = Int(segment.window)
       post(.ack)
       actions.append(.send(socket, []))
     case .open:
@@ -92,10 +100,15 @@ struct TCPEndpoint {
   private mutating func receiveAcknowledgement(_ segment: Segment) {
     let count = Int(segment.acknowledged &- first)
     guard count <= waiting.count + (isFinishing ? 1 : 0) else { return }
-    if count > waiting.count { (isFinishing, hasFinished) = (false, true) }
+    if count > waiting.count {
+      isFinishing = false
+      hasFinished = true
+    }
     if count > 0 { hasMoved = true }
     waiting = count < waiting.count ? waiting.dropFirst(count) : []
-    (first, sent, window) = (segment.acknowledged, max(0, sent - count), Int(segment.window))
+    first = segment.acknowledged
+    sent = max(0, sent - count)
+    window = Int(segment.window)
   }
 
   private mutating func receiveData(_ segment: Segment) {
@@ -104,7 +117,8 @@ struct TCPEndpoint {
     if known < segment.data.count { actions.append(.send(socket, Array(segment.data[known...]))) }
     expected &+= UInt32(segment.data.count - known)
     if segment.flags.contains(.fin) {
-      (expected, hasHeardFinish) = (expected &+ 1, true)
+      expected = expected &+ 1
+      hasHeardFinish = true
       actions.append(.finish(socket))
     }
     if expected != segment.number { post(.ack) }

@@ -8,7 +8,10 @@ public struct SolveError: Error, Hashable, Sendable {
   public var lines: [Int]
 
   /// Creates an error with a message and, optionally, line numbers.
-  public init(_ message: String, lines: [Int] = []) { (self.message, self.lines) = (message, lines) }
+  public init(_ message: String, lines: [Int] = []) {
+    self.message = message
+    self.lines = lines
+  }
 }
 
 /// A progress event of a BuildKit build, sent as one line of JSON. Only one step runs at a time.

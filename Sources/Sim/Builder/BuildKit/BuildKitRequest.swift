@@ -27,11 +27,15 @@ public struct BuildKitRequest: Sendable {
   public static let context = "context"
 
   /// Creates a request without files.
-  public init(options: SortedMap<String, String>, names: [String]?) { (self.options, self.names) = (options, names) }
+  public init(options: SortedMap<String, String>, names: [String]?) {
+    self.options = options
+    self.names = names
+  }
 
   /// Returns the options with a prefix such as `label`, keyed by the rest of their name.
   public func options(_ kind: String) -> SortedMap<String, String> {
-    SortedMap(options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
+    SortedMap(
+      options.filter { $0.key.hasPrefix(kind + ":") }.map { (String($0.key.dropFirst(kind.count + 1)), $0.value) })
   }
 
   /// The encoded request body: a tar archive of a JSON document, the folders and the secrets.

@@ -7,7 +7,9 @@ import SimBase
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
   public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw SolveError(error.message) }
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch {
+      throw SolveError(error.message)
+    }
   }
 
   /// Returns the file content that a `COPY` here-document produces.
@@ -22,7 +24,8 @@ extension ImageConfigEditor {
 
   /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
   public func title(of instruction: Instruction) -> String {
-    var (text, behavior) = (instruction.text, WordExpansion.Options())
+    var text = instruction.text
+    var behavior = WordExpansion.Options()
     if case .run = instruction.kind { behavior = .init(keepsQuotes: true, keepsUnset: true) }
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"

@@ -46,7 +46,9 @@ struct ContainerCreation {
     warnings += try hostFields.blockIOWeightWarnings()
     try applyLegacyNetworkRules(version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
-    if let warning = try migrateMACAddress(try fields.embedded.text("MacAddress"), for: version) { warnings.append(warning) }
+    if let warning = try migrateMACAddress(try fields.embedded.text("MacAddress"), for: version) {
+      warnings.append(warning)
+    }
     if let warning = try migrateInterfaceSysctls(for: version) { warnings.append(warning) }
   }
 }

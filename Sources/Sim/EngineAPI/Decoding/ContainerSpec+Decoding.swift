@@ -204,7 +204,8 @@ private enum Privileges {
 
   private static func credentialSpec(_ fields: JSONFields, version: APIVersion) throws(JSONDecodingError) -> JSON {
     let config = version < APIVersion("1.40") ? "" : try fields.text("Config")
-    let (file, registry) = (try fields.text("File"), try fields.text("Registry"))
+    let file = try fields.text("File")
+    let registry = try fields.text("Registry")
     let given = [("\"config\"", config), ("\"file\"", file), ("\"registry\"", registry)]
       .filter { !$0.1.isEmpty }.map(\.0)
     if given.isEmpty {

@@ -34,7 +34,9 @@ extension EngineMount {
       self.options = try options.object("DriverConfig")?.map("Options") ?? [:]
     }
     details.subpath = try fields.object(kind == .image ? "ImageOptions" : "VolumeOptions")?.text("Subpath") ?? ""
-    if let reason = optionsValidationError { throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)") }
+    if let reason = optionsValidationError {
+      throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)")
+    }
   }
 
   /// Source: moby/moby `volume/mounts/linux_parser.go` (`validateMountConfigImpl`, `validateTmpfsOptions`).

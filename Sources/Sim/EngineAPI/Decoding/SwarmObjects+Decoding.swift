@@ -44,7 +44,8 @@ extension SecretOrConfigSpec {
     self.init()
     annotations = try Annotations(fields)
     data = try fields.bytes("Data")
-    templating = try fields.object("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
+    templating = try fields.object("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
+    }
     if type == "swarm.SecretSpec" {
       driver = try fields.object("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
     }

@@ -51,7 +51,8 @@ extension SwarmInit {
   /// Decodes an init request. Conversion errors apply only outside a swarm: a member first reports that it is one.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.InitRequest")
-    let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
+    let listen = try fields.text("ListenAddr")
+    let word = try fields.text("Availability")
     advertiseAddress = try fields.text("AdvertiseAddr")
     dataPathAddress = try fields.text("DataPathAddr")
     forceNewCluster = try fields.flag("ForceNewCluster")
@@ -90,7 +91,8 @@ extension SwarmJoin {
   /// Decodes a join request.
   init(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.JoinRequest")
-    let (listen, word) = (try fields.text("ListenAddr"), try fields.text("Availability"))
+    let listen = try fields.text("ListenAddr")
+    let word = try fields.text("Availability")
     advertiseAddress = try fields.text("AdvertiseAddr")
     dataPathAddress = try fields.text("DataPathAddr")
     remoteAddresses = try fields.texts("RemoteAddrs")

@@ -22,7 +22,8 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Compares two versions component by component.
   public static func < (a: APIVersion, b: APIVersion) -> Bool {
     for place in 0..<max(a.parts.count, b.parts.count) {
-      let (left, right) = (a.part(place), b.part(place))
+      let left = a.part(place)
+      let right = b.part(place)
       if left != right { return left < right }
     }
     return false

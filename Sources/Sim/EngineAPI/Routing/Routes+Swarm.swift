@@ -14,7 +14,8 @@ extension EngineRouter {
     Route("POST", "/swarm/init") { input throws(RouteError) in
       let version = input.version
       return .swarm(
-        .initialize(try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInit(json, version: version) }))
+        .initialize(
+          try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInit(json, version: version) }))
     },
     Route("POST", "/swarm/join") { input throws(RouteError) in
       .swarm(.join(try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoin(json) }))
@@ -117,7 +118,8 @@ extension EngineRouter {
       return .control(.listSecrets(filter), .object)
     },
     Route("POST", "/secrets/create") { input throws(RouteError) in
-      .control(.createSecret(try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
+      .control(
+        .createSecret(try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
     },
     Route("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
     Route("POST", "/secrets/{}/update") { input throws(RouteError) in

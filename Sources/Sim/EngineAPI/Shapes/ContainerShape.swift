@@ -157,12 +157,17 @@ extension JSONWriter {
   /// Writes a container's endpoints, keyed by network name.
   mutating func writeEndpoints(_ view: ContainerView, inList: Bool) {
     for networkEndpoint in view.networkEndpoints {
-      field(named: networkEndpoint.name) { writer in writer.object { $0.writeEndpoint(networkEndpoint, view, inList: inList) } }
+      field(named: networkEndpoint.name) { writer in
+        writer.object { $0.writeEndpoint(networkEndpoint, view, inList: inList) }
+      }
     }
   }
 
-  private mutating func writeEndpoint(_ networkEndpoint: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool) {
-    let (record, endpoint) = (networkEndpoint.record, networkEndpoint.endpoint)
+  private mutating func writeEndpoint(
+    _ networkEndpoint: ContainerView.NetworkEndpoint, _ view: ContainerView, inList: Bool
+  ) {
+    let record = networkEndpoint.record
+    let endpoint = networkEndpoint.endpoint
     let settings = endpoint.settings?.value
     let id = view.container.id
     if let settings, settings.hasAddresses {

@@ -110,7 +110,8 @@ extension EventView {
   }
 
   private mutating func recordChanges(_ old: Service, _ new: Service) {
-    let (before, after) = (old.spec.value, new.spec.value)
+    let before = old.spec.value
+    let after = new.spec.value
     if let was = before.task.container?.image, let now = after.task.container?.image { recordChange("image", was, now) }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
       recordChange("replicas", String(was), String(now))

@@ -25,8 +25,11 @@ struct ImageView {
   }
 
   private init(_ view: ImageView, tags: [String], digests: [String]) {
-    (image, containers, taggedAt) = (view.image, view.containers, view.taggedAt)
-    (self.tags, self.digests) = (tags, digests)
+    image = view.image
+    containers = view.containers
+    taggedAt = view.taggedAt
+    self.tags = tags
+    self.digests = digests
   }
 
   /// Returns this view with only the tags and digests that `isKept` accepts.
@@ -41,7 +44,8 @@ struct ImageView {
 extension Image {
   /// The creation date of an image made by a real engine, from its config. This date is independent of the lab's clock.
   fileprivate var foreignDate: String? {
-    guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes), ImageDocument.PersonaMetadata(json) == nil
+    guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes),
+      ImageDocument.PersonaMetadata(json) == nil
     else { return nil }
     return json["created"].string
   }

@@ -22,7 +22,9 @@ extension JSONWriter {
   /// Writes a Boolean field, unless it is false.
   mutating func fieldIfTrue(_ key: StaticString, _ value: Bool) { if value { field(key, true) } }
   /// Writes a duration field in nanoseconds, unless it is nil.
-  mutating func fieldIfPresent(_ key: StaticString, _ value: Duration?) { if let value { field(key, value.nanoseconds) } }
+  mutating func fieldIfPresent(_ key: StaticString, _ value: Duration?) {
+    if let value { field(key, value.nanoseconds) }
+  }
   /// Writes a date field, unless it is nil.
   mutating func fieldIfPresent(_ key: StaticString, _ value: Instant?) { if let value { field(key, value) } }
   /// Writes an object field using `write`, unless the value is nil.
@@ -48,7 +50,9 @@ extension JSONWriter {
     if let whole = Int64(exactly: value) { field(key, whole) } else { field(key) { $0.raw(value.description) } }
   }
   /// Writes a swarm object version as `{"Index": n}`, or `{}` for 0.
-  mutating func writeVersion(_ key: StaticString, _ index: UInt64) { object(key) { $0.fieldUnlessZero("Index", index) } }
+  mutating func writeVersion(_ key: StaticString, _ index: UInt64) {
+    object(key) { $0.fieldUnlessZero("Index", index) }
+  }
   /// Writes the ID, version and timestamps that every swarm object begins with.
   mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: Meta) {
     field("ID", id.description)

@@ -149,7 +149,9 @@ extension EngineAnswer {
             writer.writeComponent("containerd", EngineBuildInfo.containerd.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.containerd.commit)
             }
-            writer.writeComponent("runc", EngineBuildInfo.runc.version) { $0.field("GitCommit", EngineBuildInfo.runc.commit) }
+            writer.writeComponent("runc", EngineBuildInfo.runc.version) {
+              $0.field("GitCommit", EngineBuildInfo.runc.commit)
+            }
             writer.writeComponent("docker-init", EngineBuildInfo.dockerInit.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.dockerInit.commit)
             }

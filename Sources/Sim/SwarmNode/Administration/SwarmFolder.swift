@@ -28,7 +28,9 @@ enum SwarmFolder {
   private static let header: String = "swarmlab records 1"
 
   static func bytes(of records: [[UInt8]]) -> [UInt8] {
-    var (a, header, records) = (Archive(), header, records)
+    var a = Archive()
+    var header = header
+    var records = records
     a.field(&header)
     a.list(&records, []) { $0.field(&$1) }
     return a.exactBytes
@@ -36,7 +38,9 @@ enum SwarmFolder {
 
   /// Decodes the records of a file; nil if the bytes were not produced by `bytes(of:)`.
   static func records(in bytes: [UInt8]) -> [[UInt8]]? {
-    var (a, found, records) = (Archive(reading: bytes), "", [[UInt8]]())
+    var a = Archive(reading: bytes)
+    var found = ""
+    var records = [[UInt8]]()
     a.field(&found)
     if found != header { return nil }
     a.list(&records, []) { $0.field(&$1) }
@@ -61,7 +65,8 @@ extension SwarmNode {
   /// node.
   public mutating func write(_ changes: FileChanges) {
     guard changes.overlaps(SwarmFolder.root) else { return engine.write(changes) }
-    let (edited, own) = (editedPaths, engine.machineFiles)
+    let edited = editedPaths
+    let own = engine.machineFiles
     let before = addingSwarmFolder(to: own)
     engine.machineFiles = before
     engine.write(changes)
@@ -93,7 +98,8 @@ extension SwarmNode {
 
   /// Loads the edited swarm files as the node's state. Nothing changes if one of them is damaged.
   mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.ConfigurationError) {
-    let (edited, files) = (editedPaths, engine.machineFiles)
+    let edited = editedPaths
+    let files = engine.machineFiles
     if edited.isEmpty { return }
     var fresh = disk
     for (path, name) in SwarmFolder.recordFiles where edited.contains(path) {

@@ -30,7 +30,8 @@ extension SwarmRows {
   /// Returns the placement obstacles for each task.
   package func obstacles(to tasks: [SwarmTask]) -> [[PlacementObstacle]] {
     // A separate scheduler instance applies the same filters as the leader's scheduler.
-    var (scheduler, rng) = (Scheduler(), SeededRNG(seed: 0, label: "obstacles"))
+    var scheduler = Scheduler()
+    var rng = SeededRNG(seed: 0, label: "obstacles")
     scheduler.start(store, at: world.now, rng: &rng)
     return tasks.map { task in
       var groups = SortedMap<String, (verb: String, obstacle: PlacementObstacle)>()
@@ -52,7 +53,8 @@ extension SwarmRows {
   }
 
   /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
-  private func failurePhrase(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
+  private func failurePhrase(of node: Node, _ filter: PlacementFilter, for task: SwarmTask) -> (String, String, String)
+  {
     switch filter {
     case .ready where node.status.state == .ready:
       return ("is", "are", node.spec.availability == .drain ? "drained" : "paused")
@@ -81,7 +83,8 @@ extension SwarmRows {
   }
 
   private func missingResources(on node: Node, for task: SwarmTask) -> [String] {
-    let (wanted, free) = (task.spec.resources?.reservations ?? Resources(), unreserved(on: node))
+    let wanted = task.spec.resources?.reservations ?? Resources()
+    let free = unreserved(on: node)
     let missing =
       (wanted.nanoCPUs > max(0, free.nanoCPUs) ? ["\(Double(wanted.nanoCPUs) / 1e9) CPUs"] : [])
       + (wanted.memoryBytes > max(0, free.memoryBytes) ? ["\(wanted.memoryBytes >> 20) MiB of memory"] : [])

@@ -37,7 +37,8 @@ struct FaultEventBuilder {
     case .narrowMTU(_, let size): "The cable of \(nodes) begins to drop packets of more than \(size) bytes."
     case .firewall(_, let tool): "The firewall of \(nodes), \(tool.rawValue), is switched on."
     case .fullDisk: "The disk of \(nodes) is full."
-    case .skew(_, let duration): "The clock of \(nodes) is \(duration < .zero ? "\(.zero - duration) behind" : "\(duration) ahead")."
+    case .skew(_, let duration):
+      "The clock of \(nodes) is \(duration < .zero ? "\(.zero - duration) behind" : "\(duration) ahead")."
     case .task(let fault, _, _, let name):
       "\(name) on \(nodes) \(fault == .hang ? "hangs" : "fails its health checks")."
     case .registry(let name, let failure):

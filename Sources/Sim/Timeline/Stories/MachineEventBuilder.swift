@@ -35,7 +35,9 @@ struct MachineEventBuilder {
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
     func failures(_ others: [NodeID]) -> [TimelineEvent.Key] {
-      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap { world.unreachabilityCauses(of: $0) }
+      (others.compactMap { roster.host(of: $0, in: store, world) } + [host]).flatMap {
+        world.unreachabilityCauses(of: $0)
+      }
     }
     switch new.role {
     case .leader where members.count <= 1:

@@ -15,7 +15,8 @@ extension StoreEventBuilder {
       .filter { $0.task.serviceID != nil }.sorted { $0.task.slot < $1.task.slot }
     let made = changes.filter { $0.was == nil }.map(\.task)
     let holders = previousTasks(ofSlotsLike: made)
-    let steps = changes.flatMap { was, task in (was.map { self.changeEvents(of: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
+    let steps = changes.flatMap { was, task in
+      (was.map { self.changeEvents(of: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
     }
     return steps + made.flatMap { [creationEvent(of: $0, after: holders[label($0)])].addingSubjects(["\($0.id)"]) }
   }
@@ -49,7 +50,8 @@ extension StoreEventBuilder {
     guard let id = task.serviceID else { return ("it is not needed", []) }
     guard let service = new.services[id]?.value else { return ("its service is gone", [.init(.size, id)]) }
     if let member = task.nodeID {
-      let (node, name) = (new.nodes[member]?.value, name(member))
+      let node = new.nodes[member]?.value
+      let name = name(member)
       if node?.spec.availability == .drain { return ("\(name) is drained", [.init(.availability, name)]) }
       if node?.isInvalid ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
     }
@@ -73,7 +75,9 @@ extension StoreEventBuilder {
     if task.isStuck, task.status.error != was.status.error {
       result.append(TimelineEvent(.news, "\(label(task)) stays pending: \(task.status.error)."))
     }
-    if task.status.state != was.status.state, let step = stateEvent(of: task, from: was, on: node) { result.append(step) }
+    if task.status.state != was.status.state, let step = stateEvent(of: task, from: was, on: node) {
+      result.append(step)
+    }
     if was.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = reason(toReplace: task)
       let text = "\(label(task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
@@ -83,7 +87,8 @@ extension StoreEventBuilder {
   }
 
   private func stateEvent(of task: SwarmTask, from was: SwarmTask, on node: String) -> TimelineEvent? {
-    let (label, end) = (label(task), [TimelineEvent.Key(.end, task.id)])
+    let label = label(task)
+    let end = [TimelineEvent.Key(.end, task.id)]
     let outage = host(of: task).flatMap { roster.outages[$0] }.map { $0 >= was.status.timestamp } ?? false
     let restart = outage && was.status.state >= .starting ? [TimelineEvent.Key(.off, node)] : []
     switch task.status.state {

@@ -71,7 +71,8 @@ struct StoreEventBuilder {
 
   private func serviceEvents(_ was: Service?, _ service: Service?) -> [TimelineEvent] {
     guard let id = (service ?? was)?.id, let name = (service ?? was)?.name else { return [] }
-    let (size, spec) = (TimelineEvent.Key(.size, id), TimelineEvent.Key(.spec, id))
+    let size = TimelineEvent.Key(.size, id)
+    let spec = TimelineEvent.Key(.spec, id)
     guard let service else {
       return [TimelineEvent(.deploy, "Service \(name) is removed.", about: ["\(id)"], keys: [size])]
     }
@@ -92,7 +93,8 @@ struct StoreEventBuilder {
       let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
       result.append(
         TimelineEvent(
-          .deploy, "Service \(name) \(verb): \(changes.englishList).", keys: [spec], because: status?.failedTaskKeys ?? [])
+          .deploy, "Service \(name) \(verb): \(changes.englishList).", keys: [spec],
+          because: status?.failedTaskKeys ?? [])
       )
     }
     if let status, let news = updateEvent(status, of: service) { result.append(news) }
@@ -107,7 +109,8 @@ struct StoreEventBuilder {
       let pace = config.parallelism == 0 ? "all tasks at once" : "\(config.parallelism) at a time"
       return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.word).")
     case .paused, .rollbackPaused:
-      return TimelineEvent(.failure, "\(what) is paused, because a new task has failed.", because: status.failedTaskKeys)
+      return TimelineEvent(
+        .failure, "\(what) is paused, because a new task has failed.", because: status.failedTaskKeys)
     case .completed, .rollbackCompleted: return TimelineEvent(.deploy, "\(what) is complete.")
     case .unknown, .rollbackStarted: return nil
     }
@@ -134,7 +137,8 @@ extension UpdateStatus {
 extension ServiceSpec {
   /// Describes the changes from an older spec that affect the service's tasks.
   fileprivate func changes(from old: ServiceSpec) -> [String] {
-    let (was, now) = (old.task.container, task.container)
+    let was = old.task.container
+    let now = task.container
     let parts: [(isChanged: Bool, words: String)] = [
       (was?.image != now?.image, "image \(task.image)"), (was?.env != now?.env, "its environment"),
       (was?.command != now?.command || was?.args != now?.args, "its command"),

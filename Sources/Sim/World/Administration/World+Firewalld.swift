@@ -5,7 +5,8 @@ import SimKernel
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
   mutating func firewallCmd(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
-    let (host, tool) = (command.host, FirewallTool.firewalld)
+    let host = command.host
+    let tool = FirewallTool.firewalld
     // A fault that closes a port makes firewalld appear to be running.
     let runs = faults.active.contains {
       $0.fault == .firewall(host, tool) || $0.fault.closedPort != nil && $0.fault.hosts == [host]
@@ -29,7 +30,8 @@ extension World {
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
     if actions.isEmpty { throw command.failure("firewall-cmd: No option specified.", code: 2) }
     var rules = rules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
-    var (added, reply) = ([FirewallRule](), NodeCommandReply(output: "success\n"))
+    var added = [FirewallRule]()
+    var reply = NodeCommandReply(output: "success\n")
     for (name, value) in actions {
       switch name {
       case "--reload", "--complete-reload":
@@ -46,7 +48,10 @@ extension World {
           return NodeCommandReply(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
         }
         rules.removeAll { $0 == rule }
-        if name.hasPrefix("--add") { (rules, added) = (rules + [rule], added + [rule]) }
+        if name.hasPrefix("--add") {
+          rules = rules + [rule]
+          added = added + [rule]
+        }
         if name.hasPrefix("--add") == isThere {
           reply.error += "Warning: \(isThere ? "ALREADY" : "NOT")_ENABLED: \(value)\n"
         }

@@ -105,7 +105,8 @@ private struct JournalQuery {
 extension World {
   func journalctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
     let query = try JournalQuery(command, at: now)
-    let (entries, seen) = (self[command.host].journal.entries, command.progress)
+    let entries = self[command.host].journal.entries
+    let seen = command.progress
     command.progress = entries.last?.number ?? 0
     var lines = entries.filter { $0.number > seen ?? 0 && $0.instant >= query.since }.flatMap(\.lines)
       .filter { $0.isError || !query.wantsErrors }

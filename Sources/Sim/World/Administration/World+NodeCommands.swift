@@ -14,7 +14,9 @@ struct NodeCommand: Sendable {
   var progress: Int?
 
   init(_ words: [String], on host: HostID) {
-    (name, arguments, self.host) = (words.first ?? "", Array(words.dropFirst()), host)
+    name = words.first ?? ""
+    arguments = Array(words.dropFirst())
+    self.host = host
   }
 
   func failure(_ text: String, code: Int32 = 1) -> NodeCommandReply { NodeCommandReply(error: text + "\n", code: code) }

@@ -22,7 +22,8 @@ extension World {
   }
 
   mutating func systemctl(_ command: inout NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
-    let (options, plain) = (command.arguments.filter { $0.first == "-" }, command.arguments.filter { $0.first != "-" })
+    let options = command.arguments.filter { $0.first == "-" }
+    let plain = command.arguments.filter { $0.first != "-" }
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
       throw command.notModelled("the option \(other)", use: "leave it out")
     }

@@ -5,7 +5,8 @@ import SimKernel
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
   mutating func ufw(_ command: NodeCommand) throws(NodeCommandReply) -> NodeCommandReply {
-    let (host, words) = (command.host, command.arguments.filter { $0 != "--force" })
+    let host = command.host
+    let words = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
     var rules = rules(at: FirewallTool.ufw.activePath, on: host)
     let before = rules
@@ -41,7 +42,8 @@ extension World {
   private static func edit(_ all: inout [FirewallRule], as words: [String], _ command: NodeCommand)
     throws(NodeCommandReply) -> String
   {
-    let (policy, number) = (all.filter { $0.target == "default" }, words.dropFirst().first.flatMap { Int($0) })
+    let policy = all.filter { $0.target == "default" }
+    let number = words.dropFirst().first.flatMap { Int($0) }
     all.removeAll { $0.target == "default" }
     defer { all += policy }
     if words.first == "delete" || words.first == "insert", let number {
@@ -74,7 +76,9 @@ extension World {
     guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
       throw refusal
     }
-    var (rule, transport, hasTarget) = (FirewallRule(action: action, target: "any"), "", false)
+    var rule = FirewallRule(action: action, target: "any")
+    var transport = ""
+    var hasTarget = false
     while let word = words.popFirst() {
       switch word {
       case "in": break

@@ -47,10 +47,15 @@ extension Fault: Archivable {
   /// Encodes or decodes the kind, two lists of nodes, and one number (a port, percentage, duration or fault ID). Task
   /// and registry faults also have a list of strings.
   public mutating func archive(_ a: inout Archive) {
-    var (kind, some, others, amount) = (kind, hosts, [HostID](), Int64(0))
+    var kind = kind
+    var some = hosts
+    var others = [HostID]()
+    var amount = Int64(0)
     var texts: [String] = []
     switch self {
-    case .partition(let one, let other): (some, others) = (one, other)
+    case .partition(let one, let other):
+      some = one
+      others = other
     // The low 16 bits hold the port. The bits above hold the protocol plus 1, or 0 for all protocols.
     case .blockPort(_, let port, let transport), .rejectPort(_, let port, let transport),
       .unblockPort(_, let port, let transport):
@@ -74,7 +79,8 @@ extension Fault: Archivable {
   }
 
   private init?(_ kind: Kind, _ some: [HostID], _ others: [HostID], _ amount: Int64, _ texts: [String]) {
-    let (first, second) = (some.first ?? HostID(0), some.last ?? HostID(0))
+    let first = some.first ?? HostID(0)
+    let second = some.last ?? HostID(0)
     if some.isEmpty && kind != .healFault && kind != .registry { return nil }
     switch kind {
     case .kill: self = .kill(first)
@@ -88,7 +94,8 @@ extension Fault: Archivable {
     case .unblock: self = .unblock(first, second)
     case .partition: self = .partition(some, others)
     case .blockPort, .rejectPort, .unblockPort:
-      let (port, protocolNumber) = (UInt16(truncatingIfNeeded: amount), UInt8(truncatingIfNeeded: amount >> 16))
+      let port = UInt16(truncatingIfNeeded: amount)
+      let protocolNumber = UInt8(truncatingIfNeeded: amount >> 16)
       let transport = protocolNumber == 0 ? nil : Transport(rawValue: protocolNumber - 1)
       let make = kind == .blockPort ? Fault.blockPort : kind == .rejectPort ? Fault.rejectPort : Fault.unblockPort
       self = make(first, port, transport)

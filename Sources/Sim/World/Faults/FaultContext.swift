@@ -40,7 +40,10 @@ public struct TaskTarget: Sendable {
   let hasHealthCheck: Bool
 
   public init(slot: String, host: HostID, container: ContainerID?, hasHealthCheck: Bool) {
-    (self.slot, self.host, self.container, self.hasHealthCheck) = (slot, host, container, hasHealthCheck)
+    self.slot = slot
+    self.host = host
+    self.container = container
+    self.hasHealthCheck = hasHealthCheck
   }
 }
 

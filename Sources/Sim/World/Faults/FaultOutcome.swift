@@ -12,7 +12,8 @@ public enum FaultOutcome: Sendable, Equatable {
 
   /// Predicts the outcome of faults before they are applied.
   public init(of actions: [FaultParser.TimedFault], in cluster: any FaultContext) {
-    let (faults, lasting) = (actions.map(\.fault), cluster.activeFaults)
+    let faults = actions.map(\.fault)
+    let lasting = cluster.activeFaults
     if faults.contains(where: { Self.changes(cluster, $0) }) {
       self = .effective
     } else if let obstacle = lasting.first(where: { active in faults.contains { Self.defeats(active.fault, $0) } }) {

@@ -13,7 +13,10 @@ public enum FaultParser {
     /// Whether the verb or the syntax is wrong, as opposed to a target that this cluster does not have.
     public var isUsage = false
 
-    public init(reason: String, isUsage: Bool = false) { (self.reason, self.isUsage) = (reason, isUsage) }
+    public init(reason: String, isUsage: Bool = false) {
+      self.reason = reason
+      self.isUsage = isUsage
+    }
   }
 
   /// All fault verbs, in the order of the help text.
@@ -63,10 +66,13 @@ public enum FaultParser {
       return try each(words.dropLast(), word, &targets).map { .narrowMTU($0, size) }
     case .skew:
       let text = words.last ?? ""
-      guard words.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })), duration > .zero,
+      guard words.count >= 2, let duration = Duration(parsing: String(text.drop { "+-".contains($0) })),
+        duration > .zero,
         duration <= InputLimits.virtualTime
       else { throw misused(verb) }
-      return try each(words.dropLast(), word, &targets).map { .skew($0, text.hasPrefix("-") ? .zero - duration : duration) }
+      return try each(words.dropLast(), word, &targets).map {
+        .skew($0, text.hasPrefix("-") ? .zero - duration : duration)
+      }
     case .restart: return try each(words, word, &targets).map(Fault.restart)
     case .freeze: return try each(words, word, &targets).map(Fault.freeze)
     case .thaw: return try each(words, word, &targets).map(Fault.thaw)
@@ -87,7 +93,8 @@ public enum FaultParser {
     case .partition:
       let sides = words.split(separator: "|", omittingEmptySubsequences: false)
       guard sides.count == 2 else { throw misused(verb) }
-      let (some, others) = (try each(Array(sides[0]), word, &targets), try each(Array(sides[1]), word, &targets))
+      let some = try each(Array(sides[0]), word, &targets)
+      let others = try each(Array(sides[1]), word, &targets)
       if let both = some.first(where: others.contains) {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
@@ -196,7 +203,8 @@ public enum FaultParser {
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
-  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], duration: Duration?) {
+  private static func extractDuration(from words: [String]) throws(ParseError) -> (words: [String], duration: Duration?)
+  {
     // A quoted `partition 'a | b'` arrives as a single argument.
     var rest = words.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]

@@ -24,7 +24,11 @@ public struct ActiveFault: Sendable, Equatable {
   public let selectors: [String]
 
   public init(id: FaultID, fault: Fault, since: Instant, until: Instant?, selectors: [String] = []) {
-    (self.id, self.fault, self.since, self.until, self.selectors) = (id, fault, since, until, selectors)
+    self.id = id
+    self.fault = fault
+    self.since = since
+    self.until = until
+    self.selectors = selectors
   }
 }
 
@@ -62,7 +66,10 @@ extension FaultTable: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&last)
     a.list(&active, .blank) { a, active in
-      var (id, fault, since, until) = (active.id, active.fault, active.since, active.until)
+      var id = active.id
+      var fault = active.fault
+      var since = active.since
+      var until = active.until
       a.field(&id.number)
       a.field(&fault)
       a.field(&since)

@@ -40,10 +40,15 @@ struct FaultTargets {
 
   /// Returns the running tasks, with short names, that a selector such as `web`, `web.1` or `random(2,web)` matches.
   mutating func tasks(_ word: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
-    var (name, amount) = (word, "100%")
-    if word.hasPrefix("one("), word.hasSuffix(")") { (name, amount) = (String(word.dropFirst(4).dropLast()), "1") }
+    var name = word
+    var amount = "100%"
+    if word.hasPrefix("one("), word.hasSuffix(")") {
+      name = String(word.dropFirst(4).dropLast())
+      amount = "1"
+    }
     if word.hasPrefix("random("), word.hasSuffix(")"), let comma = word.firstIndex(of: ",") {
-      (name, amount) = (String(word[comma...].dropFirst().dropLast()).trimmed(), String(word[..<comma].dropFirst(7)))
+      name = String(word[comma...].dropFirst().dropLast()).trimmed()
+      amount = String(word[..<comma].dropFirst(7))
     }
     var found = try runningTasks(name)
     if found.isEmpty { throw FaultParser.ParseError(reason: "no task of \(name) runs now: see `docker service ps`") }
@@ -94,7 +99,8 @@ struct FaultTargets {
         + "managers, workers, all, label:zone=a, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
   }
 
-  private mutating func evaluateFunction(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID] {
+  private mutating func evaluateFunction(_ function: String, _ inner: String) throws(FaultParser.ParseError) -> [HostID]
+  {
     switch function {
     case "one": return pickRandom(1, of: try select(inner))
     case "majority":
@@ -135,7 +141,8 @@ struct FaultTargets {
 
   /// Returns the running tasks of a service (`web`) or of one of its slots (`web.1`).
   private func runningTasks(_ text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
-    var (name, tasks) = (text, try cluster.runningTasks(ofService: text))
+    var name = text
+    var tasks = try cluster.runningTasks(ofService: text)
     if tasks == nil, let dot = text.lastIndex(of: ".") {
       name = String(text[..<dot])
       tasks = try cluster.runningTasks(ofService: name)?.filter { $0.slot == text[dot...].dropFirst() }

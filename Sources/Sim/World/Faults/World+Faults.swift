@@ -158,7 +158,8 @@ extension World {
 
   /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
   private mutating func updateLinkQuality(of host: HostID) {
-    var (slowness, loss) = (Duration.zero, 0)
+    var slowness = Duration.zero
+    var loss = 0
     for active in faults.active {
       switch active.fault {
       case .slow(host, let delay): slowness = max(slowness, delay)

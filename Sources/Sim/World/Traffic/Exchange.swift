@@ -48,7 +48,8 @@ extension World {
     let listener = flow.listener.flatMap { listener in listener.container.map { (listener.host, $0) } }
     let answerer = flow.isOpen ? listener : flow.missed ?? listener
     traffic.observations.append(
-      .exchanged(Exchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
+      .exchanged(
+        Exchange(origin: effectiveOrigin(flow.origin), target: flow.target, answerer: answerer, outcome: outcome)))
   }
 
   /// Records which container the load balancer chose for a connection attempt that failed.

@@ -70,7 +70,9 @@ public struct LoadPlan: Sendable, Equatable {
       default: urls.append(word)
       }
     }
-    guard urls.count == 1, let url = urls.first else { throw ArgumentError(reason: "load takes one URL: \(LoadPlan.usage)") }
+    guard urls.count == 1, let url = urls.first else {
+      throw ArgumentError(reason: "load takes one URL: \(LoadPlan.usage)")
+    }
     try parseURL(url)
     if requests > LoadPlan.maxRequests {
       throw ArgumentError(reason: "that would be \(requests) requests; at most \(LoadPlan.maxRequests) go at a time")
@@ -93,13 +95,16 @@ public struct LoadPlan: Sendable, Equatable {
   private mutating func parseURL(_ url: String) throws(ArgumentError) {
     onlyConnects = url.hasPrefix("tcp://")
     let bare = url.hasPrefix("http://") ? String(url.dropFirst(7)) : onlyConnects ? String(url.dropFirst(6)) : url
-    if bare.includes("://") { throw ArgumentError(reason: "only http:// and tcp:// are answered in a lab, not '\(url)'") }
+    if bare.includes("://") {
+      throw ArgumentError(reason: "only http:// and tcp:// are answered in a lab, not '\(url)'")
+    }
     let authority = bare.prefix { $0 != "/" }
     let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
     guard let name = parts.first, !name.isEmpty, parts.count <= 2,
       let port = parts.count > 1 ? UInt16(parts[1]) : 80
     else { throw ArgumentError(reason: "'\(url)' is no address: write http://NODE:PORT/") }
-    (host, self.port) = (String(name), port)
+    host = String(name)
+    self.port = port
     path = bare.dropFirst(authority.count).isEmpty ? "/" : String(bare.dropFirst(authority.count))
   }
 }

@@ -42,7 +42,8 @@ struct LoadRun: NetProgram {
     if case .own(let number) = socket { pending.update(number) { $0.answerer = answerer } }
   }
 
-  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     switch event {
     case .started:
       if let known = IPv4Address(plan.host) {
@@ -76,7 +77,8 @@ struct LoadRun: NetProgram {
   }
 
   private mutating func begin(at address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    (self.address, began) = (address, now)
+    self.address = address
+    began = now
     sendDueRequests(at: now, &out)
   }
 
@@ -102,7 +104,9 @@ struct LoadRun: NetProgram {
     if let answer = answers.first { finishRequest(socket, answer.start, at: now, &out) }
   }
 
-  private mutating func finishRequest(_ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func finishRequest(
+    _ socket: SocketNumber, _ outcome: String, at now: Instant, _ out: inout Outbox<NetAction>
+  ) {
     guard case .own(let number) = socket, let shot = pending.removeValue(number) else { return }
     out.post(.close(socket))
     // Drop the version from a status line such as `HTTP/1.1 200 OK`.

@@ -6,7 +6,10 @@ public struct Outage: Sendable, Equatable, Archivable {
   public var end: Duration = .zero
 
   public init() {}
-  public init(start: Duration, end: Duration) { (self.start, self.end) = (start, end) }
+  public init(start: Duration, end: Duration) {
+    self.start = start
+    self.end = end
+  }
 
   /// Groups the send times of lost requests into outages. An outage ends after one second without a loss, so it also
   /// covers a period in which only some replicas fail.

@@ -19,7 +19,9 @@ extension World {
     for leg in way.legs {
       let isOpen = network.isOpen(leg.port, from: leg.from, to: leg.to, datagrams: leg.transport == .udp)
       // A firewall treats each direction of a tunnel as a separate flow.
-      if isOpen, leg.overlay == nil || isTunnelOpen(from: leg.from, to: leg.to) && isTunnelOpen(from: leg.to, to: leg.from) {
+      if isOpen,
+        leg.overlay == nil || isTunnelOpen(from: leg.from, to: leg.to) && isTunnelOpen(from: leg.to, to: leg.from)
+      {
         continue
       }
       network.recordBlockedTraffic(leg.from, leg.to)

@@ -115,7 +115,8 @@ extension World {
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realRun(of: container) {
-        let offer = RealIncomingConnection(socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
+        let offer = RealIncomingConnection(
+          socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
         realActions.append((listener.host, .offer(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
@@ -136,7 +137,10 @@ extension World {
 
   private mutating func establish(_ id: FlowID, _ flow: Flow) {
     let now = now
-    traffic.flows.update(id) { ($0.isOpen, $0.outbound.lastArrival) = (true, now) }
+    traffic.flows.update(id) {
+      $0.isOpen = true
+      $0.outbound.lastArrival = now
+    }
     traffic.deliver(
       Delivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
       at: now + travelTime(flow.way))

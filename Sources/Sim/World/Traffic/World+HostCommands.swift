@@ -28,7 +28,8 @@ extension World {
     if words.first == "load" {
       do throws(LoadPlan.ArgumentError) {
         let plan = try LoadPlan(Array(words.dropFirst()))
-        (machine, wantsAnswerers) = (LoadRun(plan), !plan.listsLosses)
+        machine = LoadRun(plan)
+        wantsAnswerers = !plan.listsLosses
       } catch {
         return failHostCommand(id, "load: \(error.reason)", code: 64)
       }
@@ -67,7 +68,8 @@ extension World {
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var actions = Outbox<NetAction>()
-    let (now, place) = (now, place(of: origin))
+    let now = now
+    let place = place(of: origin)
     traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &actions) }
     for action in actions.drain() {
       switch action {
@@ -153,7 +155,9 @@ extension World {
     case .program(let host, let program):
       if nodeSlots[host].isFrozen { return nodeSlots[host].stash.append(.news(program, event)) }
       stepNode(host, cause: cause) { slot, now, _ in
-        slot.node.changeEngine(at: now) { engine, out in engine.handleNetworkEvent(event, for: program, at: now, into: &out) }
+        slot.node.changeEngine(at: now) { engine, out in
+          engine.handleNetworkEvent(event, for: program, at: now, into: &out)
+        }
       }
     }
   }

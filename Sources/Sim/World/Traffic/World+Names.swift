@@ -50,7 +50,8 @@ extension World {
   /// Returns the networks on which a container's DNS queries are resolved, overlay networks first. The ingress network
   /// and the default bridge have no DNS names.
   private mutating func namedNetworks(of container: Container, on host: HostID) -> [NamedNetwork] {
-    var (overlays, others) = ([NamedNetwork](), [NamedNetwork]())
+    var overlays = [NamedNetwork]()
+    var others = [NamedNetwork]()
     for endpoint in container.endpoints where endpoint.isUp {
       guard let record = self[host].engine.network(endpoint.network), !record.isIngress, !record.isPredefined else {
         continue
@@ -99,7 +100,9 @@ extension World {
   mutating func echo(
     _ number: Int, to address: IPv4Address, hops: Int, size: Int, for speaker: Delivery.Recipient, from origin: Origin
   ) {
-    guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else { return }
+    guard let (way, extra) = pingPath(origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else {
+      return
+    }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
     let time = travelTime(way) + travelTime(way) + extra
     // Each link on the path counts as one hop, and the internet as three more.
@@ -138,7 +141,9 @@ extension World {
     }
     if let other = self.host(at: address) {
       if !isOn(other) { return nil }
-      return (origin.host.map { NetworkPath().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? NetworkPath(), .zero)
+      return (
+        origin.host.map { NetworkPath().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? NetworkPath(), .zero
+      )
     }
     if address == World.outsideAddress { return (NetworkPath(), .zero) }
     if let host = origin.host, isOnSharedNetwork(host, address) { return (NetworkPath(), .zero) }

@@ -12,7 +12,8 @@ extension World {
   /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
   mutating func networkView(of network: EngineNetworkID, at node: HostID) -> NetworkView {
     let key = NetworkViewKey(node: node, network: network)
-    let (endpoints, gossip) = (traffic.endpoints.revision, traffic.gossip.revision)
+    let endpoints = traffic.endpoints.revision
+    let gossip = traffic.gossip.revision
     if let known = traffic.cachedViews[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
     let view = NetworkView(of: network, from: node, traffic.endpoints, traffic.gossip, at: now)
     if traffic.gossip.hasConverged(traffic.endpoints, by: now) {

@@ -64,13 +64,17 @@ extension World {
     return origin
   }
 
-  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport) -> RouteResult {
+  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport)
+    -> RouteResult
+  {
     if target.ip.isLoopback || target.ip == address(of: host) {
       return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
     }
     for record in self[host].engine.networks
     where record.driver == "bridge" && record.subnet?.contains(target.ip) ?? false {
-      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath()) }
+      if target.ip == record.gateway {
+        return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
+      }
       return routeToLocalContainer(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
     }
     guard let other = self.host(at: target.ip) else {
@@ -122,13 +126,17 @@ extension World {
       if record.hasSwarmAddresses {
         return routeOnOverlay(record.id, from: address, on: host, to: target, over: transport)
       }
-      if target.ip == record.gateway { return routeToHostPort(host, at: target, over: transport, from: address, NetworkPath()) }
+      if target.ip == record.gateway {
+        return routeToHostPort(host, at: target, over: transport, from: address, NetworkPath())
+      }
       // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
       return routeToLocalContainer(target, of: record, on: host, over: transport, from: address)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
-    if target.ip == address(of: host) { return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath()) }
+    if target.ip == address(of: host) {
+      return routeToHostPort(host, at: target, over: transport, from: target.ip, NetworkPath())
+    }
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
       return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, NetworkPath())
     }
@@ -148,7 +156,8 @@ extension World {
     if let rotation = picture.tasks(behind: target.ip) {
       guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(NetworkPath()) }
       let source = self[host].balancerAddress(on: network) ?? address
-      return routeToOverlayEndpoint(to: place, target.port, over: transport, from: source, on: host, NetworkPath().balanced)
+      return routeToOverlayEndpoint(
+        to: place, target.port, over: transport, from: source, on: host, NetworkPath().balanced)
     }
     if target.ip == self[host].balancerAddress(on: network) { return .refused(NetworkPath()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
@@ -159,7 +168,8 @@ extension World {
   private mutating func pickBackend(
     _ rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.KnownEndpoint? {
-    if let before = traffic.previousBackend, let place = rotation.places.first(where: { $0.record.container == before }) {
+    if let before = traffic.previousBackend, let place = rotation.places.first(where: { $0.record.container == before })
+    {
       return place
     }
     guard let place = traffic.balancer.next(of: rotation, on: network, at: host) else { return nil }
@@ -169,7 +179,8 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address, on host: HostID,
+    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address,
+    on host: HostID,
     _ way: NetworkPath
   ) -> RouteResult {
     let way = way.addingTunnel(from: host, to: place.owner, on: place.record.network)
@@ -193,7 +204,8 @@ extension World {
     _ way: NetworkPath
   ) -> RouteResult {
     if let machine = machine(container, on: host) {
-      return routeToHostPort(machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
+      return routeToHostPort(
+        machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
     }
     let port = ContainerPort(number, transport)
     guard self[host].engine.listens(container, on: port) else { return .refused(way) }

@@ -6,7 +6,9 @@ extension Allocator {
   /// Reallocates a node's addresses, if needed, after the node or one of its tasks changed.
   mutating func nodeChanged(_ id: NodeID, _ tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
-    if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) { reallocateNode(id, existingOnly: false, &tx) }
+    if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) {
+      reallocateNode(id, existingOnly: false, &tx)
+    }
   }
 
   /// Gives a node an address on each network that it needs and frees the others. Writes the node if anything changed.

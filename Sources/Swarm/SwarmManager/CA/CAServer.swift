@@ -167,7 +167,9 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Replies to the status calls whose certificate requests have finished.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) { replyToFinishedRequests(in: store) }
+  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
+    replyToFinishedRequests(in: store)
+  }
 
   private func mustSign(_ node: Node) -> Bool {
     node.certificate.state == .renew

@@ -11,7 +11,9 @@ enum AttachmentWrites {
   static func prepareCreate(
     of request: AttachmentRequest, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
-    let network = try convertingToAPIError { () throws(ControlError) in try attachableNetwork(request.network, in: store) }
+    let network = try convertingToAPIError { () throws(ControlError) in
+      try attachableNetwork(request.network, in: store)
+    }
     var task = SwarmTask()
     task.id = TaskID(drawnFrom: &rng)
     task.nodeID = request.node

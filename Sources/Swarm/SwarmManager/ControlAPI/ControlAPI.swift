@@ -45,7 +45,9 @@ public struct ControlAPI: LeaderComponent {
     _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, rng: inout SeededRNG
   ) {
     do throws(APIError) {
-      if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(to: request) {
+      if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(
+        to: request)
+      {
         answers.append(ControlAnswer(id, .success(reply)))
       } else {
         let write = try ControlWrite(request, in: store, taskLimit: taskLimit, rng: &rng)

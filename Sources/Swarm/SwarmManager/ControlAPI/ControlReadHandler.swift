@@ -33,7 +33,8 @@ struct ControlReadHandler {
         })
     case .getConfig(let text): return .config(try lookup.config(text))
     case .listConfigs(let filter):
-      return .configs(store.configs.values.filter { filter.includes(id: $0.value.id.description, $0.value.annotations) })
+      return .configs(
+        store.configs.values.filter { filter.includes(id: $0.value.id.description, $0.value.annotations) })
     case .getVolume(let text): return .volume(try lookup.volume(text))
     case .listVolumes: return .volumes(store.volumes.values)
     case .getCluster: return .cluster(try cluster())

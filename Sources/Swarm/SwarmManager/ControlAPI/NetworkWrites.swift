@@ -8,7 +8,9 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/controlapi/network.go`; moby/moby `daemon/libnetwork/cnmallocator/provider.go`.
 enum NetworkWrites {
-  static func prepareCreate(of spec: NetworkSpec, in store: Store, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
+  static func prepareCreate(of spec: NetworkSpec, in store: Store, rng: inout SeededRNG) throws(APIError)
+    -> ControlWrite
+  {
     // The engine checks for an exact name match before it sends the request to the swarm.
     let name = spec.annotations.name
     if store.network(named: name)?.value.spec.annotations.name == name {

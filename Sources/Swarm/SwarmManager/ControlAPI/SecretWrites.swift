@@ -10,7 +10,8 @@ enum SecretWrites {
   private static let secretLimit = 512_000
   private static let configLimit = 1_024_000
 
-  static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
+  static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
+  {
     try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if let driver = draft.driver {
@@ -30,7 +31,8 @@ enum SecretWrites {
     return .createSecret(secret)
   }
 
-  static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
+  static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
+  {
     try convertingToAPIError { () throws(ControlError) in
       try NameRules.checkSecret(draft.annotations.name)
       if !(1..<configLimit).contains(draft.data?.count ?? 0) { throw .configSize }
@@ -68,7 +70,9 @@ enum SecretWrites {
   static func remove<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, of: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard let object = Object.object(id, in: tx.store) else { throw .notFoundForRemoval(Object.kindName, id.description) }
+    guard let object = Object.object(id, in: tx.store) else {
+      throw .notFoundForRemoval(Object.kindName, id.description)
+    }
     let text = id.description
     // Ascending by the services' IDs.
     let users = tx.store.services.values.filter { service in

@@ -320,7 +320,9 @@ public struct Dispatcher: LeaderComponent {
     if !tx.changes.isEmpty { return }
     // A registration that changes nothing writes nothing; it is complete all the same.
     for registration in batch.takeWrittenRegistrations()
-    where sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: tx.store) }
+    where sessions[registration.node]?.id == registration.session {
+      sendSessionMessage(registration.node, in: tx.store)
+    }
   }
 }
 

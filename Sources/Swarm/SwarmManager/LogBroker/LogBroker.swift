@@ -46,7 +46,9 @@ public struct LogBroker: LeaderComponent {
   /// Registers an agent's stream for subscriptions, and sends it those that are pending for its node.
   public mutating func listen(_ node: NodeID, ref: CallRef) {
     listeners[node] = ref
-    for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) { sendSubscription(node, of: id) }
+    for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) {
+      sendSubscription(node, of: id)
+    }
   }
 
   /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.

@@ -114,7 +114,9 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
+    for start in restarts.startDue(in: &tx) {
+      updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
+    }
     writes.write(to: &tx, restarts: &restarts, rng: &rng)
     while !tx.isFull, let work = queue.popFirst() {
       waiting.remove(work)

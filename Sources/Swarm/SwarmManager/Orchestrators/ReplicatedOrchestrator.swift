@@ -87,7 +87,9 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDue(in: &tx) { updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now) }
+    for start in restarts.startDue(in: &tx) {
+      updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
+    }
     while !tx.isFull, let id = endedTasks.popFirst() {
       if let task = tx.store.tasks[id]?.value, task.desiredState <= .running {
         restarts.restart(id, in: &tx, rng: &rng)
@@ -164,7 +166,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   // MARK: Tasks
 
   private mutating func restartTasks(on node: NodeID, in store: Store) {
-    for task in store.tasks(on: node) where task.value.desiredState <= .running && isReplicatedTask(task.value, in: store) {
+    for task in store.tasks(on: node)
+    where task.value.desiredState <= .running && isReplicatedTask(task.value, in: store) {
       endedTasks.insert(task.value.id)
     }
   }

@@ -61,9 +61,11 @@ private func group<Key: Hashable & Comparable>(
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
 func scaleDownOrder(_ slots: [Slot]) -> [Slot] {
   let preferred = slots.enumerated().sorted { a, b in
-    let (aRuns, bRuns) = (isRunning(a.element), isRunning(b.element))
+    let aRuns = isRunning(a.element)
+    let bRuns = isRunning(b.element)
     if aRuns != bRuns { return aRuns }
-    let (aSlot, bSlot) = (a.element[0].value.slot, b.element[0].value.slot)
+    let aSlot = a.element[0].value.slot
+    let bSlot = b.element[0].value.slot
     return aSlot != bSlot ? aSlot < bSlot : a.offset < b.offset
   }
   var onNode: [NodeID: Int] = [:]

@@ -56,7 +56,8 @@ struct FilterPipeline: Sendable {
   var explanation: String {
     PlacementFilter.allCases.filter { failures[$0.rawValue] > 0 }
       .sorted { a, b in
-        let (ofA, ofB) = (failures[a.rawValue], failures[b.rawValue])
+        let ofA = failures[a.rawValue]
+        let ofB = failures[b.rawValue]
         return ofA != ofB ? ofA > ofB : a.rawValue < b.rawValue
       }
       .map { $0.explanation(nodes: Int(failures[$0.rawValue])) }
@@ -110,7 +111,9 @@ private struct NodeRequirements: Sendable {
     guard let plugins = node?.plugins else { return true }
     for name in volumeDrivers where !hasPlugin(plugins, "Volume", name) { return false }
     for name in networkDrivers where !hasPlugin(plugins, "Network", name) { return false }
-    if let logDriver, !hasPlugin(plugins, "Log", logDriver), plugins.contains(where: { $0.type == "Log" }) { return false }
+    if let logDriver, !hasPlugin(plugins, "Log", logDriver), plugins.contains(where: { $0.type == "Log" }) {
+      return false
+    }
     return true
   }
 

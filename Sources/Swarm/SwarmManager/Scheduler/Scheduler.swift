@@ -97,7 +97,8 @@ public struct Scheduler: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     for (_, node) in store.nodes { nodes.put(node) }
     for (id, box) in store.tasks {
-      let (state, desired) = (box.value.status.state, box.value.desiredState)
+      let state = box.value.status.state
+      let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
       _ = track(id, box)
     }

@@ -239,7 +239,9 @@ struct RollingUpdate: Sendable {
   // MARK: Workers
 
   /// Handles a worker's new task having started or ended.
-  private mutating func handleNewTaskState(_ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant) {
+  private mutating func handleNewTaskState(
+    _ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant
+  ) {
     awaiting[task] = nil
     createdTasks[task] = .some(now)
     if config.order == .startFirst && state == .running {

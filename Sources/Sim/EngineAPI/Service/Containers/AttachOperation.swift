@@ -35,7 +35,11 @@ struct AttachOperation: EngineOperation {
     self.version = version
     self.handshake = handshake ?? []
     var options = options
-    if version < APIVersion("1.42") { (options.stdin, options.stdout, options.stderr) = (true, true, true) }
+    if version < APIVersion("1.42") {
+      options.stdin = true
+      options.stdout = true
+      options.stderr = true
+    }
     self.options = options
     socket = WebSocket(isBinary: version >= APIVersion("1.28"))
   }
@@ -125,7 +129,8 @@ struct AttachOperation: EngineOperation {
     _ bytes: [UInt8], to container: ContainerID, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
-    let (now, typed) = (context.now, detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false))
+    let now = context.now
+    let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
     node.updateEngine(at: now) { engine, out in
       try? engine.sendInput(to: .id(container), typed.passed, at: now, into: &out)
     }

@@ -26,7 +26,9 @@ extension EngineAnswer {
     }
   }
 
-  static func listContainers(_ request: ContainerListOptions, _ engine: Engine, at now: Instant) throws(APIError) -> EngineAnswer {
+  static func listContainers(_ request: ContainerListOptions, _ engine: Engine, at now: Instant) throws(APIError)
+    -> EngineAnswer
+  {
     let containers = try ContainerListing(request, engine).containers
     return .json { writer in
       writer.array(containers) { writer, container in
@@ -95,7 +97,8 @@ extension EngineAnswer {
     do throws(JSONDecodingError) {
       let fields = try JSONFields(json, "container.UpdateConfig")
       try fields.checkMachineLimits()
-      (wanted, warnings) = (try HostConfig(fields), try fields.blockIOWeightWarnings())
+      wanted = try HostConfig(fields)
+      warnings = try fields.blockIOWeightWarnings()
     } catch {
       throw APIError(error)
     }

@@ -59,7 +59,8 @@ extension ContainerCall {
       let size = [("height", String(height)), ("width", String(width))]
       node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
       return .answer(.empty())
-    case .update(let name, let config): return .answer(try .updateContainer(name, config, for: version, on: &node, at: now))
+    case .update(let name, let config):
+      return .answer(try .updateContainer(name, config, for: version, on: &node, at: now))
     case .exec(let name, let config):
       if (try? DetachKeys(config.detachKeys)) == nil {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")

@@ -15,7 +15,8 @@ extension JSONFields {
     for (key, name) in [("IOMaximumBandwidth", "bandwidth"), ("IOMaximumIOps", "IOPs")] where try uint(key) != 0 {
       throw .malformed("invalid option: QoS maximum \(name) configuration is not supported on linux")
     }
-    let (period, runtime) = (try int("CpuRealtimePeriod"), try int("CpuRealtimeRuntime"))
+    let period = try int("CpuRealtimePeriod")
+    let runtime = try int("CpuRealtimeRuntime")
     if period != 0 || runtime != 0 { throw .malformed("kernel does not support CPU real-time scheduler") }
     let shares = try int("CpuShares")
     if shares < 0 { throw .malformed("invalid CPU shares (\(shares)): value must be a positive integer") }

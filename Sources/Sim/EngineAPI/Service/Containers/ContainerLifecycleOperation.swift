@@ -33,7 +33,8 @@ struct ContainerLifecycleOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    let (key, now) = (ContainerKey.typed(name), context.now)
+    let key = ContainerKey.typed(name)
+    let now = context.now
     do throws(APIError) {
       // The signal is validated before the container is looked up.
       if case .kill(let signal) = change, !signal.isEmpty, Signal(signal) == nil {
@@ -113,7 +114,8 @@ extension ContainerLifecycleOperation {
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
-    let (now, isRestart) = (context.now, isRestartingInTwoSteps)
+    let now = context.now
+    let isRestart = isRestartingInTwoSteps
     if let next = SwarmNetworkAttacher.pendingNetwork(of: known, on: node, settled: attachedNetworks) {
       attaching = SwarmNetworkAttacher(container, to: next.name, asking: next.address, at: now)
       attaching?.begin(context.id, on: &node, at: now)

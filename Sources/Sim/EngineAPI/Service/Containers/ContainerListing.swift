@@ -102,7 +102,8 @@ struct ContainerListing {
   private func matchesNetwork(_ container: Container) -> Bool {
     let wanted = filters["network"]
     if wanted.isEmpty { return true }
-    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains { networkEndpoint in
+    return ContainerView(container: container, engine: engine, now: .zero).networkEndpoints.contains {
+      networkEndpoint in
       wanted.contains { $0 == networkEndpoint.name || networkEndpoint.networkID.hasPrefix($0) }
     }
   }

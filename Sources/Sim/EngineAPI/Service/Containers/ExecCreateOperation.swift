@@ -24,5 +24,7 @@ struct ExecCreateOperation: EngineOperation {
     }
   }
 
-  func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) { begin(&context, on: &node) }
+  func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    begin(&context, on: &node)
+  }
 }

@@ -29,7 +29,9 @@ struct ExecStartOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    let (text, now, detach) = (text, context.now, isDetached)
+    let text = text
+    let now = context.now
+    let detach = isDetached
     do throws(EngineError) {
       let known = try node.engine.exec(text)
       try node.changeEngine(at: now) { engine, out throws(EngineError) in
@@ -59,7 +61,8 @@ struct ExecStartOperation: EngineOperation {
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
-    let (text, now) = (text, context.now)
+    let text = text
+    let now = context.now
     switch event {
     case .input(let bytes):
       let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)

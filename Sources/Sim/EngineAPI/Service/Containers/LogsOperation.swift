@@ -45,7 +45,8 @@ struct LogsOperation: EngineOperation {
     selection.since = options.since
     selection.until = options.until
     do throws(APIError) {
-      let (selection, key) = (selection, ContainerKey.typed(name))
+      let selection = selection
+      let key = ContainerKey.typed(name)
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
       unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection) }
       framing = OutputFraming(isRaw: known.config.value.tty)

@@ -106,7 +106,9 @@ extension JSONWriter {
       writer.object("memory_stats") { if let stats = view.now { $0.writeMemoryStats(stats) } }
       guard let interfaces = view.now?.interfaces, !interfaces.isEmpty else { return }
       writer.object("networks") { writer in
-        for interface in interfaces { writer.field(named: interface.name) { $0.object { $0.writeNetworkStats(interface) } } }
+        for interface in interfaces {
+          writer.field(named: interface.name) { $0.object { $0.writeNetworkStats(interface) } }
+        }
       }
     }
   }

@@ -16,7 +16,8 @@ struct DistributionOperation: EngineOperation {
   private var call: RegistryCallID?
 
   init(_ reference: ImageReference, login: String) {
-    (self.reference, self.login) = (reference.withDefaultTag, login)
+    self.reference = reference.withDefaultTag
+    self.login = login
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -31,7 +32,8 @@ struct DistributionOperation: EngineOperation {
     case .due:
       if call != nil { return }
       nextDeadline = nil
-      let (reference, login) = (reference, login)
+      let reference = reference
+      let login = login
       call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(reference, login: login) }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {

@@ -84,7 +84,8 @@ struct ImageArchiveReader {
     let names = (entry["Layers"].array ?? []).compactMap(\.string)
     let digests = ImageDocument.layers(document)
     if names.count != digests.count {
-      throw LoadError(message: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
+      throw LoadError(
+        message: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")
     }
     var layers: [Image.Layer] = []
     var size = 0
@@ -105,7 +106,9 @@ struct ImageArchiveReader {
       var layer = Image.Layer(content, unpacked: archive)
       if let known = mark?.layers, layers.count < known.count {
         let own = known[layers.count]
-        (layer.digest, layer.size, layer.downloadSize) = (own.digest, own.size, own.wire)
+        layer.digest = own.digest
+        layer.size = own.size
+        layer.downloadSize = own.wire
       }
       layers.append(layer)
     }

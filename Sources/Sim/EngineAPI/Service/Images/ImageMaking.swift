@@ -31,8 +31,13 @@ public struct ImageCommit: Sendable {
   public var config: JSON
 
   init(_ query: Query, changes: [String], config: JSON) {
-    (container, repository, tag) = (query["container"], query["repo"], query["tag"])
-    (comment, author, self.changes, self.config) = (query["comment"], query["author"], changes, config)
+    container = query["container"]
+    repository = query["repo"]
+    tag = query["tag"]
+    comment = query["comment"]
+    author = query["author"]
+    self.changes = changes
+    self.config = config
     pauses = query.flag("pause", absent: true)
   }
 
@@ -102,8 +107,13 @@ public struct ImageImport: Sendable {
   public var archive: [UInt8]
 
   init(_ query: Query, changes: [String], archive: [UInt8]) {
-    (source, repository, tag) = (query["fromSrc"], query["repo"], query["tag"])
-    (message, platform, self.changes, self.archive) = (query["message"], query["platform"], changes, archive)
+    source = query["fromSrc"]
+    repository = query["repo"]
+    tag = query["tag"]
+    message = query["message"]
+    platform = query["platform"]
+    self.changes = changes
+    self.archive = archive
   }
 
   func execute(
@@ -180,12 +190,19 @@ extension ImageConfig {
   /// Source: moby/moby `daemon/commit.go` (`merge`).
   fileprivate func filled(from container: ImageConfig) -> ImageConfig {
     var config = ContainerConfig()
-    (config.user, config.exposedPorts, config.env) = (user, exposedPorts, env)
-    (config.entrypoint, config.command, config.volumes) = (entrypoint, command, volumes)
-    (config.workingDirectory, config.stopSignal, config.healthCheck) = (workingDirectory, stopSignal, healthCheck)
+    config.user = user
+    config.exposedPorts = exposedPorts
+    config.env = env
+    config.entrypoint = entrypoint
+    config.command = command
+    config.volumes = volumes
+    config.workingDirectory = workingDirectory
+    config.stopSignal = stopSignal
+    config.healthCheck = healthCheck
     config.labels = SortedMap(labels.map { ($0.key, $0.value) })
     var filled = ImageConfig(config.merged(from: container))
-    (filled.triggers, filled.shell) = (triggers, shell)
+    filled.triggers = triggers
+    filled.shell = shell
     return filled
   }
 }

@@ -23,13 +23,17 @@ struct PullOperation: EngineOperation {
   private var hasPulledNewImage = false
 
   init(_ reference: ImageReference, login: String) {
-    (requestedReference, self.login, waiting) = (reference, login, [reference.withDefaultTag])
+    requestedReference = reference
+    self.login = login
+    waiting = [reference.withDefaultTag]
     reporter = PullProgressReporter(reference, known: nil)
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if requestedReference.tag != nil || requestedReference.digest != nil { return pullNext(&context, on: &node) }
-    call = node.changeEngine(at: context.now) { [asked = requestedReference, login] engine, _ in engine.callRegistry(asked, login: login) }
+    call = node.changeEngine(at: context.now) { [asked = requestedReference, login] engine, _ in
+      engine.callRegistry(asked, login: login)
+    }
   }
 
   private mutating func pullNext(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -37,7 +41,9 @@ struct PullOperation: EngineOperation {
       sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &context)
       return context.finish()
     }
-    let (now, reference, login) = (context.now, waiting.removeFirst(), login)
+    let now = context.now
+    let reference = waiting.removeFirst()
+    let login = login
     reporter = PullProgressReporter(reference, known: (try? node.engine.image(reference.familiar))?.id)
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
@@ -48,7 +54,9 @@ struct PullOperation: EngineOperation {
     switch event {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       // Any other reply, such as an error, is ignored here because the pull will receive it too.
-      if case .tags(let tags) = reply { waiting = tags.compactMap { try? ImageReference(requestedReference.familiarName, tag: $0) } }
+      if case .tags(let tags) = reply {
+        waiting = tags.compactMap { try? ImageReference(requestedReference.familiarName, tag: $0) }
+      }
       pullNext(&context, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:
       guard let state = node.engine.pull(id), state.image != nil else { return }

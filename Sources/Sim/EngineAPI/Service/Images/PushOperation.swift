@@ -18,7 +18,9 @@ struct PushOperation: EngineOperation {
   private var image: Image?
 
   init(_ reference: ImageReference, login: String) {
-    (wanted, self.reference, self.login) = (reference, reference, login)
+    wanted = reference
+    self.reference = reference
+    self.login = login
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -40,7 +42,8 @@ struct PushOperation: EngineOperation {
   private mutating func pushNext(_ context: inout OperationContext, on node: inout SwarmNode) {
     guard let next = remaining.popLast() else { return context.finish() }
     reference = next
-    let (now, login) = (context.now, login)
+    let now = context.now
+    let login = login
     let digest = (try? node.engine.image(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
     do throws(EngineError) {
       let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
@@ -70,7 +73,8 @@ struct PushOperation: EngineOperation {
       let status = known.contains(layer.digest) ? "Layer already exists" : "Pushed"
       context.send(ProgressLine(status: status, layer: layer.name).bytes)
     }
-    let (tag, size) = (reference.tag ?? "", DistributionOperation.manifestSize(of: image))
+    let tag = reference.tag ?? ""
+    let size = DistributionOperation.manifestSize(of: image)
     context.send(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
     context.send(
       ProgressLine.auxMessage { writer in

@@ -25,7 +25,8 @@ struct NetworkConnectOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
-      let (key, term) = (ContainerKey.typed(name), term)
+      let key = ContainerKey.typed(name)
+      let term = term
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
       let record = try? node.engine.network(term)
       let isBridge = record?.name == "bridge"
@@ -37,7 +38,9 @@ struct NetworkConnectOperation: EngineOperation {
         }
         let settings = settings
         if let record {
-          try withAPIError { () throws(EngineError) in try node.engine.validateEndpoint(settings, on: record, atCreate: false) }
+          try withAPIError { () throws(EngineError) in
+            try node.engine.validateEndpoint(settings, on: record, atCreate: false)
+          }
         }
         attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: context.now)
         attaching?.begin(context.id, on: &node, at: context.now)

@@ -49,7 +49,8 @@ struct NetworkCreateOperation: EngineOperation {
         let text = "legacy plugin \(creation.driver) of type NetworkDriver is not supported in swarm mode"
         throw node.swarmStatus.notManagerError ?? APIError(ControlError(.invalidArgument, text))
       }
-      let (spec, now) = (EngineNetworkSpec(creation), context.now)
+      let spec = EngineNetworkSpec(creation)
+      let now = context.now
       if creation.isSwarmScoped {
         try withAPIError { () throws(EngineError) in try node.engine.validateNetwork(spec) }
         try checkCanCreateSwarmNetwork(node)

@@ -18,7 +18,9 @@ struct NetworkDisconnectOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    let (term, container, now) = (term, container, context.now)
+    let term = term
+    let container = container
+    let now = context.now
     do throws(APIError) {
       if container.isEmpty { throw APIError(.emptyIdentifier) }
       let record = try? node.engine.network(term)

@@ -52,7 +52,9 @@ struct NetworkPruneOperation: EngineOperation {
   }
 
   private func isOld(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
-  private func matchesLabelFilters(_ labels: Labels) -> Bool { filters.hasLabels("label", labels) && filters.lacksLabels(labels) }
+  private func matchesLabelFilters(_ labels: Labels) -> Bool {
+    filters.hasLabels("label", labels) && filters.lacksLabels(labels)
+  }
 
   private mutating func finish(
     _ context: inout OperationContext, on node: inout SwarmNode

@@ -19,8 +19,10 @@ extension NetworkView {
     if record.isConfigOnly || !["host", "null"].contains(record.driver) {
       subnets = record.subnets.map { config in
         var subnet = Subnet()
-        (subnet.subnet, subnet.range) = (config.subnet, config.range)
-        (subnet.gateway, subnet.auxiliary) = (config.gateway, config.auxiliary)
+        subnet.subnet = config.subnet
+        subnet.range = config.range
+        subnet.gateway = config.gateway
+        subnet.auxiliary = config.auxiliary
         return subnet
       }
     }

@@ -104,7 +104,8 @@ struct SwarmNetworkAttacher: Sendable {
     else { return nil }
     let record = NetworkRecord(given.network.value)
     do throws(APIError) {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.addSwarmNetwork(record, at: now, into: &out)
+      try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try engine.addSwarmNetwork(record, at: now, into: &out)
       }
     } catch {
       return .failed(error)

@@ -25,7 +25,8 @@ extension VolumeCall {
       if let spec = request.cluster { return .operation(VolumeOperation(.create(spec))) }
       let volume = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createVolume(
-          request.name, driver: request.driver.isEmpty ? "local" : request.driver, labels: request.labels, options: request.options,
+          request.name, driver: request.driver.isEmpty ? "local" : request.driver, labels: request.labels,
+          options: request.options,
           at: now, into: &out)
       }
       return .answer(.json(201) { writer in writer.object { $0.writeVolume(volume) } })
@@ -72,7 +73,8 @@ extension VolumeCall {
     var removed: [String] = []
     var reclaimed: UInt64 = 0
     for usage in node.engine.diskUsage.volumes where usage.users == 0 {
-      let (volume, labels) = (usage.volume, usage.volume.labels ?? [:])
+      let volume = usage.volume
+      let labels = usage.volume.labels ?? [:]
       if !all && !volume.isAnonymous || !filters.hasLabels("label", labels) || !filters.lacksLabels(labels) { continue }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(volume.name, at: now, into: &out)

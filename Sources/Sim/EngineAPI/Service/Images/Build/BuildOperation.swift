@@ -42,7 +42,9 @@ struct BuildOperation: EngineOperation {
   private var suppressedOutput = DatedBytes()
 
   init(_ request: ImageBuild, _ context: BuildContext) {
-    (self.request, plan, self.contextFiles) = (request, context.plan, context.files)
+    self.request = request
+    plan = context.plan
+    self.contextFiles = context.files
     arguments = BuildArguments(SortedMap(request.arguments.map { ($0.key, $0.value) }))
   }
 
@@ -77,7 +79,8 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func handlePullNotice(
-    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step, _ context: inout OperationContext,
+    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step,
+    _ context: inout OperationContext,
     on node: inout SwarmNode
   ) {
     var story = known
@@ -152,7 +155,9 @@ struct BuildOperation: EngineOperation {
     sendText(" ---> \(image?.id.short ?? "")\n", &context)
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
-    if !request.isQuiet { context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") }) }
+    if !request.isQuiet {
+      context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") })
+    }
   }
 
   private mutating func execute(
@@ -176,7 +181,8 @@ struct BuildOperation: EngineOperation {
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
-        try commitConfigStep(change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &context, on: &node)
+        try commitConfigStep(
+          change.shell + ["#(nop) \(note)"], makes: change.config.workingDirectory, &context, on: &node)
       } else {
         try commitConfigStep(change.shell + ["#(nop) ", note], &context, on: &node)
       }
@@ -272,7 +278,9 @@ struct BuildOperation: EngineOperation {
 
   // MARK: Images
 
-  private mutating func reuseCachedImage(_ words: [String], _ context: inout OperationContext, _ node: SwarmNode) -> Bool {
+  private mutating func reuseCachedImage(_ words: [String], _ context: inout OperationContext, _ node: SwarmNode)
+    -> Bool
+  {
     if request.ignoresCache || missesCache { return false }
     let known = node.engine.children(of: image?.id).first { child in
       child.step == words && child.config == change.config && request.allowsCachedImage(child, node.engine)
@@ -313,7 +321,8 @@ struct BuildOperation: EngineOperation {
   private mutating func commit(
     _ layer: Image.Layer?, _ words: [String], at now: Instant, on node: inout SwarmNode
   ) {
-    let (config, author) = (change.config, change.author)
+    let config = change.config
+    let author = change.author
     let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
     let made = base.child(layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
@@ -409,7 +418,9 @@ struct BuildOperation: EngineOperation {
   ) throws(BuildError) {
     var source = contextFiles
     if let from = copy.from {
-      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: context.now, on: &node) else { return }
+      guard let tree = try self.sourceFiles(of: from, with: copy.sources, for: step, at: context.now, on: &node) else {
+        return
+      }
       source = tree
     }
     let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
@@ -479,7 +490,9 @@ struct BuildOperation: EngineOperation {
     context.finish()
   }
 
-  private mutating func sendText(_ text: String, _ context: inout OperationContext) { send(ProgressLine.streamText(text), &context) }
+  private mutating func sendText(_ text: String, _ context: inout OperationContext) {
+    send(ProgressLine.streamText(text), &context)
+  }
 
   private mutating func send(_ line: DatedBytes, _ context: inout OperationContext) {
     if request.isQuiet { suppressedOutput.append(line) } else { context.send(line) }

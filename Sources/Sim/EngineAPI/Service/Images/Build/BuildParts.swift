@@ -16,7 +16,9 @@ struct BuildError: Error {
   let container: ContainerID?
 
   init(_ message: String, code: Int32? = nil, container: ContainerID? = nil) {
-    (self.message, self.code, self.container) = (message, code, container)
+    self.message = message
+    self.code = code
+    self.container = container
   }
 
   init(modernFlag flag: String) {
@@ -98,7 +100,8 @@ struct BuildCopy {
   private let owner: String?
 
   init(
-    _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool, _ change: ImageConfigEditor,
+    _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool,
+    _ change: ImageConfigEditor,
     _ instruction: Instruction
   ) throws(BuildError) {
     name = isAddition ? "ADD" : "COPY"
@@ -152,7 +155,9 @@ struct BuildCopy {
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction.
   func expanded(_ word: String, _ instruction: Instruction) throws(BuildError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch { throw BuildError(error.message) }
+    do throws(InstructionError) { return try expansion(of: word, instruction) } catch {
+      throw BuildError(error.message)
+    }
   }
 }
 

@@ -64,7 +64,9 @@ struct BuildKitCopyStep {
       let dropped = pattern.firstRange(of: "/./").map { FileTree.normalized("/" + pattern[..<$0.lowerBound]) } ?? ""
       for path in copy.matches(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
-        cacheKeyInputs += [path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now)]
+        cacheKeyInputs += [
+          path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now),
+        ]
       }
     }
     for (name, text) in documents {

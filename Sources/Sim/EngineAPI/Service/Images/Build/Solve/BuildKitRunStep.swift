@@ -39,7 +39,8 @@ struct BuildKitRunStep: Sendable {
     at now: Instant
   ) {
     func entries(_ pairs: [Instruction.Pair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
-    let (launch, config) = (stage.change.runCommand(command, of: instruction), stage.change.config)
+    let launch = stage.change.runCommand(command, of: instruction)
+    let config = stage.change.config
     let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
     let counted = entries(arguments.affectingCache(given))
     (self.stage, files, words) = (stage, stage.files, launch.words)
@@ -47,7 +48,8 @@ struct BuildKitRunStep: Sendable {
     environment = config.env + entries(given)
     history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
       .joined(separator: " ")
-    cacheKeyInputs = [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
+    cacheKeyInputs =
+      [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
     if let (path, text) = launch.file {
       try? files.extract(TarArchive.Item(path: path, kind: .file(Array(text.utf8)), mode: 0o755), under: "", at: now)
     }
@@ -79,7 +81,9 @@ struct BuildKitRunStep: Sendable {
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
   }
 
-  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode) throws(SolveError) {
+  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
+    throws(SolveError)
+  {
     var workplace = stage
     workplace.change.config.volumes = []
     workplace.add(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)

@@ -19,7 +19,10 @@ struct BuildKitStage: Sendable {
 
   /// Creates a stage on a base image, whose layers must have their content.
   init(on base: Image) {
-    (self.base, layers, history, changedAt) = (base, base.layers, base.history, base.created)
+    self.base = base
+    layers = base.layers
+    history = base.history
+    changedAt = base.created
     key = layers.map(\.digest).joined()
     change = ImageConfigEditor(base.config)
     change.author = base.author
@@ -49,7 +52,8 @@ struct BuildKitStage: Sendable {
   /// Adds the layer and history entry of a step that may have changed files.
   mutating func add(_ layer: Image.Layer, key: String, _ text: String, madeAt instant: Instant) {
     // A step that runs again may give a different result, which must invalidate the cache of later steps.
-    (self.key, changedAt) = (key + layer.digest, instant)
+    self.key = key + layer.digest
+    changedAt = instant
     if !layer.isEmpty { layers.append(layer) }
     recordHistory(text, isEmpty: layer.isEmpty)
   }

@@ -61,7 +61,8 @@ extension SolveOperation {
   // MARK: Commands
 
   private mutating func run(
-    _ command: Instruction.Command, of instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
+    _ command: Instruction.Command, of instruction: Instruction, _ context: inout OperationContext,
+    on node: inout SwarmNode
   ) throws(SolveError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
     for text in instruction.values(of: "mount") {

@@ -67,11 +67,13 @@ struct SolveOperation: EngineOperation {
     begunAt = context.now
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
-      sources.requestImage(for: reference, anew: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
+      sources.requestImage(
+        for: reference, anew: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
       workQueue.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
       workQueue.append((.resolve(reference), lines))
     }
-    workQueue.append((.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
+    workQueue.append(
+      (.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
     resume(&context, on: &node)
@@ -121,7 +123,8 @@ struct SolveOperation: EngineOperation {
         break
       }
       if instruction.changesFiles {
-        context.sendBuildEvents(.step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
+        context.sendBuildEvents(
+          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
       }
       try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
@@ -138,7 +141,9 @@ struct SolveOperation: EngineOperation {
 
   // MARK: Stages
 
-  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine) throws(SolveError) {
+  private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine)
+    throws(SolveError)
+  {
     let plan = graph.stages[number]
     do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
       throw SolveError("failed to parse platform \(plan.platform): \(error.message)")
@@ -149,7 +154,8 @@ struct SolveOperation: EngineOperation {
     workQueue.insert(contentsOf: plan.steps.map { (.step($0.instruction, isTrigger: false), $0.lines) }, at: 0)
     pushFront(.enterStage)
     for (name, files) in sources.folders where number == graph.needed.first {
-      let title = name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
+      let title =
+        name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
       pushFront(.transfer(title, of: name, files.size()))
     }
     guard case .image = plan.base else { return }
@@ -210,13 +216,16 @@ struct SolveOperation: EngineOperation {
       ?? ((try? engine.image(reference.familiar))?.layers ?? []).map { ($0, .complete) }
     var told = told
     for (layer, state) in layers.dropFirst(told) {
-      let (name, size) = ("sha256:" + layer.digest, Int(layer.downloadSize))
+      let name = "sha256:" + layer.digest
+      let size = Int(layer.downloadSize)
       if case .downloading(let bytes) = state {
         context.sendBuildEvents(.progress(name, current: Int(bytes), total: size, isDone: false))
       }
       guard state == .complete || state == .alreadyExists else { break }
       told += 1
-      if state == .complete { context.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name)) }
+      if state == .complete {
+        context.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name))
+      }
     }
     if isOnItsWay { return .fetch(reference, told: told) }
     context.sendBuildEvents(.done())
@@ -224,15 +233,19 @@ struct SolveOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) -> String {
+  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) -> String
+  {
     for (key, value) in order.options("label") { _ = stage.change.setLabel(key, value) }
-    let (image, now) = (stage.image, context.now)
+    let image = stage.image
+    let now = context.now
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now) }
+      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, "result \(id)", at: now)
+      }
       return id
     }
-    context.sendBuildEvents(.step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
+    context.sendBuildEvents(
+      .step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
     node.updateEngine(at: now) { engine, out in
       if (try? engine.image(id)) == nil { engine.storeImage(image) }
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
@@ -250,9 +263,12 @@ struct SolveOperation: EngineOperation {
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
     if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
-      context.sendBuildEvents(.progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
+      context.sendBuildEvents(
+        .progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviour(of: image, named: []) { context.sendBuildEvents(.progress(behaviour.message)) }
+    if let behaviour = node.engine.behaviour(of: image, named: []) {
+      context.sendBuildEvents(.progress(behaviour.message))
+    }
     context.sendBuildEvents(.done())
     return id
   }
