@@ -97,9 +97,9 @@ golden:  ## rewrite the expected texts of the tests; read the difference before 
 	@UPDATE_GOLDEN=1 sh scripts/unit
 	@git --no-pager diff --stat -- Tests
 
-bench: build  ## measure, and write docs/BENCHMARKS.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
+bench: build  ## measure, and write docs/internals/benchmarks.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
 	@sh scripts/build bench
-	@$(OPTIMISED)-bench $(ARGS) --write docs/BENCHMARKS.md
+	@$(OPTIMISED)-bench $(ARGS) --write docs/internals/benchmarks.md
 
 bench-build:  ## time the first build, `make test` and `make build` in fresh clones
 	@bash scripts/bench-build
@@ -119,5 +119,5 @@ history:  ## compare the histories of 50 seeds between processes, and the quick 
 proto:  ## generate BuildKit's messages; needs protoc and protoc-gen-swift
 	@cd Sources/Server/BuildKit/Messages && protoc --swift_out=. buildkit.proto
 
-docs:  ## generate docs/COMMANDS.md
-	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/COMMANDS.md
+docs:  ## generate docs/reference/commands.md
+	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/reference/commands.md

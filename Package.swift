@@ -47,7 +47,7 @@ let package = Package(
   name: "swarmlab",
   platforms: [.macOS(.v15)],
   products: [.executable(name: "swarmlab", targets: ["swarmlab"])],
-  // Pinned to the version: a build today and one in a year take the same sources. docs/adr says why each is here.
+  // Pinned to the version: a build today and one in a year take the same sources. docs/internals/adr says why each is here.
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", exact: "2.101.2"),
     .package(url: "https://github.com/apple/swift-argument-parser", exact: "1.8.2"),

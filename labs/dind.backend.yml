@@ -1,4 +1,4 @@
-# The nodes of docker-compose.lab.yml, on a real Docker. docs/REAL-SWARM.md explains the format.
+# The nodes of docker-compose.lab.yml, on a real Docker. docs/reference/real-swarm.md explains the format.
 #
 #   docker compose -f docker-compose.lab.yml up -d
 #   swarmlab lab run --backend labs/dind.backend.yml my.lab.md

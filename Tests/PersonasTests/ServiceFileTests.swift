@@ -135,7 +135,7 @@ struct ServiceFileTests {
 
   @Test("the manual's example personas are valid") func manual() throws {
     let root = URL(fileURLWithPath: #filePath).appendingPathComponent("../../..").standardized
-    let text = try String(contentsOf: root.appendingPathComponent("docs/PERSONAS.md"), encoding: .utf8)
+    let text = try String(contentsOf: root.appendingPathComponent("docs/reference/personas.md"), encoding: .utf8)
     let examples = text.components(separatedBy: "```yaml\n").dropFirst().map { $0.components(separatedBy: "```")[0] }
     #expect(examples.count > 1)
     for example in examples { #expect(try !PersonaFile(name: "PERSONAS.md", text: example).entries().isEmpty) }

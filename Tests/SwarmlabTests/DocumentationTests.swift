@@ -19,7 +19,7 @@ import Testing
 
   @Test("the command reference is what the parser generates")
   func reference() throws {
-    let isCurrent = try Command().run("manual", "--markdown").out == text("docs/COMMANDS.md")
+    let isCurrent = try Command().run("manual", "--markdown").out == text("docs/reference/commands.md")
     #expect(isCurrent, "run `make docs`")
   }
 }

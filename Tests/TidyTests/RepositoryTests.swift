@@ -38,10 +38,10 @@ import Testing
     }
   }
 
-  @Test("every decision of docs/adr is in its list, and says what was chosen, refused and what it costs")
+  @Test("every decision of docs/internals/adr is in its list, and says what was chosen, refused and what it costs")
   func decisions() throws {
-    let list = try #require(Repository.text("docs/adr/README.md"))
-    for file in Repository.files(["docs/adr"], [".md"]) where !file.path.hasSuffix("README.md") {
+    let list = try #require(Repository.text("docs/internals/adr/README.md"))
+    for file in Repository.files(["docs/internals/adr"], [".md"]) where !file.path.hasSuffix("README.md") {
       #expect(list.contains((file.path as NSString).lastPathComponent))
       for heading in ["**Choice.**", "**Why.**", "**Refused.**", "**Costs.**"] {
         #expect(file.lines.contains { $0.hasPrefix(heading) }, "\(file) lacks \(heading)")

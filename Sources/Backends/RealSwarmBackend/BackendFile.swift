@@ -6,7 +6,7 @@ import YAML
 
 /// The `--backend` file: how to reach real Docker engines, and the shell commands that inject and undo faults.
 ///
-/// `docs/REAL-SWARM.md` is the reference of the format.
+/// `docs/reference/real-swarm.md` is the reference of the format.
 package struct BackendFile {
   package struct Node {
     package let name: String

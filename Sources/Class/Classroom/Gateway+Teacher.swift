@@ -7,7 +7,7 @@ import LiveBackend
 import NIOCore
 import SimBase
 
-/// The teacher's routes; `docs/CLASS.md` lists them.
+/// The teacher's routes; `docs/reference/class.md` lists them.
 extension Gateway {
   func serveTeacher(_ request: EngineRequest, _ path: Substring, _ client: HTTPConnection) throws(ClassRequestError) {
     switch (request.method, path) {

@@ -90,7 +90,7 @@ package struct ExplanationReply {
   /// The whole explanation, which `explain --json` prints.
   let json: JSON
 
-  /// Parses an explanation in the JSON form that docs/REWIND.md describes.
+  /// Parses an explanation in the JSON form that docs/reference/rewind.md describes.
   package init(_ json: JSON) {
     state = json["state"].string ?? ""
     causes = json["causes"].strings

@@ -1,4 +1,4 @@
-/// The limits on external input. `docs/LIMITS.md` lists them.
+/// The limits on external input. `docs/reference/limits.md` lists them.
 public enum InputLimits {
   /// The maximum number of nodes in a lab.
   public static let nodes: Int = 20_000

@@ -17,7 +17,7 @@ public struct SimulationGap: Sendable, Hashable {
   public static let standIn: String = "a generic stand-in for its image answers every request"
 }
 
-/// Reports the settings that an engine has accepted but does not simulate. docs/SIMULATION.md has the same list.
+/// Reports the settings that an engine has accepted but does not simulate. docs/reference/simulation.md has the same list.
 extension Engine {
   public var gaps: [SimulationGap] {
     var all = daemonGaps.map { SimulationGap(hostname, $0) }

@@ -23,7 +23,7 @@ public enum NodeTools {
     let known = equivalents.first { $0.names.split(separator: " ").contains(name[...]) }?.advice
     return "swarmlab: "
       + (known
-        ?? "a node has only the tools in docs/NODES.md; real programs run in containers with `up --containers real`")
+        ?? "a node has only the tools in docs/reference/nodes.md; real programs run in containers with `up --containers real`")
   }
 
   private static let equivalents: [(names: String, advice: String)] = [

@@ -7,7 +7,7 @@
 /// The functions of the system's OpenSSL that TLS connections need, loaded with `dlopen`.
 ///
 /// The library is loaded for the first TLS connection, so a lab that uses no TLS does not need it.
-/// Versions 1.1.1 and 3 have all of these functions in the same form. docs/adr/0023 explains why it is not linked.
+/// Versions 1.1.1 and 3 have all of these functions in the same form. docs/internals/adr/0023 explains why it is not linked.
 struct OpenSSL: Sendable {
   /// An opaque OpenSSL object, such as a context, a connection or a certificate.
   typealias Handle = OpaquePointer

@@ -5,7 +5,7 @@ import YAML
 
 /// A file of personas: images that a user describes, one or several YAML documents.
 ///
-/// `docs/PERSONAS.md` is the reference of the format.
+/// `docs/reference/personas.md` is the reference of the format.
 public struct PersonaFile: Sendable, Equatable {
   /// The file's name, for error messages.
   public var name: String

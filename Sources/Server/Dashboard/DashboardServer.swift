@@ -7,7 +7,7 @@ import NIOPosix
 import OSSupport
 import SimBase
 
-/// Serves a lab's dashboard; docs/FEED.md has the routes.
+/// Serves a lab's dashboard; docs/reference/feed.md has the routes.
 ///
 /// It belongs to no node, so it survives node failures. In addition to the `OriginGuard` checks, a request needs the
 /// key and must not come from another origin, which includes pages that containers serve on `localhost:8080`. A

@@ -30,7 +30,7 @@ package struct LabInventory {
   private var summaries: [String: [String: Fields]] = [:]
   private var specs: [String: [String: Spec]] = [:]
 
-  /// Builds the inventory from a scene's rows (docs/FEED.md) and the objects of `StoreSpecs`.
+  /// Builds the inventory from a scene's rows (docs/reference/feed.md) and the objects of `StoreSpecs`.
   package init(scene: JSON, objects: [JSON]) {
     func rows(_ kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }

@@ -38,7 +38,7 @@ public struct Explanation {
     (try? ExplanationSubject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
   }
 
-  /// The explanation in the JSON format that docs/REWIND.md describes.
+  /// The explanation in the JSON format that docs/reference/rewind.md describes.
   public var json: JSON {
     [
       "kind": .string(diagnosis.kind), "name": .string(diagnosis.name), "healthy": .bool(isHealthy),

@@ -1,7 +1,7 @@
 import ArgumentParser
 import OSSupport
 
-/// Generates the man page and `docs/COMMANDS.md` from the parser.
+/// Generates the man page and `docs/reference/commands.md` from the parser.
 struct Manual: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "manual", abstract: "Print the man page.", shouldDisplay: false)

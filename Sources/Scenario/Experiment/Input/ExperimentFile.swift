@@ -2,7 +2,7 @@ import SimBase
 import World
 import YAML
 
-/// Reads an experiment's YAML file. docs/EXPERIMENTS.md has the format.
+/// Reads an experiment's YAML file. docs/reference/experiments.md has the format.
 package struct ExperimentFile {
   private let folder: String
   private var design: ExperimentSpec = ExperimentSpec()

@@ -6,7 +6,7 @@ import World
 
 /// A weakness of the stack or cluster that an experiment run has revealed.
 struct Finding: Sendable, Archivable {
-  /// The type of weakness. The raw values appear in JSON reports, and docs/EXPERIMENTS.md lists them.
+  /// The type of weakness. The raw values appear in JSON reports, and docs/reference/experiments.md lists them.
   enum Kind: String, Sendable {
     case lostQuorum = "lost-quorum"
     case singleReplica = "single-replica"

@@ -1,7 +1,7 @@
 import Engine
 import OSSupport
 
-/// The resource limits of a confined lab, which has an untrusted user. `docs/CLASS.md` lists them.
+/// The resource limits of a confined lab, which has an untrusted user. `docs/reference/class.md` lists them.
 package enum StudentLimits {
   package static let nodes: Int = 12
   package static let tasks: Int = 300
