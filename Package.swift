@@ -75,6 +75,7 @@ let package = Package(
     module("Host", "Workloads", ["Shell", "SimServers"]),
     module("Host", "Engine", ["Addresses", "NetTools", "Workloads"]),
     module("Host", "Dataplane", ["Engine", "SimKernel"]),
+    module("Host", "Personas", ["Engine", "YAML"]),
 
     module("Swarm", "Raft", ["SimBase"]),
     module("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate"]),
@@ -82,15 +83,15 @@ let package = Package(
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
     module("Swarm", "SwarmWorker", ["Engine", "SwarmModel"]),
 
-    module("Sim", "Builder", ["Archives", "Workloads"]),
-    module("Sim", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
-    module("Sim", "EngineAPI", ["Builder", "SwarmNode"]),
-    module("Sim", "World", ["Dataplane", "EngineAPI"]),
-    module("Sim", "Invariants", ["World"]),
-    module("Sim", "Timeline", ["World"]),
-    module("Sim", "Simulation", ["Invariants", "Timeline"]),
-    module("Sim", "Explain", ["Simulation"]),
-    module("Sim", "Chaos", ["Simulation"]),
+    module("Cluster", "Builder", ["Archives", "Workloads"]),
+    module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
+    module("Cluster", "EngineAPI", ["Builder", "SwarmNode"]),
+    module("Cluster", "World", ["Dataplane", "EngineAPI"]),
+    module("Cluster", "Invariants", ["World"]),
+    module("Cluster", "Timeline", ["World"]),
+    module("Cluster", "Simulation", ["Invariants", "Timeline"]),
+    module("Cluster", "Explain", ["Simulation"]),
+    module("Cluster", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
     module("Platform", "EmbeddedFiles", ["CEmbeddedFiles", "OSSupport"]),
@@ -107,14 +108,6 @@ let package = Package(
     module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
 
     module(
-      "Control", "Control",
-      ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
-
-    module("Scenario", "Personas", ["Engine", "YAML"]),
-    module("Scenario", "Scenario", ["Compose", "Control", "DockerMachineCLI"]),
-    module("Scenario", "Experiment", ["Personas", "Scenario"]),
-
-    module(
       "Server", "BuildKit",
       [
         "Builder", nio("NIOCore"), nio("NIOEmbedded"), library("NIOHTTP2", "swift-nio-http2"),
@@ -129,19 +122,25 @@ let package = Package(
     module("Server", "Dockerd", ["EngineTransport", "LabServer"]),
 
     module(
-      "Backends", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
-    module("Backends", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
-    module("Backends", "LiveBackend", ["EmbeddedFiles", "InProcessBackend", "LabClient"]),
+      "Runner", "ClusterControl",
+      ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
+    module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
+    module("Runner", "Experiment", ["Personas", "LabFiles"]),
+    module(
+      "Runner", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
+    module("Runner", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
+    module("Runner", "LiveBackend", ["InProcessBackend", "LabClient"]),
+    module("Runner", "Lessons", ["EmbeddedFiles", "LiveBackend"]),
 
-    module("Class", "Classroom", ["Dashboard", "LiveBackend"]),
+    module("App", "Classroom", ["Dashboard", "Lessons"]),
 
     .executableTarget(
       name: "swarmlab-bench", dependencies: ["Chaos", "InProcessBackend"],
-      path: "Sources/CLI/Bench", swiftSettings: standard),
+      path: "Sources/App/Bench", swiftSettings: standard),
     .executableTarget(
       name: "swarmlab",
       dependencies: ["Chaos", "Classroom", "Dockerd", "InProcessBackend", "LiveBackend", "RealSwarmBackend"],
-      path: "Sources/CLI/swarmlab", swiftSettings: standard,
+      path: "Sources/App/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
     support("Deadlines", []),
@@ -170,7 +169,7 @@ let package = Package(
     tests("RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
     tests("RealContainersTests", ["RealContainers"]),
     tests("RealSwarmBackendTests", ["RealSwarmBackend"]),
-    tests("ScenarioTests", ["InProcessBackend"]),
+    tests("LabFilesTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
     tests("ServerTests", ["Deadlines", "Dockerd"]),
     tests("ShellTests", ["Shell"]),

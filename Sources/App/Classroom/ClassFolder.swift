@@ -1,0 +1,88 @@
+import Lessons
+import LabClient
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// A class's storage: its record, and a folder of student labs that is hidden from other `swarmlab` commands.
+package struct ClassFolder: Sendable {
+  /// Holds the server's lock and log, as a lab's folder does.
+  package let server: LabFolder
+  let labs: LabFolders
+
+  package init(name: String, among folders: LabFolders) {
+    server = LabFolders(state: folders.state + "/.classes", runtime: folders.runtime).lab(name)
+    labs = LabFolders(state: server.absolutePath + "/labs", runtime: folders.runtime)
+  }
+
+  var recordFile: MirroredFile { MirroredFile(path: server.absolutePath + "/class.json") }
+  /// Whether the class exists, even if its record has been lost.
+  package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
+
+  /// The numbers of the students who have a lab or results on disk.
+  var storedNumbers: Set<Int> {
+    let names = Files.names(in: labs.state).filter { $0.hasPrefix("student") }
+    return Set(names.compactMap { Int($0.dropFirst("student".count).prefix { $0 != "." }) })
+  }
+
+  /// The names of all classes in the same state folder.
+  package var knownNames: [String] { Files.names(in: server.folders.state) }
+
+  package func lab(of number: Int) -> LabFolder { labs.lab("student\(number)") }
+
+  /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
+  /// The caller must hold the class's lock.
+  package func repair(_ record: ClassRecord) throws(LabError) -> [String] {
+    let files = [recordFile] + record.students.map { StudentResults.file(of: lab(of: $0.number)) }
+    var damagedPaths: [String] = []
+    for file in files { if let path = try file.read().damagedPath { damagedPaths.append(path) } }
+    try record.write(to: self)
+    try labs.prepare()
+    for student in record.students {
+      let lab = lab(of: student.number)
+      try StudentResults.update(of: lab) { results in
+        if StudentLabRepair.isLost(lab, results) { results.add(notice: StudentLabRepair.missingLabNotice) }
+      }
+    }
+    return damagedPaths.map { "\($0) was damaged or missing, and has been repaired." }
+  }
+
+  /// Stops the class server and all labs, including those that a killed server left running.
+  package func stop() throws(LabError) {
+    try server.stopIfRunning()
+    try stopLabs()
+  }
+
+  func stopLabs() throws(LabError) {
+    let running = labs.labs.filter { $0.holder != nil }
+    // Signal all labs first, so that they persist their state in parallel.
+    for lab in running { lab.send(SIGTERM) }
+    for lab in running { try lab.stopIfRunning() }
+  }
+
+  /// Stops the class and deletes all of its data.
+  package func clear() throws(LabError) {
+    try server.stopIfRunning()
+    for lab in labs.labs {
+      lab.send(SIGKILL)
+      _ = try lab.stopAndRemove()
+    }
+    try Files.remove(server.absolutePath)
+  }
+}
+
+extension LabFolder {
+  /// Signals the lab's server, if it has one.
+  func send(_ signal: Int32) {
+    if let pid = holder?.pid, pid != CurrentProcess.pid, isHeld(by: pid) { kill(pid, signal) }
+  }
+
+  fileprivate func stopIfRunning() throws(LabError) {
+    do { try stop() } catch { if error != .notRunning(name) { throw error } }
+  }
+}

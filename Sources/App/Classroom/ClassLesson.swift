@@ -1,0 +1,24 @@
+import Lessons
+import EngineTypes
+import LabStore
+import OSSupport
+import LabFiles
+
+/// A lesson that a class offers, and the confined lab that a student gets for it.
+package struct ClassLesson: Sendable {
+  package let lesson: Lesson
+  private(set) var plan: LabPlan
+
+  package init(_ lesson: Lesson, plan: LabPlan) throws(LabError) {
+    if plan.nodes.count > StudentLimits.nodes {
+      throw .refused(
+        "\(lesson.path) has \(plan.nodes.count) nodes, and a student's lab has \(StudentLimits.nodes) at most.")
+    }
+    self.lesson = lesson
+    self.plan = plan
+    self.plan.isConfined = true
+    self.plan.real = nil
+  }
+
+  var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }
+}

@@ -1,0 +1,130 @@
+import Lessons
+import Crypto
+import EngineTypes
+import LabStore
+import NIOCore
+import OSSupport
+import SimBase
+
+/// A running class: its record and its students' labs. It is confined to one event loop.
+final class Classroom {
+  let folder: ClassFolder
+  let lessons: [ClassLesson]
+  let loop: any EventLoop
+  private(set) var record: ClassRecord
+  private(set) var labs: [Int: StudentLab] = [:]
+  /// Labs indexed by the SHA-256 of their key, so that lookup timing reveals nothing about the keys.
+  private var byKey: [[UInt8]: StudentLab] = [:]
+  private var bySiteKey: [[UInt8]: StudentLab] = [:]
+
+  private static let longestName: Int = 60
+
+  /// Creates the classroom. `lessons` must not be empty.
+  init(_ record: ClassRecord, in folder: ClassFolder, lessons: [ClassLesson], loop: any EventLoop) {
+    (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
+    for student in record.students { add(student) }
+  }
+
+  /// Changes the class record. The change takes effect only after it has been written to disk.
+  @discardableResult
+  func update<Result>(_ change: (inout ClassRecord) -> Result) throws(ClassRequestError) -> Result {
+    var changed = record
+    let result = change(&changed)
+    try store { try changed.write(to: folder) }
+    record = changed
+    return result
+  }
+
+  /// Writes the record again if its files were damaged or removed while the class runs.
+  func restoreRecord() {
+    guard let reading = try? folder.recordFile.read(), reading.content == nil || reading.damagedPath != nil,
+      Files.isFolder(folder.server.absolutePath)
+    else { return }
+    do {
+      try record.write(to: folder)
+      CurrentProcess.log(
+        "\(reading.damagedPath ?? folder.recordFile.path) was damaged or missing, and has been repaired.")
+    } catch { CurrentProcess.log("\(error)") }
+  }
+
+  private func store(_ write: () throws -> Void) throws(ClassRequestError) {
+    do { try write() } catch {
+      CurrentProcess.log("\(error)")
+      throw ClassRequestError(500, "the class cannot be stored; its log says why")
+    }
+  }
+
+  // MARK: Students
+
+  func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
+  func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
+
+  func join(as typedName: String) throws(ClassRequestError) -> ClassRecord.Student {
+    if !record.isOpen {
+      throw ClassRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
+    }
+    let name = try Self.checkedName(typedName)
+    if record.students.contains(where: { $0.name.lowercased() == name.lowercased() }) {
+      throw ClassRequestError(
+        409, "Somebody has joined under this name. Add to yours, or ask your teacher for your lab's link.")
+    }
+    if record.students.count >= record.seats {
+      throw ClassRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
+    }
+    let number = record.nextNumber(in: folder)
+    try store { try StudentResults.create(for: folder.lab(of: number)) }
+    let student = try update { $0.addStudent(named: name, number: number) }
+    add(student).start()
+    return student
+  }
+
+  func remove(_ lab: StudentLab) throws(ClassRequestError) -> EventLoopFuture<Void> {
+    try update { $0.students.removeAll { $0.number == lab.student.number } }
+    labs[lab.student.number] = nil
+    byKey = byKey.filter { $0.value !== lab }
+    bySiteKey = bySiteKey.filter { $0.value !== lab }
+    return lab.remove()
+  }
+
+  @discardableResult
+  private func add(_ student: ClassRecord.Student) -> StudentLab {
+    let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in currentLesson(of: $0) }
+    labs[student.number] = lab
+    byKey[SHA256.digest(student.key.utf8)] = lab
+    bySiteKey[SHA256.digest(student.siteKey.utf8)] = lab
+    return lab
+  }
+
+  private static func checkedName(_ typed: String) throws(ClassRequestError) -> String {
+    let name = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+    if name.unicodeScalars.allSatisfy({ $0 == " " || $0.properties.isDefaultIgnorableCodePoint }) {
+      throw ClassRequestError(400, "Enter your name.")
+    }
+    if name.count > longestName || name.utf8.count > 10 * longestName {
+      throw ClassRequestError(400, "A name has \(longestName) characters at most.")
+    }
+    if name.printable != name {
+      throw ClassRequestError(400, "This name has control characters. Type it instead of pasting it.")
+    }
+    return name
+  }
+
+  // MARK: Lessons
+
+  func lesson(withID id: String?) -> ClassLesson? { lessons.first { $0.lesson.id == id } }
+
+  /// Returns the student's current lesson, or else the class's.
+  func currentLesson(of lab: StudentLab) -> ClassLesson {
+    lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
+  }
+
+  /// The lesson after the class's current one, in the same language if possible.
+  var nextLesson: ClassLesson? {
+    let rest = lessons.drop { $0.lesson.id != record.lesson }
+    guard let present = rest.first?.lesson else { return nil }
+    let later = rest.filter { $0.lesson.name != present.name }
+    let isChosen = { (lesson: ClassLesson) in self.record.lessonPaths.contains(lesson.lesson.path) }
+    return later.first(where: isChosen)
+      ?? later.first { $0.lesson.isKorean == present.isKorean && $0.lesson.name > present.name } ?? later.first
+  }
+}

@@ -1,0 +1,158 @@
+import Lessons
+import HTTP
+import LabClient
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Manages one student's lab process, starting it on demand and replacing it when asked.
+///
+/// These jobs block, so they run one at a time on a separate thread. A request waits only for its own lab's jobs.
+final class StudentLab {
+  let student: ClassRecord.Student
+  let folder: LabFolder
+  var requestLimit: RateLimit = RateLimit(burst: 200, perSecond: 40)
+  /// Limits the bytes of request bodies, terminal input and responses from published ports.
+  var byteLimit: RateLimit = RateLimit(burst: Double(32 << 20), perSecond: Double(512 << 10))
+  /// The number of requests in progress. `pageCount` counts those that are a dashboard page's terminal connection.
+  var requestCount: Int = 0
+  var pageCount: Int = 0
+  // Process starts are rate-limited, because each may use a burst of CPU: page helpers, new labs and resumed labs.
+  var helperLimit: RateLimit = RateLimit(burst: 40, perSecond: 0.1)
+  var renewalLimit: RateLimit = RateLimit(burst: 10, perSecond: 0.05)
+  private var startLimit: RateLimit = RateLimit(burst: 5, perSecond: 0.05)
+  private let loop: any EventLoop
+  private var lastJob: EventLoopFuture<Void>
+  private var jobCount: Int = 0
+  private var isRemoved: Bool = false
+  /// The reason why the lab failed to start, shown to the student and the teacher.
+  private(set) var startFailure: String?
+  /// Returns the lesson to use if the lab has to be created.
+  private let presentLesson: (StudentLab) -> ClassLesson
+
+  init(
+    _ student: ClassRecord.Student, in folder: ClassFolder, loop: any EventLoop,
+    presentLesson: @escaping (StudentLab) -> ClassLesson
+  ) {
+    (self.student, self.folder, self.loop) = (student, folder.lab(of: student.number), loop)
+    (self.presentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
+  }
+
+  /// A future that succeeds once the queued jobs have finished.
+  var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
+
+  // MARK: Requests
+
+  /// Connects to one of the lab's sockets, and starts the lab if it does not run.
+  func openCall(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
+    func connect() -> EventLoopFuture<any Channel> {
+      let sockets = folder.sockets
+      // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
+      if !sockets.belong(to: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
+      // The high water mark is large because the editor sends a whole file as one message.
+      return ClientBootstrap(group: loop).channelOption(
+        .writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20)
+      )
+      .connect(unixDomainSocketPath: sockets[keyPath: socket])
+    }
+    return idle.assumeIsolated().flatMap { connect() }
+      .flatMapError { [self] _ in start().assumeIsolated().flatMap { connect() }.nonisolated() }
+      .flatMapErrorThrowing {
+        throw $0 as? ClassRequestError ?? ClassRequestError(503, "the lab is starting; try again")
+      }
+      .flatMapThrowing { try LabCall(on: $0) }
+  }
+
+  // MARK: Jobs
+
+  /// Creates the lab, or resumes it after a stop or a crash.
+  @discardableResult
+  func start() -> EventLoopFuture<Void> {
+    if jobCount > 0 { return lastJob }
+    if !startLimit.tryConsume() {
+      let failure = startFailure ?? "The lab keeps exiting, perhaps for lack of memory. " + Self.remedy
+      startFailure = failure
+      return loop.makeFailedFuture(ClassRequestError(503, failure))
+    }
+    let lesson = presentLesson(self)
+    return run { folder in
+      if StudentLabRepair.hasLab(in: folder) { return try Self.resume(folder, for: lesson) }
+      let isLost = StudentLabRepair.isLost(folder, StudentResults(of: folder))
+      try Self.make(folder, for: lesson, notice: isLost ? StudentLabRepair.missingLabNotice : nil)
+    }
+  }
+
+  /// Replaces the lab by a new one for a lesson.
+  func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
+    // Kill the server even if it is still starting, since that would delay this job.
+    folder.send(SIGKILL)
+    return run { try Self.make($0, for: lesson) }
+  }
+
+  /// Removes the lab and the student's results.
+  func remove() -> EventLoopFuture<Void> {
+    folder.send(SIGKILL)
+    defer { isRemoved = true }
+    return run { folder in
+      _ = try folder.stopAndRemove()
+      try StudentResults.remove(of: folder)
+    }
+  }
+
+  /// Kills a lab whose folder exceeds its size limit. This call blocks.
+  static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.send(SIGKILL) } }
+
+  private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
+    Files.totalSize(of: folder.absolutePath) > StudentLimits.diskBytes
+  }
+
+  private static let remedy: String = "Restarting the lesson gives a new one."
+  private static let diskRefusal: ClassRequestError = ClassRequestError(
+    507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
+
+  private static func resume(_ folder: LabFolder, for lesson: ClassLesson) throws {
+    if isOverDiskLimit(folder) { throw diskRefusal }
+    folder.waitUntilStopped()
+    // Restarting the lab records its socket folder again.
+    if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
+    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else { return }
+    let repair = StudentLabRepair(folder: folder, lesson: lesson)
+    try repair.run()
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: repair.notify)
+  }
+
+  private static func make(_ folder: LabFolder, for lesson: ClassLesson, notice: String? = nil) throws {
+    var plan = lesson.plan
+    plan.name = folder.name
+    try lesson.lesson.startAfresh(in: folder, plan: plan) {
+      try StudentResults.update(of: folder) { results in
+        results.begin(lesson.lesson)
+        if let notice { results.add(notice: notice) }
+      }
+    }
+  }
+
+  private func run(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
+    if isRemoved { return loop.makeFailedFuture(ClassRequestError(403, "this student was removed from the class")) }
+    jobCount += 1
+    lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
+      .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
+      .flatMapErrorThrowing { [self] error in
+        if jobCount > 0 { throw ClassRequestError(503, "the lab is being replaced") }
+        // The details contain this machine's paths, so they go only to the teacher's log.
+        CurrentProcess.log("\(folder.name): \(error)")
+        let cause = (error as? ClassRequestError)?.description ?? "the class's log says why"
+        let failure = "The lab cannot start: \(cause). " + Self.remedy
+        startFailure = failure
+        throw ClassRequestError(503, failure)
+      }.nonisolated()
+    return lastJob
+  }
+}

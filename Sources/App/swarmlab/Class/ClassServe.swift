@@ -1,0 +1,52 @@
+import Lessons
+import ArgumentParser
+import Classroom
+import EmbeddedFiles
+import EngineTypes
+import LabStore
+import OSSupport
+import SimBase
+
+/// The hidden command with which `class up` starts the class server in the background.
+struct ClassServe: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "serve", abstract: "Serve a class; `class up` starts this.", shouldDisplay: false)
+
+  @OptionGroup var group: ClassOption
+
+  func run() throws {
+    try Serve.detached { ready in
+      let folder = try group.existing()
+      guard let hold = LabLock.inherited(folder.server) else {
+        throw LabError.refused("`\(group.command("up"))` starts a class.")
+      }
+      try ClassProcess(folder, ClassRecord(reading: folder)).run(hold, ready: ready)
+    }
+  }
+}
+
+extension ClassProcess {
+  /// Reads the lessons and the certificate that a class's record names.
+  init(_ folder: ClassFolder, _ record: ClassRecord) throws {
+    if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
+      throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons anew with --lab.")
+    }
+    var lessons = try record.lessonPaths.map(LabSources.lesson)
+    for lesson in lessons {
+      guard let other = lessons.first(where: { $0.id == lesson.id && $0.path != lesson.path }) else { continue }
+      throw LabError.refused(
+        "\(lesson.path) and \(other.path) have the same file name, and results are stored by that name. Rename one.")
+    }
+    let chosen = Set(lessons.map(\.id))
+    // `LabSources` is not used here, because it would prefer a file in the working directory.
+    lessons += BuiltInLabs.lessons.filter { !chosen.contains($0) }.compactMap(Lesson.init(builtIn:))
+    let credentials = try record.tls.map {
+      DockerCredentials(
+        authority: "", certificate: try UserFile(path: $0.certificate).read().text,
+        privateKey: try UserFile(path: $0.key).read().text)
+    }
+    self.init(
+      folder, lessons: try lessons.map { try ClassLesson($0, plan: Up.plan(for: $0, in: folder.server, block: 0)) },
+      credentials: credentials)
+  }
+}

@@ -1,0 +1,116 @@
+import Lessons
+import ArgumentParser
+import Classroom
+import EngineTypes
+import LabStore
+import OSSupport
+
+/// The `class` commands, which give each student a lab through one link.
+struct ClassVerb: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
+    discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
+    subcommands: [ClassUp.self, Status.self, Stop.self, Down.self, ClassServe.self])
+
+  struct Status: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "status", abstract: "Show a class's links and each student's progress.")
+
+    @OptionGroup var group: ClassOption
+    @Flag(help: "Print JSON.") var json: Bool = false
+    @Flag(help: "Print the results as CSV.") var csv: Bool = false
+
+    func validate() throws { if json && csv { throw ValidationError("Choose one of --json and --csv.") } }
+
+    func run() throws {
+      let folder = try group.existing()
+      let record = try ClassRecord(reading: folder)
+      let report = ClassReport(record, in: folder)
+      if csv {
+        report.problems.forEach(Terminal.writeError)
+        return Terminal.write(report.csv)
+      }
+      try group.show(folder, asJSON: json)
+      if json || report.rows.isEmpty { return }
+      var rows = [["STUDENT", "LESSON", "PASSED", "FAILING", "AT"]]
+      for (student, results) in report.rows {
+        let exercises = results.exercises.filter { $0.lesson == results.lesson }
+        let passed = "\(exercises.count(where: \.isPassed))/\(exercises.count)"
+        rows.append([student.name, results.lesson, passed, results.failingExercise, results.section].map(\.printable))
+      }
+      Terminal.printLine("")
+      Terminal.printTable(rows)
+    }
+  }
+
+  struct Stop: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "stop", abstract: "Stop a class, and keep its links, labs and results.")
+
+    @OptionGroup var group: ClassOption
+
+    func run() throws {
+      try group.existing().stop()
+      Terminal.printLine("\(group.title) is stopped. `\(group.command("up"))` starts it again.")
+    }
+  }
+
+  struct Down: ParsableCommand {
+    static let configuration: CommandConfiguration = CommandConfiguration(
+      commandName: "down", abstract: "Stop a class, and remove its labs and results.")
+
+    @OptionGroup var group: ClassOption
+
+    func run() throws {
+      try group.existing().clear()
+      Terminal.printLine("\(group.title) is gone.")
+    }
+  }
+}
+
+/// The `--name` option, which selects a class.
+struct ClassOption: ParsableArguments {
+  private static let standard: String = "class"
+
+  @Option(help: ArgumentHelp("The name of the class.", valueName: "class")) var name: String = standard
+
+  var title: String { name == Self.standard ? "The class" : "Class \(name)" }
+
+  func command(_ verb: String) -> String {
+    "\(Terminal.program) class \(verb)" + (name == Self.standard ? "" : " --name \(name)")
+  }
+
+  func folder() throws -> ClassFolder {
+    try LabName.check(name, "class")
+    return ClassFolder(name: name, among: try LabFolders.current())
+  }
+
+  func existing() throws -> ClassFolder {
+    let folder = try folder()
+    if folder.exists || folder.server.exists { return folder }
+    let others = folder.knownNames.isEmpty ? "" : "; --name picks one of \(folder.knownNames.joined(separator: ", "))"
+    throw LabError.refused("there is no class called \(name). `\(command("up"))` makes it\(others).")
+  }
+
+  /// Prints the class's state and links, and reports damaged or lost files on standard error.
+  func show(_ folder: ClassFolder, asJSON: Bool) throws {
+    let record = try ClassRecord(reading: folder)
+    let state = folder.server.status.rawValue
+    let report = ClassReport(record, in: folder)
+    report.problems.forEach(Terminal.writeError)
+    if asJSON {
+      let own: JSON = [
+        "name": .string(name), "state": .string(state),
+        "pid": folder.server.holder?.pid.map { .int(Int64($0)) } ?? .null,
+        "listen": .string(record.listen.description), "teacherURL": .string(record.teacherURL),
+        "log": .string(folder.server.logPath),
+      ]
+      return Terminal.printLine(JSON.merging(own, report.json()).text)
+    }
+    Terminal.printLine(
+      "\(title) is \(state) on \(record.listen): \(record.lesson.printable), \(record.students.count) of \(record.seats) "
+        + "seats taken\(record.isOpen ? "" : ", closed to new students").")
+    Terminal.printLine(
+      "\nJoin link, for the students:  \(record.joinURL)\nTeacher's link, for you only: \(record.teacherURL)")
+  }
+}

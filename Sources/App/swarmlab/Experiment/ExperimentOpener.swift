@@ -1,0 +1,81 @@
+import ClusterControl
+import Experiment
+import InProcessBackend
+import LabClient
+import LabStore
+import OSSupport
+import LabFiles
+import SimBase
+import Simulation
+import World
+
+/// Implements `experiment --open`: repeats one run in process, and creates a lab from its history up to the fault.
+struct ExperimentOpener {
+  let plans: [ExperimentPlan]
+  let lab: LabOption
+
+  func open(_ title: String, seed: UInt64) throws {
+    let all = plans.flatMap { plan in plan.scenarios.map { (plan: plan, scenario: $0, title: plan.title(of: $0)) } }
+    guard let (plan, scenario, _) = all.first(where: { $0.title == title }) else {
+      throw ExperimentError.badInput(
+        "--open: there is no scenario '\(title)'; there are: \(all.map(\.title).joined(separator: "; ")).")
+    }
+    let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
+    var paused: Simulation?
+    let result = try plan.run(scenario, seed: seed, on: backend) { paused = backend.simulation }
+    guard var paused else {
+      throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
+    }
+    paused.run(until: paused.now)
+    try start(paused, of: plan, seed: seed)
+    let program = Terminal.program
+    Terminal.printLine(
+      "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
+        .printable)
+    for step in result.performedSteps {
+      let words = step.command.split(separator: " ", maxSplits: 2)
+      let line =
+        words.count == 3 && words[0] == "swarmlab"
+        ? "\(program) \(words[1])\(lab.nameArgument) \(words[2])" : step.command
+      Terminal.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
+    }
+    Terminal.printLine(
+      "`\(program) clock resume\(lab.nameArgument)` lets time pass, as docker commands need; `\(program) dashboard\(lab.nameArgument)` shows the swarm."
+    )
+  }
+
+  private func start(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
+    let folder = try lab.folder()
+    let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
+    try ServerLauncher(folder, allowingOtherUsers: false).launch(
+      hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
+    Terminal.showProgress("")
+    withExtendedLifetime(hold) {}
+  }
+
+  private func writeLab(
+    _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
+  ) throws -> LabLock {
+    try folder.folders.prepare()
+    let lock = try folder.folders.lock()
+    defer { withExtendedLifetime(lock) {} }
+    let plan = LabPlan(
+      name: folder.name, seed: seed,
+      nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
+      managers: experiment.cluster.managers, block: try folder.folders.freeBlock(), catalog: experiment.images.catalog)
+    guard let hold = try folder.beginCopy(plan, under: lock) else {
+      throw LabError.refused(
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
+      )
+    }
+    do {
+      try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.writeError($0) })
+        .adopt(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
+    } catch {
+      // If this fails too, the folder is an abandoned copy, which a later command removes.
+      _ = try? folder.remove(under: lock)
+      throw error
+    }
+    return hold
+  }
+}

@@ -1,0 +1,117 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import Experiment
+import InProcessBackend
+import NIOConcurrencyHelpers
+import OSSupport
+import RealSwarmBackend
+import LabFiles
+import SimBase
+
+/// Injects failures into a user's stack, and reports the outages.
+struct ExperimentVerb: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "experiment",
+    abstract: "Test a stack against failures, and report what goes down, for how long and why.",
+    usage: "swarmlab experiment -c stack.yml [<options>]\nswarmlab experiment <file> [<options>]",
+    discussion: """
+      Deploys the stack, and watches every published port and replica count. It then runs these scenarios with several \
+      seeds: the loss of each node, of the leader and of each zone; a drain; a partition; a killed task of each service; \
+      and a rolling update.
+
+      Exit status: 0 if it passed, 1 if a threshold was exceeded, 2 if it cannot tell, 64 for an invalid flag or file.
+
+      Example:
+        swarmlab experiment -c stack.yml --max-outage 10s --html report.html
+      """)
+
+  @OptionGroup var command: ExperimentCommand
+  @Option(
+    help: ArgumentHelp(
+      "Open the run of this scenario and --seed as a lab, paused just before the fault.", valueName: "scenario"))
+  var open: String?
+  @OptionGroup var lab: LabOption
+  @Option(help: ArgumentHelp("Run the seeds as a job on the real swarm of this Docker context.", valueName: "context"))
+  var on: String?
+  @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
+  var image: String = "swarmlab"
+  @OptionGroup var backend: BackendOptions
+
+  func validate() throws {
+    if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
+      throw ValidationError("Give one of --open, --on and --backend.")
+    }
+    if backend.backend != nil, command.options.describesSimulation {
+      throw ValidationError(
+        "--cpus, --memory, --startup and --personas describe a simulation; leave them out with --backend.")
+    }
+  }
+
+  func run() throws {
+    let host = TerminalHost(variables: [:])
+    let input = InputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
+    do {
+      if let open {
+        return try ExperimentOpener(plans: command.options.plans(input), lab: lab).open(
+          open, seed: UInt64(command.seed))
+      }
+      let code = try command.runAndReport(
+        in: host, reading: input, isReal: backend.backend != nil, opening: openingCommand
+      ) {
+        try run($0, seeds: $1, input.recorded)
+      }
+      try Terminal.checkOutput()
+      if code != 0 { throw ExitCode(code) }
+    } catch let error as ExperimentError {
+      throw error.labError
+    } catch let error as LabError where error.exitCode == 1 && open == nil {
+      // For this command, status 1 means only that a threshold was exceeded.
+      throw LabError.undecided("\(error)")
+    }
+  }
+
+  private func run(_ plans: [ExperimentPlan], seeds: [UInt64], _ files: InputFiles) throws -> [SeedResult] {
+    let runsPerSeed = plans.flatMap(\.scenarios).count
+    let bar = ProgressBar(total: seeds.count * runsPerSeed)
+    defer { Terminal.showProgress("") }
+    if let on {
+      let order = ShardVerb.JobInput(words: command.options.arguments, files: files, seeds: seeds)
+      return try ShardVerb.run(order, on: ShardJob(context: on), image: image, shards: command.jobs) {
+        bar.advance(by: runsPerSeed)
+      }
+    }
+    guard let real = try backend.realSwarm() else {
+      QuickBuild.suggestOptimising()
+      return SeedRunner.run(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
+    }
+    return try seeds.map { seed in
+      var result = SeedResult()
+      for plan in plans {
+        let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
+        result.runs += try plan.run(seed: seed, prepare: { try real.prepare(nodes, seed: seed) }) { bar.advance(by: 1) }
+        try real.finish()
+      }
+      return result
+    }
+  }
+
+  private func openingCommand(scenario: String, seed: UInt64) -> String {
+    if backend.backend != nil { return "" }
+    let words = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
+    return ([Terminal.program, "experiment"] + words.map(\.shellWord)).joined(separator: " ")
+  }
+}
+
+private struct ProgressBar: Sendable {
+  let total: Int
+  let finished: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
+
+  func advance(by runs: Int) {
+    finished.withLockedValue { done in
+      done += runs
+      Terminal.showProgress(
+        "[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Compose
+import ClusterControl
+import DockerCLI
+import DockerMachineCLI
+import Dockerd
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+
+/// The programs that this binary acts as when it is called by their names, as through a symbolic link.
+enum ProgramAlias: String, CaseIterable {
+  case docker
+  case dockerd
+  case dockerCompose = "docker-compose"
+  case dockerMachine = "docker-machine"
+
+  /// Finds the program for the path in `argv[0]`; nil for `swarmlab` itself.
+  init?(calledAs path: String?) {
+    guard let name = path?.split(separator: "/").last else { return nil }
+    self.init(rawValue: String(name))
+  }
+
+  /// Runs the program with these arguments, and returns its exit status.
+  func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+    switch self {
+    case .docker: BuiltInDocker.run(words, at: try Docker.host(of: nil, for: words))
+    case .dockerd: ExitCode(DaemonProcess.run(words))
+    case .dockerCompose:
+      ExitCode(
+        ComposeCommandLine.run(
+          words, as: .standalone, in: BuiltInDocker.terminal(at: try Docker.host(of: nil, for: words))))
+    case .dockerMachine: try BuiltInMachine.run(words, calledAs: name)
+    }
+  }
+}
+
+/// The built-in docker-machine in the user's terminal. It manages the machines of the shell's lab, or of the default lab.
+enum BuiltInMachine {
+  static func run(_ words: [String], calledAs name: String) throws -> ExitCode {
+    let lab = try LabOption.parse([])
+    let creates = words.contains("create") && !words.contains { ["help", "--help", "-h"].contains($0) }
+    let folder = try creates ? lab.runningOrNew() : lab.existing()
+    Interrupt.watch()
+    let control = try ControlClient(folder)
+    let status = MachineCommandLine.run(
+      words, calledAs: name, engine: try folder.laptopHost(),
+      endpoint: { machine in
+        let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
+        return answer?["tls"].string.map { "tcp://" + $0 }
+      }, in: TerminalHost(variables: [:]))
+    return ExitCode(status)
+  }
+}

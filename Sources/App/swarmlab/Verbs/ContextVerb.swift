@@ -1,0 +1,41 @@
+import ArgumentParser
+import ClusterControl
+import DockerCLI
+import LabStore
+import OSSupport
+
+/// Creates a Docker context for a node.
+struct ContextVerb: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "context", abstract: "Create a Docker context for a node and print its name.",
+    discussion: "`swarmlab down` removes the context.\n\nExample:\n  swarmlab context manager1 --use")
+
+  @OptionGroup var lab: LabOption
+  @Flag(help: "Also make it docker's current context.") var use: Bool = false
+  @Argument(help: "The node. (default: the first node, or the laptop if the lab has none)") var node: String?
+
+  func run() throws {
+    let folder = try lab.existing()
+    if let node { try folder.checkMachine(node) }
+    try folder.checkRunning()
+    let node = try node ?? folder.plan().nodes.first?.name
+    let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
+    let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
+    do throws(CLIError) {
+      try folder.contexts.save(
+        name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
+    } catch {
+      throw LabError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
+    }
+    Terminal.printLine(name)
+    if !use {
+      Terminal.writeError("Try `docker --context \(name) info`, or `docker context use \(name)`.")
+    } else if Terminal.environment("DOCKER_HOST") != nil {
+      Terminal.writeError("DOCKER_HOST is set and overrides the current context: unset it.")
+    }
+  }
+}
+
+extension LabFolder {
+  var contexts: OwnedContexts { OwnedContexts(of: absolutePath, on: TerminalHost(variables: [:])) }
+}

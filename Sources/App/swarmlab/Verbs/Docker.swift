@@ -1,0 +1,67 @@
+import ArgumentParser
+import ClusterControl
+import LabClient
+import LabStore
+import OSSupport
+
+/// Runs the built-in docker CLI.
+struct Docker: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "docker",
+    abstract: "Run the built-in docker CLI against a lab.",
+    usage: "swarmlab docker [--name <lab>] <docker arguments>",
+    discussion:
+      "It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager.\n\nExample:\n  swarmlab docker service ls"
+  )
+
+  @OptionGroup var lab: LabOption
+  @Argument(parsing: .captureForPassthrough, help: "The arguments for docker.") var arguments: [String] = []
+
+  /// Splits `swarmlab docker …` into docker's arguments and the lab's name. Returns nil for any other command.
+  ///
+  /// docker must get all its arguments, even `-=` and `--help`, so they bypass swarmlab's argument parser.
+  static func splitCommandLine(_ line: [String]) -> (arguments: [String], lab: String?)? {
+    var rest = line.dropFirst()
+    guard rest.popFirst() == "docker" else { return nil }
+    var lab: String?
+    if let word = rest.first, word.hasPrefix("--name=") {
+      lab = String(word.dropFirst(7))
+      rest = rest.dropFirst()
+    } else if rest.first == "--name", rest.count > 1 {
+      lab = rest.dropFirst().first
+      rest = rest.dropFirst(2)
+    }
+    if rest.first == "--" { rest = rest.dropFirst() }
+    return (Array(rest), lab)
+  }
+
+  /// Called only if `splitCommandLine` did not recognise the command line.
+  func run() throws { throw BuiltInDocker.run(arguments, at: try Docker.host(of: lab.name, for: arguments)) }
+
+  /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;
+  /// else the first node, which is a manager if any is. A lab that began without nodes has only its laptop.
+  ///
+  /// `--help` and `--version` need no lab.
+  static func host(of name: String?, for words: [String]) throws -> String {
+    do {
+      return try host(of: name)
+    } catch let error as LabError {
+      let about = ["help", "--version", "-v", "-h"]
+      if words.isEmpty || words.contains("--help") || about.contains(words[0]) { return "unix:///var/run/docker.sock" }
+      throw error
+    }
+  }
+
+  private static func host(of name: String?) throws -> String {
+    let folders = try LabFolders.current()
+    let isStandard = name == nil || name == LabName.standard
+    if isStandard, let host = Terminal.environment("DOCKER_HOST"), folders.isLabHost(host) { return host }
+    let own = name == nil ? Terminal.environment("SWARMLAB_LAB") : nil
+    let lab = name ?? LabName.standard
+    try LabName.check(lab, "lab")
+    let folder = try folders.existing(lab)
+    try folder.checkRunning()
+    guard own == nil, let first = try folder.plan().nodes.first else { return try folder.laptopHost() }
+    return folder.sockets.host(first.name)
+  }
+}

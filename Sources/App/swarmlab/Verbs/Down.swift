@@ -1,0 +1,32 @@
+import ArgumentParser
+import ClusterControl
+import DockerCLI
+import LabClient
+import LabStore
+import OSSupport
+import RealContainers
+
+/// Stops a lab and removes all its files.
+struct Down: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "down", abstract: "Stop a lab and delete all its data.",
+    discussion: "Example:\n  swarmlab down --name other")
+
+  @OptionGroup var lab: LabOption
+
+  func run() throws {
+    let folder = try lab.folder().isAbandonedCopy ? lab.folder() : lab.existing()
+    let engine = (try? folder.plan())?.realEngine
+    let remainders = try folder.stopAndRemove()
+    do { try folder.contexts.removeAll() } catch {
+      Terminal.writeError("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
+    }
+    do throws(RealEngineError) { try engine?.removeLabResources() } catch {
+      throw LabError.refused(
+        "lab \(folder.name) is gone, but the objects with the label swarmlab.lab=\(folder.name) remain on its real engine: \(error). "
+          + "The next lab of this name with real containers removes them.")
+    }
+    Terminal.printLine("Lab \(folder.name) is gone.")
+    for remainder in remainders { Terminal.writeError("\(remainder)") }
+  }
+}

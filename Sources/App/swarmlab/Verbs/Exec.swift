@@ -1,0 +1,56 @@
+import ArgumentParser
+import Compose
+import ClusterControl
+import DockerCLI
+import LabStore
+import OSSupport
+
+/// Runs a command on a node.
+struct Exec: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "exec",
+    abstract: "Run a command on a node.",
+    usage: "swarmlab exec [--name <lab>] <node> <command> ...",
+    discussion:
+      "Examples:\n  swarmlab exec worker1 docker ps\n  swarmlab exec worker1 ping -c 1 manager1\n  swarmlab exec worker1 sh"
+  )
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The node.") var node: String
+  @Argument(parsing: .captureForPassthrough, help: "The command and its arguments.") var command: [String] = []
+
+  func run() throws {
+    let folder = try lab.existing()
+    try folder.checkMachine(node)
+    try folder.checkRunning()
+    let words = command.first == "--" ? Array(command.dropFirst()) : command
+    guard let program = words.first else {
+      Terminal.writeError(
+        "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
+      throw ExitCode(64)
+    }
+    // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
+    if program == "docker" { throw BuiltInDocker.run(Array(words.dropFirst()), at: folder.sockets.host(node)) }
+    let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
+    throw BuiltInDocker.run(["exec"] + flags + [node] + words, at: try folder.laptopHost())
+  }
+}
+
+/// The built-in docker CLI in the user's terminal.
+enum BuiltInDocker {
+  /// Runs a docker command line against an engine, and returns its exit status.
+  static func run(_ arguments: [String], at host: String) -> ExitCode {
+    ExitCode(DockerCommandLine.run(arguments, in: terminal(at: host), plugins: [ComposeCommandLine.plugin]))
+  }
+
+  /// Returns this terminal as a host whose `DOCKER_HOST` is the given engine.
+  static func terminal(at host: String) -> TerminalHost {
+    Interrupt.watch()
+    if host == Terminal.environment("DOCKER_HOST") { return TerminalHost(variables: [:]) }
+    // Variables that were set for another engine must not redirect the client.
+    return TerminalHost(variables: [
+      "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,
+      "DOCKER_CERT_PATH": .none, "DOCKER_API_VERSION": .none,
+    ])
+  }
+}

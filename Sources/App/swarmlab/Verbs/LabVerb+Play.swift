@@ -1,0 +1,101 @@
+import Lessons
+import ArgumentParser
+import OSSupport
+import LabFiles
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+extension LabVerb {
+  /// Presents a lab file step by step, as for a talk.
+  struct Play: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "play",
+      abstract: "Present a lab file step by step: any key types the next command, and Enter runs it.",
+      discussion: LabPresenter.legend.joined(separator: "\n")
+        + "\n\nWithout a terminal it reads lines. An empty line runs the next command, and any other line runs as a command of your own.\n\nExample:\n  swarmlab lab play 101 --from 2"
+    )
+    @OptionGroup var options: LabRunOptions
+    @Option(help: ArgumentHelp("Begin at a section, by number or heading, or at an exercise.", valueName: "step"))
+    var from: String?
+    @Option(help: ArgumentHelp("Append the presenter's notes to this file or terminal device.", valueName: "path"))
+    var notes: String?
+    @Option(help: ArgumentHelp("Play on this running lab, so that its dashboard shows it.", valueName: "lab"))
+    var name: String?
+
+    func validate() throws {
+      if from != nil || name != nil, options.files.count > 1 {
+        throw ValidationError("--from and --name are about one lab: give one file.")
+      }
+      if name != nil, options.seed != nil { throw ValidationError("A running lab has its seed: give --seed to `up`.") }
+    }
+
+    func run() throws {
+      let prompter = try notes.map(Self.notesWriter)
+      // All files are read first, so that an invalid one is not discovered in the middle of a talk.
+      let documents = try options.files.map(LabSources.read)
+      for (file, document) in zip(options.files, documents) {
+        let (performance, session) = try performance(of: document, in: file)
+        defer { withExtendedLifetime(session) {} }
+        if let prompter { performance.showNotes = prompter }
+        guard Terminal.isInteractive, Terminal.environment("TERM") != "dumb" else {
+          Terminal.writeError("Enter runs the command that is shown; or type one of your own, or `quit`.")
+          var player = LabPlayer(performance, show: Terminal.printLine) { readLine() }
+          try player.play()
+          continue
+        }
+        var presenter = LabPresenter(performance, on: Self.stage)
+        switch try Keyboard.withRawMode(for: { try presenter.play() }) {
+        case .finished: continue
+        case .quit: return
+        case .interrupted: throw ExitCode(128 + SIGINT)
+        }
+      }
+    }
+
+    /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
+    private func performance(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveSession?) {
+      var start: LabSection?
+      do throws(UnknownStepError) { if let from { start = try document.section(from) } } catch {
+        throw LabError.malformed("\(file): \(error.message)")
+      }
+      let catalog = try options.images.catalog(of: document, in: file)
+      let settings = try options.settings
+      let seed = options.seed ?? LabSources.seed(of: document)
+      let session = try name.map {
+        try RunningLabOption.session(in: RunningLabOption.folder($0), for: LabSources.lesson(file))
+      }
+      if let start { try session?.go(to: start) { _ in } }
+      if let name { PausedClockNotice.printIfPaused(try RunningLabOption.folder(name)) }
+      let performance = try LabPlayback(live: session?.runner) {
+        LabRunner(
+          document, file: file, on: try LabSources.simulation(document, seed: seed, catalog: catalog), options: settings
+        )
+      }
+      performance.rewindLive = session?.goBack(toLine:)
+      if let start { performance.skip(to: start) }
+      return (performance, session)
+    }
+
+    private static var stage: PresenterTerminal {
+      PresenterTerminal(
+        hasStyles: (Terminal.environment("NO_COLOR") ?? "").isEmpty,
+        columns: { TerminalHost(variables: [:]).terminalSize?.columns ?? 80 }, read: Keyboard.readByte,
+        write: Terminal.write)
+    }
+
+    /// Returns a function that writes notes to a second screen. It never blocks, and ignores a screen that was closed.
+    private static func notesWriter(at path: String) throws -> ([String]) -> Void {
+      if path.hasSuffix(".lab.md") {
+        throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
+      }
+      // The file is opened for reading too, so that a named pipe always has a reader.
+      let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
+      if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
+      return { lines in Terminal.put(Array((lines.joined(separator: "\n") + "\n\n").utf8), file) }
+    }
+  }
+}

@@ -1,0 +1,154 @@
+import Lessons
+import ArgumentParser
+import ClusterControl
+import EmbeddedFiles
+import LabClient
+import LabStore
+import OSSupport
+import RealContainers
+import LabFiles
+
+/// The `lab` commands that work through a lesson in a running lab.
+extension LabVerb {
+  /// Checks a lesson's exercises in a running lab.
+  struct Check: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
+      usage: "swarmlab lab check [--name <lab> | --backend <file>] [<file>] [<exercise> ...]",
+      discussion: "Example:\n  swarmlab lab check")
+    @OptionGroup var lab: RunningLabOption
+    @OptionGroup var backend: BackendOptions
+    @Argument(
+      help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
+    var words: [String] = []
+
+    func validate() throws {
+      if backend.backend == nil { return }
+      if lab.name != nil {
+        throw ValidationError("--name picks a running lab, and --backend real engines: give one of them.")
+      }
+      if words.isEmpty { throw ValidationError("Which lab file? With --backend, name one.") }
+    }
+
+    func run() throws {
+      if let real = try backend.realSwarm() {
+        let document = try LabSources.read(words[0])
+        let checks = try Self.checks(words.dropFirst(), of: document, file: words[0])
+        let engines = try real.connect(for: document, seed: LabSources.seed(of: document))
+        real.cleanUpOnInterrupt(engines)
+        let runner = LabRunner(document, file: words[0], on: engines)
+        let code = Self.runChecks(checks, with: runner)
+        runner.close()
+        try real.finish()
+        throw code
+      }
+      let folder = try RunningLabOption.folder(lab.name)
+      let file = words.first.flatMap { isFile($0, for: folder) ? $0 : nil }
+      let lesson = try RunningLabOption.lesson(file, of: folder)
+      let checks = try Self.checks(words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
+      let session = try LiveSession(folder, lesson: lesson)
+      session.observeWaits(with: PausedClockNotice.observer(of: folder))
+      guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
+      PausedClockNotice.printIfPaused(folder)
+      if let mismatch = session.planMismatch { Terminal.writeError(mismatch.printable) }
+      throw code
+    }
+
+    private static func checks(_ exercises: ArraySlice<String>, of document: LabDocument, file: String) throws
+      -> [LabCheck]
+    {
+      let known = document.checks.map(\.name)
+      if known.isEmpty {
+        throw LabError.undecided("\(file) has no exercises: write them in blocks that begin with ```check.")
+      }
+      for exercise in exercises where !known.contains(exercise) {
+        throw LabError.malformed(
+          "\(file) has no exercise '\(exercise)'. It has \(known.joined(separator: ", ")).".printable)
+      }
+      return document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }
+    }
+
+    private static func runChecks(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
+      var findings: [CheckResult] = []
+      for check in checks {
+        let finding = runner.evaluate(check)
+        if Interrupt.isRaised { return ExitCode(130) }
+        Terminal.printLine(finding.text.printable)
+        findings.append(finding)
+      }
+      Terminal.printLine("\(findings.count(where: \.isPassed)) of \(findings.count) done")
+      return ExitCode(findings.allSatisfy(\.isPassed) ? 0 : findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
+    }
+
+    /// Whether an argument names a file, and not an exercise of the lab's current lesson.
+    private func isFile(_ word: String, for folder: LabFolder) -> Bool {
+      guard let known = Lesson(of: folder) else { return true }
+      if known.document.checks.contains(where: { $0.name == word }) { return false }
+      return Files.exists(word) || word.contains("/") || word.hasSuffix(".md") || BuiltInLabs.name(of: word) != nil
+    }
+  }
+
+  /// Moves a running lab to a step of its lesson, so that a student can catch up.
+  struct Goto: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "goto",
+      abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
+      usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>", discussion: "Example:\n  swarmlab lab goto 3"
+    )
+    @OptionGroup var lab: RunningLabOption
+    @Flag(help: "Recreate the lab first. All its data is lost.") var fresh = false
+    @Argument(
+      help:
+        "The lab file, unless the lab has one already, and then a section's number or heading, an exercise, or `end`.")
+    var words: [String]
+
+    func validate() throws {
+      if words.count > 2 { throw ValidationError("Name one step; put a heading of several words in quotes.") }
+      if words.count == 1, words[0].hasSuffix(".md") {
+        throw ValidationError("Which step of \(words[0])? Add a section's number or heading, an exercise, or `end`.")
+      }
+    }
+
+    func run() throws {
+      let folder = try RunningLabOption.folder(lab.name)
+      let lesson = try RunningLabOption.lesson(words.dropLast().first, of: folder)
+      let step: LabSection
+      do { step = try lesson.document.section(words[words.count - 1]) } catch {
+        throw LabError.malformed(error.message)
+      }
+      if fresh { try Renew.renew(folder, for: lesson) }
+      try RunningLabOption.session(in: folder, for: lesson).go(to: step) { Terminal.printLine($0.printable) }
+      Terminal.printLine("Lab \(folder.name) is at: \(step.title.printable)")
+    }
+  }
+}
+
+/// The `--name` option, which selects the running lab that a lesson runs in.
+struct RunningLabOption: ParsableArguments {
+  @Option(help: ArgumentHelp("The name of the running lab. (default: $SWARMLAB_LAB, or lab)", valueName: "lab"))
+  var name: String?
+
+  /// Returns the lab's folder, whether or not the lab exists.
+  static func folder(_ name: String?) throws -> LabFolder {
+    let name = name ?? LabName.standard
+    try LabName.check(name, "lab")
+    return try LabFolders.current().lab(name)
+  }
+
+  /// Reads the named lab file, or else the lesson that the lab remembers.
+  static func lesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
+    if let lesson = try file.map(LabSources.lesson) ?? Lesson(of: folder.folders.existing(folder.name)) {
+      return lesson
+    }
+    throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
+  }
+
+  /// Opens a session after checking that the lab fits the lesson. The lab then remembers the lesson.
+  static func session(in folder: LabFolder, for lesson: Lesson) throws -> LiveSession {
+    let session = try LiveSession(folder, lesson: lesson)
+    session.observeWaits(with: PausedClockNotice.observer(of: folder))
+    try session.requireMatchingLab()
+    try lesson.save(in: folder)
+    return session
+  }
+}

@@ -1,0 +1,230 @@
+import Lessons
+import ArgumentParser
+import ClusterControl
+import EmbeddedFiles
+import InProcessBackend
+import OSSupport
+import Personas
+import LabFiles
+import SimBase
+import Simulation
+
+/// The `lab` commands. A lab file is Markdown that reads as a tutorial and runs as a test.
+struct LabVerb: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "lab", abstract: "Run, test and present lab files: Markdown tutorials that are also tests.",
+    discussion: "Example:\n  swarmlab lab ls\n  swarmlab lab run 101",
+    subcommands: [Run.self, Test.self, Play.self, Check.self, Goto.self, Bless.self, Listing.self, Copy.self])
+
+  /// Runs lab files, and prints where the output differs from the expected one.
+  struct Run: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
+      discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
+    @OptionGroup var options: LabRunOptions
+    @OptionGroup var backend: BackendOptions
+    @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
+
+    func run() throws {
+      let real = try backend.realSwarm()
+      var failed = false
+      var skipped = false
+      for file in options.files {
+        let report = try options.runner(of: file, on: real).run { step in
+          if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
+        }
+        if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
+        if !Interrupt.isRaised { Terminal.write(report.text) }
+        try real?.finish()
+        failed = failed || !report.isPassed
+        skipped = skipped || !report.skips.isEmpty
+      }
+      if failed || skipped { throw ExitCode(failed ? 1 : 2) }
+    }
+  }
+
+  /// Tests the outputs and exercises of lab files with several seeds.
+  struct Test: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "test",
+      abstract: "Test the outputs and exercises of lab files with several seeds.",
+      discussion:
+        "Each check must fail before its solution and pass after it.\n\nExample:\n  swarmlab lab test mine.lab.md --seeds 20"
+    )
+    @OptionGroup var options: LabRunOptions
+    @OptionGroup var backend: BackendOptions
+    @Option(parsing: .unconditional, help: "The number of seeds to try. (default: 5, or 1 with --backend)") var seeds:
+      Int?
+    @Flag(help: "Also fail if a solution does not work after one of the exercise's wrong answers.") var strict: Bool =
+      false
+
+    func validate() throws {
+      if let seeds, !(1...10_000).contains(seeds) {
+        throw ValidationError("--seeds \(seeds): write a number from 1 to 10000.")
+      }
+    }
+
+    func run() throws {
+      let real = try backend.realSwarm()
+      let seeds = seeds ?? (real == nil ? 5 : 1)
+      if seeds > 1, real == nil { QuickBuild.suggestOptimising() }
+      var failed = false
+      var skipped = false
+      for file in options.files {
+        let document = try LabSources.read(file)
+        let own = options.seed ?? LabSources.seed(of: document)
+        let catalog = try options.images.catalog(of: document, in: file)
+        let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
+        let trial = try LabTrial.run(
+          document, file: file, seeds: [own] + others, options: try options.settings
+        ) { seed in
+          try real?.prepare(for: document, seed: seed) ?? LabSources.simulation(document, seed: seed, catalog: catalog)
+        }
+        if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
+        if !Interrupt.isRaised { Terminal.write(trial.text) }
+        try real?.finish()
+        failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
+        skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
+      }
+      if failed || skipped { throw ExitCode(failed ? 1 : 2) }
+    }
+  }
+
+  /// Replaces the expected outputs in lab files by the actual ones.
+  struct Bless: ParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "bless",
+      abstract: "Replace the expected outputs in a lab file by the actual ones.",
+      discussion: "Review the changes before you commit them.\n\nExample:\n  swarmlab lab bless mine.lab.md")
+    @OptionGroup var options: LabRunOptions
+    @OptionGroup var backend: BackendOptions
+
+    func run() throws {
+      let real = try backend.realSwarm()
+      var skipped = false
+      for file in options.files {
+        if BuiltInLabs.substitute(for: file) != nil {
+          throw LabError.refused("\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy to bless.")
+        }
+        let runner = try options.runner(of: file, on: real)
+        let report = runner.run()
+        try real?.finish()
+        let blessed: SavedText
+        do throws(LabFileError) { blessed = try runner.document.blessed(with: report.steps) } catch {
+          throw error.labError(of: file)
+        }
+        let count = report.steps.count(where: \.needsBlessing)
+        if count > 0 { try UserFile(path: file).rewrite(blessed.bytes) }
+        Terminal.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
+        for step in report.skips { Terminal.printLine(step.text) }
+        skipped = skipped || !report.skips.isEmpty
+      }
+      if skipped { throw ExitCode(2) }
+    }
+  }
+
+  /// Lists lab files with their titles.
+  struct Listing: ParsableCommand {
+    static let configuration = CommandConfiguration(commandName: "ls", abstract: "List lab files with their titles.")
+    @Argument(help: "The lab files. (default: those in labs/, and the built-in ones)") var files: [String] = []
+
+    func run() throws {
+      let local = Files.names(in: "labs")
+      let all = local.map { "labs/\($0)" } + BuiltInLabs.names.filter { !local.contains($0) }
+      let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
+      var rows = [["FILE", "TITLE"]]
+      for file in named { rows.append([file, try LabSources.read(file).title]) }
+      Terminal.printTable(rows)
+      if files.isEmpty, Terminal.isInteractive {
+        Terminal.printLine(
+          "\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
+      }
+    }
+  }
+}
+
+/// The options that the commands which run lab files share.
+struct LabRunOptions: ParsableArguments {
+  @Argument(help: ArgumentHelp("The lab files, or numbers of built-in ones.", valueName: "file")) var files: [String]
+  @Option(parsing: .unconditional, help: "The random seed. (default: the lab file's)") var seed: UInt64?
+  @Option(help: ArgumentHelp("End a command after this much virtual time.", valueName: "duration"))
+  var commandTimeout = "90s"
+  @OptionGroup var images: ImageOptions
+
+  /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
+  func runner(of file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
+    let document = try LabSources.read(file)
+    let seed = seed ?? LabSources.seed(of: document)
+    let settings = try settings
+    let backend =
+      try real?.prepare(for: document, seed: seed)
+      ?? LabSources.simulation(document, seed: seed, catalog: images.catalog(of: document, in: file))
+    return LabRunner(document, file: file, on: backend, options: settings)
+  }
+
+  var settings: LabRunner.Options {
+    get throws {
+      guard let timeout = Duration(parsing: commandTimeout), timeout > .zero else {
+        throw ValidationError("--command-timeout \(commandTimeout): write a duration such as 90s.")
+      }
+      var settings = LabRunner.Options()
+      settings.commandTimeout = timeout
+      return settings
+    }
+  }
+}
+
+/// Reads lab files, and creates the clusters that they run on.
+enum LabSources {
+  /// Reads a lab file. An error names the file and the line.
+  static func read(_ file: String) throws -> LabDocument {
+    if !Files.exists(file), BuiltInLabs.name(of: file) == nil {
+      throw LabError.refused(
+        "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
+    }
+    let text = try UserFile(path: file).read()
+    let document: LabDocument
+    do throws(LabFileError) {
+      document = try LabDocument(text)
+    } catch {
+      throw error.labError(of: file)
+    }
+    // A file without commands cannot fail, and a user who named the wrong file must not read that it passed.
+    if document.commands.isEmpty {
+      throw LabError.undecided(
+        "\(file) has no commands, so there is nothing to run: write them in blocks that begin with ```console, such as "
+          + "`[root@node1 ~]# docker swarm init`.")
+    }
+    return document
+  }
+
+  /// Reads a lab file as a lesson, with the path by which a running lab remembers it.
+  static func lesson(_ file: String) throws -> Lesson {
+    Lesson(try read(file), at: BuiltInLabs.substitute(for: file) ?? Terminal.resolved(file))
+  }
+
+  /// The seed with which a lab file's expected outputs were written.
+  static func seed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
+
+  /// Creates a simulated cluster for a lab file.
+  static func simulation(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws -> any ClusterBackend {
+    do throws(SwarmSetupError) {
+      return try InProcessBackend(document, seed: seed, catalog: catalog)
+    } catch {
+      throw LabError.refused("the lab's swarm could not be formed: \(error.reason)")
+    }
+  }
+}
+
+extension ImageOptions {
+  /// Returns the personas for a lab file. A relative path in the file is relative to the file's folder.
+  func catalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
+    let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
+    return try catalog(strict: document.hasStrictImages, besides: own)
+  }
+}
+
+extension LabFileError {
+  fileprivate func labError(of file: String) -> LabError { .refused("\(file):\(line): \(message)") }
+}

@@ -1,0 +1,43 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import LabStore
+
+/// Lists the labs of this machine.
+struct List: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "ls", abstract: "List the labs on this machine.", discussion: "Example:\n  swarmlab ls --json")
+
+  @Flag(help: "Print JSON.") var json = false
+
+  func run() throws {
+    let folders = try LabFolders.current()
+    try folders.checkReadable()
+    let labs = folders.labs
+    if json {
+      var writer = JSONWriter()
+      writer.array(labs) { writer, lab in
+        writer.object {
+          $0.field("name", lab.name)
+          let standing = lab.status
+          $0.field("running", standing == .running)
+          $0.field("state", standing.rawValue)
+          if let plan = try? lab.plan() {
+            $0.field("nodes", plan.nodes.count)
+            $0.field("seed", String(plan.seed))
+          }
+        }
+      }
+      Terminal.printLine(String(decoding: writer.bytes, as: UTF8.self))
+      return
+    }
+    var rows = [["LAB", "STATE", "NODES", "SEED"]]
+    for lab in labs {
+      let plan = try? lab.plan()
+      rows.append([
+        lab.name, lab.status.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
+      ])
+    }
+    Terminal.printTable(rows)
+  }
+}

@@ -1,0 +1,38 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import LabClient
+
+/// Shows the local addresses at which a lab's nodes and published ports answer.
+struct Ports: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "ports", abstract: "Show the local addresses of the nodes and their published ports.",
+    discussion: "Example:\n  swarmlab ports")
+
+  @OptionGroup var lab: LabOption
+  @Flag(help: "Print JSON.") var json = false
+
+  func run() throws {
+    let ports = try lab.client().get("/ports")
+    if json { return Terminal.printLine(ports["nodes"].text) }
+    NodeTable.show(ports)
+    let rows = Ports.publishedPortRows(ports)
+    if rows.isEmpty { return }
+    Terminal.printLine("")
+    Terminal.printTable([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
+  }
+
+  /// Returns a table row for each published port of each node.
+  private static func publishedPortRows(_ document: JSON) -> [[String]] {
+    (document["nodes"].array ?? []).flatMap { node in
+      (node["ports"].array ?? []).map { port in
+        let places = (port["answersOn"].array ?? []).compactMap(\.string)
+        let number = "\(port["port"].int ?? 0)/\(port["protocol"].string ?? "")"
+        return [
+          node["name"].string ?? "", "\(node["address"].string ?? ""):\(number)",
+          places.isEmpty ? "-" : places.joined(separator: ", "), port["leadsTo"].string ?? "-",
+        ]
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+import ArgumentParser
+import ClusterControl
+import LabServer
+import LabStore
+
+/// Replays a lab's journal.
+struct ReplayVerb: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "replay",
+    abstract: "Replay a lab's journal, and verify that it gives the same history.",
+    discussion:
+      "Give a lab's folder, its journal, or --name. A running lab is not affected.\n\nExample:\n  swarmlab replay --name lab"
+  )
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "A lab's folder, or its journal.") var file: String?
+
+  func run() throws {
+    let path = try file ?? lab.existing().path
+    let history = try History.replay(path) { Terminal.showProgress($0) }
+    Terminal.showProgress("")
+    if let shortfall = history.shortfall { Terminal.writeError(shortfall) }
+    Terminal.writeWithReadableTimes("\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
+    Terminal.printLine("trace \(TraceText.hex(history.traceHash)) seed \(history.seed)")
+  }
+}

@@ -1,0 +1,49 @@
+import ArgumentParser
+import ClusterControl
+import Dashboard
+import LabStore
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Writes a lab's history into one file.
+struct Report: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "report", abstract: "Write a lab's history as one HTML file with a timeline.",
+    discussion:
+      "The report covers the time since the lab's last start. The lab may be running or stopped, and is not affected.\n\nExample:\n  swarmlab report report.html"
+  )
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: ArgumentHelp("The file to write.", valueName: "file.html")) var file: String?
+  @Flag(help: "Print the history as JSON instead.") var json = false
+  @Option(help: ArgumentHelp("A lab's folder, instead of its name.", valueName: "folder")) var from: String?
+  /// The lab's current instant in nanoseconds. The server passes it, because the folder may lag behind.
+  @Option(help: .private) var reach: Int64?
+
+  func validate() throws {
+    if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or use --json.") }
+    if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix), !OutputFile(path: file).isStream {
+      throw ValidationError("'\(file)' does not end in .html, so a browser would not show it. Try \(file).html.")
+    }
+  }
+
+  func run() throws {
+    let history = try TimelineReplay(from ?? lab.existing().path, reaching: reach.map(Instant.init(nanoseconds:))) {
+      Terminal.showProgress($0)
+    }
+    Terminal.showProgress("")
+    guard let file else { return Terminal.put(history.json + [0x0A], STDOUT_FILENO) }
+    let page = DashboardPage.report(history.json)
+    let output = OutputFile(path: file)
+    try output.write(page)
+    for remark in history.remarks { Terminal.writeError(remark) }
+    if output.isStream { return }
+    Terminal.printLine("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
+  }
+}

@@ -1,0 +1,34 @@
+import ArgumentParser
+import ClusterControl
+import LabClient
+import LabStore
+import OSSupport
+import SimBase
+
+/// Writes a lab into one file.
+struct Save: ParsableCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "save", abstract: "Write a running lab into one file, for `up --from` on any machine.",
+    discussion:
+      "The file holds the lab's secrets, tokens and files, and its history since its last start.\n\nExample:\n  swarmlab save homework.swarmlab"
+  )
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The file to write.") var file: String
+  @Flag(help: "Overwrite the file even if it is not a saved lab.") var force: Bool = false
+
+  func run() throws {
+    let client = try lab.client()
+    if Files.exists(file), !Files.isRegularFile(file) {
+      throw LabError.refused("\(file) is not a regular file: name one, such as \(lab.name).swarmlab.")
+    }
+    if Files.size(of: file) > 0, !force, try !SavedLabFile.isSavedLab(at: file) {
+      throw LabError.refused("\(file) exists, and is not a saved lab: name another file, or add --force.")
+    }
+    let (bytes, instant) = try client.save(at: nil)
+    try SavedLabFile.write(bytes, to: file)
+    Terminal.writeWithReadableTimes(
+      "Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.\n")
+    Terminal.printLine("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
+  }
+}

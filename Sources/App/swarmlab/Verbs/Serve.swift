@@ -1,0 +1,61 @@
+import ArgumentParser
+import ClusterControl
+import LabClient
+import LabServer
+import LabStore
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The hidden command with which `up` starts a lab's server in the background.
+struct Serve: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "serve", abstract: "Serve a lab; `up` starts this.", shouldDisplay: false)
+
+  @OptionGroup var lab: LabOption
+  @Flag var allowOtherUsers: Bool = false
+
+  func run() throws {
+    try Serve.detached { ready in
+      let folder = try lab.existing()
+      guard let hold = try LabLock.inherited(folder) ?? folder.acquireLock(under: folder.folders.lock()) else {
+        throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+      }
+      let process = ServerProcess(
+        try folder.enter(), report: { Serve.reportToLauncher("progress \($0)") },
+        remark: {
+          CurrentProcess.log($0)
+          Serve.reportToLauncher("remark \($0)")
+        })
+      try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
+    }
+  }
+
+  /// Runs a server as the child process of a `ServerLauncher`, and reports to that whether it has started.
+  static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
+    ServerLauncher.detach()
+    var isReady = false
+    do {
+      try serve {
+        Serve.reportToLauncher("ready")
+        close(ServerLauncher.reportDescriptor)
+        isReady = true
+      }
+    } catch {
+      // Once the server is ready, the descriptor is closed, and its number may belong to another file.
+      if !isReady { Serve.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))") }
+      Terminal.writeError("swarmlab: \(error)")
+      throw ExitCode(1)
+    }
+  }
+
+  private static func reportToLauncher(_ line: String) {
+    let text = line + "\n"
+    write(ServerLauncher.reportDescriptor, text, text.utf8.count)
+  }
+}

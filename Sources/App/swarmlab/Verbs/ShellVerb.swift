@@ -1,0 +1,79 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Opens the user's own shell, in which Docker's programs reach the lab.
+struct ShellVerb: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "shell",
+    abstract: "Open a shell in which docker, docker compose, docker-machine and curl reach the lab.",
+    discussion: """
+      Without a node, docker uses the lab's simulated laptop, whose docker:dind containers are the nodes. Your own \
+      programs are used where you have them, and built-in ones otherwise. curl reaches the nodes by their addresses, and \
+      every swarmlab command acts on this lab. If the lab does not exist, an empty one is created. `exit` ends the shell.
+
+      Example:
+        swarmlab shell manager1
+      """)
+
+  @OptionGroup var lab: LabOption
+  @Argument(help: "The node that docker connects to.") var node: String?
+
+  func run() throws {
+    let folder = try node == nil ? lab.runningOrNew() : lab.existing()
+    if let node { try folder.checkMachine(node) }
+    try folder.checkRunning()
+    let host = try node.map(folder.sockets.host) ?? folder.laptopHost()
+    let proxy = try ControlClient(folder).get("/ports")["proxy"].string
+    let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    // The user's own docker cannot explain that it waits for a paused clock.
+    PausedClockNotice.printIfPaused(folder)
+    try place.execShell()
+  }
+}
+
+/// The environment of a shell that `swarmlab shell` opens.
+private struct ShellEnvironment {
+  let folder: LabFolder
+  let lab: String
+  let node: String
+  let host: String
+  let proxy: String?
+
+  /// Replaces this process by the user's shell.
+  func execShell() throws {
+    let shell = Terminal.environment("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
+    let start = try ShellStartup(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
+    try ShellPrograms.link(in: folder)
+    for (name, value) in variables + start.variables { setenv(name, value, 1) }
+    for name in ShellStartup.conflictingVariables + ["SWARMLAB_CALLED_AS", Env.savedVariable] { unsetenv(name) }
+    Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` leads back.")
+    var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
+    words.append(nil)
+    execvp(shell, words)
+    throw LabError.refused("the shell \(shell) cannot be started: \(String(cString: strerror(errno)))")
+  }
+
+  private var variables: [(String, String)] {
+    let path = Terminal.environment("PATH") ?? "/usr/bin:/bin"
+    var variables = [
+      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
+      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPrograms.ownFolder)"),
+      ("SWARMLAB_HOME", folder.folders.state),
+      ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
+    ]
+    if let proxy {
+      variables += [("http_proxy", "http://\(proxy)"), ("no_proxy", "localhost,127.0.0.1")]
+    }
+    return variables
+  }
+}

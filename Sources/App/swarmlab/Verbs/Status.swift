@@ -1,0 +1,62 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import LabClient
+import LabStore
+import SimBase
+
+/// Shows a lab's state.
+struct Status: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "status", abstract: "Show a lab's clock and nodes, and the settings in use that are not modelled.",
+    discussion: "Example:\n  swarmlab status --json")
+
+  @OptionGroup var lab: LabOption
+  @Flag(help: "Print JSON.") var json = false
+
+  func run() throws {
+    let folder = try lab.existing()
+    let holder = folder.holder
+    if holder?.status != .running && !json {
+      let plan = try folder.plan()
+      let process = holder?.pid.map { " (process \($0))" } ?? ""
+      let standing = (holder?.status ?? .stopped).rawValue
+      Terminal.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
+      return
+    }
+    let status = try ControlClient(folder).get("/status")
+    let unmodelled = (try? ControlClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
+    if json {
+      Terminal.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
+      return
+    }
+    Terminal.printLine(
+      "Lab \(folder.name) is running: \(try folder.plan().summary), seed \(status["seed"].string ?? "?").")
+    Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
+    if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
+    Terminal.writeWithReadableTimes(ClockVerb.text(of: ClockStatus(status)))
+    if status["heldUp"].bool == true {
+      Terminal.printLine("held up       a client has stopped reading, so its output is buffered; the clock continues")
+    }
+    for bug in status["bugs"].array ?? [] {
+      Terminal.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
+    }
+    for line in unmodelled { Terminal.printLine("not modelled  \(line.string ?? "")") }
+    Terminal.printLine("trace         \(status["trace"].string ?? "?")")
+    Terminal.printLine("")
+    NodeTable.show(status)
+  }
+}
+
+/// The table of nodes that several commands print.
+enum NodeTable {
+  static func show(_ document: JSON) {
+    var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
+    for node in document["nodes"].array ?? [] {
+      let place = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
+      let state = node["engineStopped"].bool == true ? "no engine" : node["up"].bool == false ? "dead" : "up"
+      rows.append([node["name"].string ?? "", state] + place)
+    }
+    Terminal.printTable(rows)
+  }
+}

@@ -1,0 +1,20 @@
+import ArgumentParser
+import ClusterControl
+import LabClient
+import LabStore
+
+/// Stops a lab's server, and keeps the lab's data.
+struct Stop: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "stop", abstract: "Stop a lab and keep its data.",
+    discussion:
+      "The next `swarmlab up` starts the nodes from their disks, as after a reboot.\n\nExample:\n  swarmlab stop")
+
+  @OptionGroup var lab: LabOption
+
+  func run() throws {
+    let folder = try lab.existing()
+    try folder.stop()
+    Terminal.printLine("Lab \(folder.name) is stopped. `\(Terminal.program) up\(lab.nameArgument)` starts it again.")
+  }
+}

@@ -1,0 +1,27 @@
+import ArgumentParser
+import ClusterControl
+import EngineTypes
+import LabClient
+
+/// Prints the trace hash of a lab's history.
+struct Trace: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "trace", abstract: "Print the hash of a lab's history.",
+    discussion: "The same seed and the same inputs give the same hash.\n\nExample:\n  swarmlab trace --hash")
+
+  @OptionGroup var lab: LabOption
+  @Flag(help: "Print only the hash.") var hash = false
+  @Flag(help: "Print JSON.") var json = false
+
+  func run() throws {
+    let trace = try lab.client().get("/trace")
+    if json {
+      Terminal.printLine(trace.text)
+    } else if hash {
+      Terminal.printLine(trace["hash"].string ?? "")
+    } else {
+      Terminal.writeWithReadableTimes(
+        "trace \(trace["hash"].string ?? "") seed \(trace["seed"].string ?? "") at \(trace["now"].string ?? "") s\n")
+    }
+  }
+}

@@ -1,0 +1,345 @@
+import Lessons
+import ArgumentParser
+import ClusterControl
+import Engine
+import EngineTypes
+import LabClient
+import LabServer
+import LabStore
+import OSSupport
+import Personas
+import RealContainers
+import LabFiles
+import SimBase
+
+/// Creates a lab, or resumes a stopped one.
+struct Up: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "up", abstract: "Create and start a lab, or start a stopped one again.",
+    discussion: """
+      By default the lab is a swarm of 1 manager and 3 workers. With --bare the nodes are in no swarm, so that you can run \
+      `docker swarm init` and `join` yourself. Asking a running lab for more managers or workers adds them.
+
+      Examples:
+        swarmlab up --managers 3 --workers 2
+        swarmlab up --bare --node node1 --node node2
+        swarmlab up --lab 101
+      """)
+
+  @OptionGroup var lab: LabOption
+  @Option(parsing: .unconditional, help: "The number of managers, named manager1, manager2 and so on.") var managers:
+    Int?
+  @Option(parsing: .unconditional, help: "The number of workers, named worker1, worker2 and so on.") var workers: Int?
+  @Flag(help: "Create the nodes of --node without forming a swarm.") var bare = false
+  @Flag(help: "Create no nodes, for tutorials that create their own machines.") var empty: Bool = false
+  @Option(
+    help: ArgumentHelp(
+      "With --bare: a node's name, and optionally its address. Can be repeated.", valueName: "name[=ip]")
+  )
+  var node: [String] = []
+  @Option(
+    name: [.customShort("f"), .customLong("file")],
+    help: ArgumentHelp("Create a node for each docker:dind service of this Compose file.", valueName: "file"))
+  var file: String?
+  @Option(
+    name: .customLong("lab"),
+    help: ArgumentHelp(
+      "Create the nodes of this lab file, and show it in the dashboard. `lab ls` lists the numbers of built-in ones.",
+      valueName: "file"))
+  var lesson: String?
+  @Option(
+    help: ArgumentHelp(
+      "The dockerd flags of some nodes, such as \"worker*=--label disk=ssd\". Can be repeated.",
+      valueName: "nodes=flags"))
+  var dockerd: [String] = []
+  @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
+  @OptionGroup var images: ImageOptions
+  @OptionGroup var real: RealOptions
+  @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
+  var seed: UInt64?
+  @Option(parsing: .unconditional, help: "The clock's speed, in virtual seconds per real second.") var speed: Double?
+  @Option(help: ArgumentHelp("The subnet of the nodes' addresses.", valueName: "cidr")) var subnet: String?
+  @Flag(help: "Run the server in this process. Ctrl+C stops the lab.") var foreground = false
+  @Flag(help: "Let every user of this machine control the nodes on port 2375, until the lab stops.")
+  var allowOtherUsers: Bool = false
+
+  /// Whether any option describes the lab's nodes or images.
+  private var describesLab: Bool {
+    managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
+      || real.areGiven || lesson != nil || empty
+  }
+
+  func validate() throws {
+    if from != nil, describesLab || seed != nil || speed != nil {
+      throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
+    }
+    if let managers, managers < 1 {
+      throw ValidationError(
+        "--managers \(managers): a swarm has at least 1 manager; --bare makes nodes without a swarm.")
+    }
+    if let workers, workers < 0 { throw ValidationError("--workers \(workers): a swarm has 0 workers or more.") }
+    // Each count is checked first, because their sum could overflow.
+    let asked = [managers ?? 0, workers ?? 0]
+    if asked.contains(where: { $0 > InputLimits.nodes }) || asked.reduce(0, +) > InputLimits.nodes {
+      throw ValidationError(
+        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
+    }
+    if let speed, !ClockLimits.speeds.contains(speed) {
+      throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
+    }
+    if let speed, speed != 1, real.areWanted {
+      throw ValidationError("--speed \(speed): real containers run in real time; leave out one of the two.")
+    }
+    if lesson != nil && (managers != nil || workers != nil || bare || file != nil || subnet != nil) {
+      throw ValidationError(
+        "--lab takes the nodes from its file; leave out --managers, --workers, --bare, --subnet and -f.")
+    }
+    if empty && (managers != nil || workers != nil || bare || file != nil || subnet != nil || lesson != nil) {
+      throw ValidationError("--empty makes no nodes; leave out --managers, --workers, --bare, --subnet, --lab and -f.")
+    }
+    if bare && node.isEmpty && file == nil {
+      throw ValidationError("--bare needs nodes: --node node1 --node node2=10.99.0.12")
+    }
+    if !bare && !node.isEmpty {
+      throw ValidationError("--node needs --bare. For a swarm, use --managers and --workers.")
+    }
+    if (bare || file != nil) && (managers != nil || workers != nil) {
+      throw ValidationError(
+        "\(bare ? "--bare" : "-f") makes nodes without a swarm; --managers and --workers do not go with it.")
+    }
+    if file != nil && !node.isEmpty { throw ValidationError("-f and --node both name the nodes; give one of them.") }
+  }
+
+  func run() throws {
+    if (managers ?? 0) + (workers ?? 0) >= 200 { QuickBuild.suggestOptimising() }
+    try start(saved: from.map(SavedLab.init(at:)), then: printSummary)
+  }
+
+  /// Starts the lab, and calls `ready` once it answers. With `saved`, creates the lab from that copy.
+  func start(
+    saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
+  ) throws {
+    // In the foreground, the server handles Ctrl+C itself.
+    if !foreground { Interrupt.watch() }
+    let folder = try lab.folder()
+    try folder.folders.prepare()
+    folder.waitUntilStopped()
+    if folder.isRunning, managers != nil || workers != nil, try grow(folder) { return }
+    let lessonFile = try lesson.map(LabSources.lesson)
+    func opened(_ plan: LabPlan, _ isNew: Bool) {
+      // A session moves the files that an earlier build kept at the nodes' prompts.
+      do { if Files.exists(folder.progressPath) { _ = try LiveSession(folder, lesson: nil) } } catch {
+        Terminal.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
+      }
+      ready(folder, plan, isNew)
+    }
+    let (hold, plan, isNew) = try lockOrCreate(folder, for: lessonFile, saved: saved)
+    defer { withExtendedLifetime(hold) {} }
+    if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
+    do {
+      do throws(RealEngineError) { try plan.realEngine?.check() } catch { throw LabError.refused("\(error).") }
+      try lessonFile?.save(in: folder)
+      try saved?.unpack(into: folder, original: original)
+      if foreground {
+        let process = ServerProcess(
+          try folder.enter(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) })
+        try process.run(hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { opened(plan, isNew) }
+      } else {
+        try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
+          hold, progress: { Terminal.showProgress($0) }, remark: { Terminal.writeError($0) })
+        Terminal.showProgress("")
+        if isNew, let file { try ComposeSideServices(file: file, services: companions(in: file)).start(beside: folder) }
+        opened(plan, isNew)
+        if !isNew { _ = try grow(folder) }
+      }
+    } catch {
+      Terminal.showProgress("")
+      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopy: saved != nil) }
+      throw error
+    }
+  }
+
+  private func companions(in file: String) throws -> [String] { try ComposeNodes(at: file).others }
+
+  /// Adds the requested nodes that the lab lacks. Returns false if it lacks none.
+  private func grow(_ folder: LabFolder) throws -> Bool {
+    let plan = try folder.plan()
+    if plan.isBare || managers == nil && workers == nil { return false }
+    let added = try LabGrowth(folder).grow(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
+    if added.isEmpty { return false }
+    Terminal.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
+    return true
+  }
+
+  /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
+  private func lockOrCreate(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
+    LabLock, LabPlan, isNew: Bool
+  ) {
+    let lock = try folder.folders.lock()
+    defer { withExtendedLifetime(lock) {} }
+    if var plan = saved?.plan {
+      plan.name = folder.name
+      plan.block = try folder.folders.freeBlock()
+      guard let hold = try folder.beginCopy(plan, under: lock) else {
+        throw LabError.refused(
+          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
+        )
+      }
+      return (hold, plan, true)
+    }
+    if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
+    let existing = folder.hasContent ? try folder.plan() : nil
+    if let existing { try checkMatchesOptions(folder, existing, for: lessonFile) }
+    let plan =
+      try existing
+      ?? newPlan(
+        folder, for: lessonFile, block: folder.folders.freeBlock(),
+        seed: seed ?? lessonFile.map { LabSources.seed(of: $0.document) } ?? UInt64.random(in: 1...999_999_999))
+    guard let hold = try folder.acquireLock(under: lock) else {
+      throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+    }
+    if existing == nil {
+      do {
+        try folder.create(plan)
+      } catch {
+        _ = try? folder.remove(under: lock)
+        throw error
+      }
+    }
+    return (hold, plan, existing == nil)
+  }
+
+  /// Throws if the options describe a different lab from the existing one.
+  private func checkMatchesOptions(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
+    let isSame =
+      try !describesLab || isLarger(than: plan)
+      || describeSameLab(plan, try newPlan(folder, for: lessonFile, block: plan.block, seed: plan.seed))
+    if !isSame || (seed ?? plan.seed) != plan.seed {
+      throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
+    }
+  }
+
+  /// Whether the options ask only for at least as many nodes as the lab has, in which case the lab grows.
+  private func isLarger(than plan: LabPlan) -> Bool {
+    let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
+    return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
+      && !real.areGiven && lesson == nil && asksForMore
+  }
+
+  /// Whether the start was interrupted, or ended by another command. The lab is then not this process's to remove.
+  private func isInterruption(_ error: any Error) -> Bool {
+    switch error as? LabError {
+    case .interrupted, .endedWhileStarting: true
+    default: false
+    }
+  }
+
+  /// Removes a new lab whose first start has failed, so that nothing is left behind.
+  private func removeFailedLab(_ folder: LabFolder, isCopy: Bool) {
+    do {
+      let lock = try folder.folders.lock()
+      if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
+    } catch { Terminal.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
+  }
+
+  private func describeSameLab(_ existing: LabPlan, _ asked: LabPlan) -> Bool {
+    existing.nodes == asked.nodes && existing.managers == asked.managers && existing.catalog == asked.catalog
+      && existing.real == asked.real
+  }
+
+  /// Builds the plan of a new lab from the options, a Compose file or a lesson.
+  func newPlan(_ folder: LabFolder, for lessonFile: Lesson?, block: Int, seed: UInt64) throws -> LabPlan {
+    let nodes: [LabPlan.Node]
+    var managerCount = 0
+    if let lessonFile {
+      managerCount = lessonFile.managers
+      nodes = try plannedNodes(
+        lessonFile.machines().map { ($0.name, $0.address) },
+        started: lessonFile.machines().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
+    } else if let file {
+      let compose = try ComposeNodes(at: file)
+      nodes = try plannedNodes(compose.nodes.map { ($0.name, nil) }, started: compose.nodes.map(\.daemon))
+    } else if bare || empty {
+      nodes = try plannedNodes(node.map(splitNode))
+    } else {
+      managerCount = managers ?? 1
+      let names = LabPlan.names(managers: managerCount, workers: workers ?? 3)
+      nodes = try plannedNodes(names.map { ($0, nil) })
+    }
+    return LabPlan(
+      name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
+      catalog: try lessonFile.map { try images.catalog(of: $0.document, in: $0.path) } ?? images.catalog(),
+      real: try real.settings(for: folder))
+  }
+
+  private func splitNode(_ text: String) throws -> (String, String?) {
+    guard let equals = text.firstIndex(of: "=") else { return (text, nil) }
+    let address = String(text[text.index(after: equals)...])
+    if IPv4Address(address) == nil {
+      throw LabError.malformed("--node \(text): '\(address)' is not an IPv4 address.")
+    }
+    return (String(text[..<equals]), address)
+  }
+
+  /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
+  private func plannedNodes(
+    _ named: [(name: String, address: String?)], started daemons: [DaemonFlags] = []
+  ) throws -> [LabPlan.Node] {
+    let addresses = try NodeAddresses(subnet: subnet ?? "192.168.99.0/24".widened(for: named.count))
+    var nodes: [LabPlan.Node] = []
+    var seen: Set<String> = []
+    for (index, entry) in named.enumerated() {
+      try LabName.check(entry.name, "node")
+      if !seen.insert(entry.name).inserted {
+        throw LabError.malformed("two nodes are called \(entry.name): give each a name of its own.")
+      }
+      let own = index < daemons.count ? daemons[index] : DaemonFlags()
+      let daemon = try NodeFlags.flags(of: entry.name, added: dockerd, to: own)
+      nodes.append(
+        LabPlan.Node(name: entry.name, address: try entry.address ?? addresses.address(index), daemon: daemon))
+    }
+    try NodeFlags.check(dockerd, name: nodes.map(\.name))
+    return nodes
+  }
+
+  // MARK: Output
+
+  private func printSummary(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
+    Terminal.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
+    if let real = plan.real { Terminal.printLine("Its real containers run on \(real.host).") }
+    if !isNew, let now = try? folder.plan(), now.block != plan.block {
+      Terminal.writeError(
+        "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopback(of: 0)):2375 "
+          + "is now tcp://\(now.loopback(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all.")
+    }
+    let sockets = folder.sockets
+    var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
+    let status = try? ControlClient(folder).get("/status")
+    for node in plan.nodes.prefix(20) {
+      let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
+      rows.append([node.name, address ?? node.address, sockets.host(node.name)])
+    }
+    if !plan.nodes.isEmpty { Terminal.printTable(rows) }
+    if plan.nodes.count > 20 {
+      Terminal.printLine("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.nameArgument)")
+    }
+    Terminal.printLine("")
+    if let page = status?["dashboard"].string { Terminal.printLine("Dashboard: \(page)") }
+    Terminal.printLine("Next:")
+    guard lesson == nil, let first = plan.nodes.first?.name else {
+      return Terminal.printLine("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.nameArgument)")
+    }
+    let docker = plan.isBare ? "docker swarm init" : "docker node ls"
+    if Terminal.hasProgram("docker") {
+      Terminal.printLine(
+        "  \(ShellDialect.ofCaller.evaluating("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
+    } else {
+      Terminal.printLine("  \(Terminal.program) exec\(lab.nameArgument) \(first) \(docker)")
+    }
+  }
+}
+
+extension String {
+  /// Returns this subnet, or a larger one if it has too few addresses for this many nodes.
+  fileprivate func widened(for count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
+}

@@ -1,0 +1,181 @@
+import Engine
+import EngineTypes
+import LabFiles
+import SimBase
+import World
+
+/// The nodes of an experiment: those that the user asked for, with the names and labels that the stacks' placement expects.
+package struct ClusterPlan: Sendable {
+  struct Node: Sendable {
+    var name: String
+    let isManager: Bool
+    var labels: SortedMap<String, String> = [:]
+    var engineLabels: SortedMap<String, String> = [:]
+    var genericResources: SortedMap<String, Int64> = [:]
+  }
+
+  /// A constraint of a service: `node.labels.zone == a`.
+  private struct Rule {
+    let subject: String
+    let value: String
+    let wantsEqual: Bool
+
+    init?(_ text: String) {
+      guard let match = text.wholeMatch(of: /\s*([^\s!=]+)\s*([!=])=\s*(.*?)\s*/) else { return nil }
+      subject = String(match.1)
+      wantsEqual = match.2 == "="
+      value = String(match.3)
+    }
+
+    var label: (table: WritableKeyPath<Node, SortedMap<String, String>>, key: String)? {
+      if subject.hasPrefix("node.labels.") { return (\.labels, String(subject.dropFirst(12))) }
+      if subject.hasPrefix("engine.labels.") { return (\.engineLabels, String(subject.dropFirst(14))) }
+      return nil
+    }
+
+    func allows(_ node: Node) -> Bool {
+      let actual: String? =
+        switch subject {
+        case "node.role": node.isManager ? "manager" : "worker"
+        case "node.hostname": node.name
+        default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
+        }
+      return actual.map { ($0.lowercased() == value.lowercased()) == wantsEqual } ?? true
+    }
+  }
+
+  private(set) var nodes: [Node]
+  package let managers: Int
+  private let sizeFlags: [String]
+  /// The node labels that divide the cluster into zones.
+  private(set) var zoneKeys: [String] = []
+  /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
+  private(set) var assumptions: [String] = []
+
+  init(_ design: ExperimentSpec, services: [JSON], supplies: Bool) throws(ExperimentError) {
+    managers = design.managers
+    nodes =
+      (0..<design.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
+      + (0..<design.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
+    sizeFlags =
+      (design.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (design.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
+    let rules = services.map {
+      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { Rule($0.string ?? "") }
+    }
+    let firstNames = nodes.map(\.name)
+    if supplies { for own in rules { supplyHostname(for: own, among: rules.flatMap { $0 }) } }
+    for label in design.labels {
+      let meant = nodes.indices.filter { index in
+        label.nodes.split(separator: ",").contains { pattern in
+          [nodes[index].name, firstNames[index]].contains { FaultParser.matches(String(pattern), $0) }
+        }
+      }
+      if meant.isEmpty {
+        throw .badInput(
+          "\(label.origin): no node is called '\(label.nodes)'. There are \(nodes.map(\.name).joined(separator: ", "))."
+        )
+      }
+      for index in meant { nodes[index].labels[label.key] = label.value }
+    }
+    let given = design.labels.map { "node.labels." + $0.key }
+    // Services with one replica first: a label that pins one of them is usually on one node only.
+    for index in services.indices.sorted(by: { (Self.replicas(services[$0]), $0) < (Self.replicas(services[$1]), $1) })
+    {
+      supplyLabels(
+        for: rules[index], replicas: Self.replicas(services[index]), besides: given, among: rules.flatMap { $0 })
+    }
+    for service in services where supplies { supplyGenericResources(for: service) }
+    findZones(services)
+    describeLabels(besides: given)
+  }
+
+  /// The nodes with their addresses and engine flags.
+  package var machines: [WorldPlan.NodePlan] {
+    zip(nodes, LabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
+      WorldPlan.NodePlan(name: $0.name, ip: $1.address, daemon: daemon(of: $0))
+    }
+  }
+
+  private func daemon(of node: Node) -> DaemonFlags {
+    let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
+    return (try? DaemonFlags(sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
+      ?? DaemonFlags()
+  }
+
+  private static func replicas(_ service: JSON) -> Int {
+    service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
+  }
+
+  private mutating func supplyHostname(for rules: [Rule], among all: [Rule]) {
+    func isAskedFor(_ node: Node) -> Bool {
+      all.contains { $0.subject == "node.hostname" && $0.wantsEqual && $0.allows(node) }
+    }
+    guard let rule = rules.first(where: { $0.subject == "node.hostname" && $0.wantsEqual }),
+      !nodes.contains(where: rule.allows),
+      let index = nodes.lastIndex(where: { node in
+        !isAskedFor(node) && rules.allSatisfy { $0.subject != "node.role" || $0.allows(node) }
+      }), !rule.value.isEmpty,
+      rule.value.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
+    else { return }
+    assumptions.append("\(nodes[index].name) has the host name \(rule.value)")
+    nodes[index].name = rule.value
+  }
+
+  /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
+  /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
+  private mutating func supplyLabels(for rules: [Rule], replicas: Int, besides given: [String], among all: [Rule]) {
+    func isOpen(_ rule: Rule) -> Bool { rule.wantsEqual && rule.label != nil && !given.contains(rule.subject) }
+    let wanted = rules.filter(isOpen)
+    let fitting = nodes.indices.filter { index in rules.allSatisfy { isOpen($0) || $0.allows(nodes[index]) } }
+    let values = wanted.map { rule in Set(all.filter { $0.subject == rule.subject }.map(\.value)).count }.max()
+    guard let values else { return }
+    let having = fitting.count { index in wanted.allSatisfy { $0.allows(nodes[index]) } }
+    let free = fitting.reversed().filter { index in
+      !wanted.allSatisfy { $0.allows(nodes[index]) }
+        && wanted.allSatisfy { rule in
+          rule.allows(nodes[index]) || rule.label.map { !nodes[index][keyPath: $0.table].contains($0.key) } ?? false
+        }
+    }
+    let count = replicas == 1 ? 1 : max(1, fitting.count / values)
+    for index in free.prefix(max(0, count - having)) {
+      for rule in wanted { if let (table, key) = rule.label { nodes[index][keyPath: table][key] = rule.value } }
+    }
+  }
+
+  private mutating func supplyGenericResources(for service: JSON) {
+    for entry in service["deploy"]["resources"]["reservations"]["generic_resources"].array ?? [] {
+      guard let kind = entry["discrete_resource_spec"]["kind"].string, !kind.contains("="),
+        let count = entry["discrete_resource_spec"]["value"].int, count > nodes[0].genericResources[kind] ?? 0
+      else { continue }
+      for index in nodes.indices { nodes[index].genericResources[kind] = count }
+      assumptions.append("every node offers \(count) of the resource \(kind)")
+    }
+  }
+
+  /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
+  private mutating func findZones(_ services: [JSON]) {
+    let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
+      $0["spread"].string
+    }
+    let spreadKeys = spreads.filter { $0.hasPrefix("node.labels.") }.map { String($0.dropFirst(12)) }
+    for key in spreadKeys where !nodes.contains(where: { $0.labels.contains(key) }) {
+      for index in nodes.indices { nodes[index].labels[key] = ["a", "b", "c"][index % 3] }
+    }
+    let usual = ["zone", "az", "rack", "dc", "datacenter", "region", "site"]
+    zoneKeys = Set(nodes.flatMap(\.labels.keys)).sorted().filter { key in
+      spreadKeys.contains(key)
+        || key.lowercased().split { !$0.isLetter }.last.map { usual.contains(String($0)) } ?? false
+    }
+  }
+
+  private mutating func describeLabels(besides given: [String]) {
+    var holders = SortedMap<String, [String]>()
+    for node in nodes {
+      for (key, value) in node.labels where !given.contains("node.labels." + key) {
+        holders["node label \(key)=\(value)", default: []].append(node.name)
+      }
+      for (key, value) in node.engineLabels { holders["engine label \(key)=\(value)", default: []].append(node.name) }
+    }
+    assumptions += holders.map { "\($0.key) is on \($0.value.joined(separator: ", "))" }
+  }
+}

@@ -1,0 +1,118 @@
+import ClusterControl
+import EngineTypes
+import OSSupport
+import LabFiles
+import SimBase
+import SimServers
+import World
+
+/// The machine-readable report formats. docs/reference/experiments.md lists the keys.
+extension ExperimentReport {
+  package var json: JSON {
+    let images = plans.flatMap { plan in
+      plan.images.standIns.map { standIn -> JSON in
+        [
+          "variant": .string(plan.design.variant), "image": .string(standIn.image),
+          "kind": .string(standIn.kind.rawValue),
+          "generic": .bool(standIn.kind == .generic), "startupSeconds": .double(standIn.startup.inSeconds),
+        ]
+      }
+    }
+    let findings = weaknesses.map { weakness -> JSON in
+      [
+        "kind": .string(weakness.finding.kind.rawValue), "service": .string(weakness.finding.service),
+        "evidence": .string(weakness.finding.evidence), "remedy": .string(weakness.finding.remedy),
+        "variant": .string(weakness.variant), "scenario": .string(weakness.scenario),
+        "seed": .int(Int64(weakness.seed)),
+        "runs": .int(Int64(weakness.runs)), "command": .string(weakness.command),
+      ]
+    }
+    return [
+      "verdict": .string(verdict.rawValue), "reasons": .strings(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
+      "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
+      "assumed": .strings(merged(\.assumptions)),
+      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .strings(gaps),
+    ]
+  }
+
+  /// The report as CSV, with a line for each probe and service of each run.
+  package var csv: String {
+    var lines = ["scenario,seed,kind,name,outage_seconds,outage_ended,requests,requests_lost,short_seconds,recovered"]
+    for section in sections {
+      for row in section.ports + section.services {
+        for (seed, measure) in row.samples {
+          let own =
+            row.isPort
+            ? [String(measure.requests), String(measure.lost), "", ""]
+            : ["", "", measure.shortages.length.tenths, String(!measure.endsShort)]
+          let shared = [section.title.csvCell, String(seed), row.isPort ? "port" : "service", row.name.csvCell]
+          lines.append(
+            (shared + [measure.outages.length.tenths, String(!measure.endsInOutage)] + own).joined(separator: ","))
+        }
+      }
+    }
+    return lines.joined(separator: "\r\n") + "\r\n"
+  }
+
+  /// The report as JUnit XML, with a test case for each scenario. A broken threshold is a failure, and an inconclusive
+  /// scenario is an error.
+  package var junit: String {
+    let cases = sections.map { section in
+      let failures =
+        section.breaches.isEmpty
+        ? ""
+        : "<failure message=\"\(section.breaches[0].markupEscaped)\">\(section.breaches.joined(separator: "\n").markupEscaped)</failure>"
+      let error =
+        section.verdict == .cannotTell ? "<error message=\"\((section.undecided ?? "").markupEscaped)\"/>" : ""
+      return
+        "    <testcase classname=\"swarmlab.experiment\" name=\"\(section.title.markupEscaped)\">\(failures)\(error)</testcase>\n"
+    }
+    let counts =
+      "tests=\"\(sections.count)\" failures=\"\(sections.count { $0.verdict == .failed })\" errors=\"\(sections.count { $0.verdict == .cannotTell })\""
+    return """
+      <?xml version="1.0" encoding="UTF-8"?>
+      <testsuites \(counts)>
+        <testsuite name="\(headline.markupEscaped)" \(counts)>
+      \(cases.joined())    <system-out>\(text.markupEscaped)</system-out>
+        </testsuite>
+      </testsuites>
+
+      """
+  }
+}
+
+extension ExperimentReport.Section {
+  fileprivate var json: JSON {
+    let probes = ports.map { row -> JSON in
+      [
+        "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
+        "requestsLost": row.lost.json,
+        "requests": Percentiles(row.samples.map { Double($0.measure.requests) }).json,
+        "endlessOutages": .int(Int64(row.endless)),
+      ]
+    }
+    let counts = services.map { row -> JSON in
+      [
+        "name": .string(row.name), "outageSeconds": row.outage.json, "endlessOutages": .int(Int64(row.endless)),
+        "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
+      ]
+    }
+    return [
+      "name": .string(title), "variant": .string(plan.design.variant), "verdict": .string(verdict.rawValue),
+      "reasons": .strings(breaches + [undecided].compactMap { $0 }), "runs": .int(Int64(runs.count)),
+      "worstSeed": worstRun.map { .int(Int64($0.seed)) } ?? .null, "probes": .array(probes), "services": .array(counts),
+    ]
+  }
+}
+
+extension Percentiles {
+  fileprivate var json: JSON {
+    ["min": .double(min), "median": .double(median), "p95": .double(p95), "max": .double(max)]
+  }
+}
+
+extension String {
+  /// The string escaped for XML or HTML text and attribute values.
+  var markupEscaped: String { String(decoding: FormText.htmlEscaped(Array(printable.utf8)), as: UTF8.self) }
+
+}

@@ -1,0 +1,74 @@
+import ClusterControl
+import SimBase
+
+/// The result of trying a probe before any fault.
+struct ProbeTrial {
+  let probe: Probe
+  /// The outcome of the first lost request; nil if none was lost.
+  let loss: ProbeOutcome?
+}
+
+extension SteadyState {
+  /// Tries the probes before any fault. Returns the usable probes, and a report line for each that is limited or dropped.
+  func usable(_ all: [Probe], on testbed: any Testbed) throws(ExperimentError) -> (probes: [Probe], gaps: [String]) {
+    var trials: [ProbeTrial] = []
+    for probe in all { trials.append(try trial(of: probe, on: testbed)) }
+    return try Self.selectProbes(from: trials)
+  }
+
+  /// Decides which probes to use, given their trials. Throws if a port fails for a reason that cannot be ignored.
+  static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (probes: [Probe], gaps: [String]) {
+    var probes = trials.filter { $0.loss == nil }.map(\.probe)
+    var gaps: [String] = []
+    for trial in trials {
+      guard let loss = trial.loss else { continue }
+      let probe = trial.probe
+      let isOwnAnswer = loss.isRedirectOrClientError
+      let isUnusedPort =
+        loss.isPortClosed && trials.contains { $0.probe.service == probe.service && $0.loss?.isPortClosed != true }
+      if isOwnAnswer, !probe.needsSuccess {
+        if probes.contains(where: { $0.needsSuccess && $0.port == probe.port }) { continue }
+        probes.append(probe)
+        gaps.append(
+          "\(probe.name) answers \(loss), which shows only that \(probe.service) is up: name a host or path under `probes:`"
+        )
+      } else if probe.origin.isEmpty, !probe.needsSuccess, loss.isNotImplemented {
+        var connecting = probe
+        connecting.onlyConnects = true
+        probes.append(connecting)
+        gaps.append("\(probe.name) is only connected to: the lab does not have or model what it is configured to do")
+      } else if probe.origin.isEmpty, isOwnAnswer || isUnusedPort || loss.isNotImplemented {
+        let hasOtherPort = probes.contains {
+          $0.needsSuccess && ($0.hostHeader, $0.path) == (probe.hostHeader, probe.path)
+        }
+        let cause = loss.isNotImplemented ? "it needs what the lab does not model" : loss.description
+        if !(probe.needsSuccess && (hasOtherPort || isUnusedPort)) {
+          gaps.append("\(probe.name) is not probed: \(cause)")
+        }
+      } else {
+        throw .cannotTell(
+          "no steady state: requests to \(probe.name) fail before any fault: \(loss). Check that the service listens on the "
+            + "port's target, or name other probes in an experiment file")
+      }
+    }
+    return (probes, gaps)
+  }
+
+  /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
+  private func trial(of probe: Probe, on testbed: any Testbed) throws(ExperimentError) -> ProbeTrial {
+    var probe = probe
+    var loss: ProbeOutcome?
+    for onlyConnects in probe.onlyConnects.map({ [$0] }) ?? [false, true] {
+      probe.onlyConnects = onlyConnects
+      var strict = probe
+      strict.needsSuccess = true
+      let running = testbed.startProbe(strict, at: entry(of: probe, sparing: [], on: testbed))
+      defer { running.stop() }
+      try testbed.advanceTime(
+        until: testbed.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
+      loss = running.takeLosses().first?.outcome
+      if loss == nil || loss?.status != nil { break }
+    }
+    return ProbeTrial(probe: probe, loss: loss)
+  }
+}

@@ -1,0 +1,101 @@
+import ClusterControl
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+import SimKernel
+import World
+
+/// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
+package protocol Testbed: ClusterBackend {
+  var faultContext: any FaultContext { get }
+  /// How often the replicas are counted during a scenario.
+  var samplingInterval: Duration { get }
+  /// Whether any fault so far has stopped, delayed or refused something. Always true if the backend cannot know.
+  var haveFaultsHadEffect: Bool { get }
+  /// A line for each feature that the cluster uses and the simulator does not model.
+  var unmodelled: [String] { get }
+
+  /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
+  func causes(of service: String) -> [String]
+  func inject(_ order: FaultParser.TimedFault) throws(LabError)
+  /// Counts the working replicas of each service that are reachable from the `observer` node.
+  func census(of services: [String], from observer: HostID) -> Census
+  /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.
+  func startProbe(_ probe: Probe, at entry: HostID) -> any RunningProbe
+  /// Returns a function that restores the current state, or nil if the backend cannot rewind.
+  func checkpoint() -> (() -> Void)?
+}
+
+package protocol RunningProbe: AnyObject {
+  /// Removes and returns the requests lost since the last call. Requests are numbered from 0.
+  func takeLosses() -> [(number: Int, outcome: ProbeOutcome)]
+  func stop()
+}
+
+/// A count of the replicas that actually work, which may differ from the state that the managers report.
+package struct Census: Equatable {
+  package struct Service: Equatable {
+    /// The desired number of replicas; nil if no leader is reachable.
+    package var desired: Int?
+    package var serving: Int = 0
+    /// Tasks that get traffic although their server does not listen yet.
+    package var notListening: Int = 0
+    package var awaitingHealth: Int = 0
+
+    package init() {}
+  }
+
+  /// The counts of each service, in the order of the requested names.
+  package var services: [Service]
+  /// The leader, if it has a majority.
+  package var leader: HostID?
+  package var isUpdating: Bool = false
+
+  package init(services count: Int) { services = Array(repeating: Service(), count: count) }
+}
+
+/// Lets the experiment's own docker commands wait on the testbed's clock.
+final class TestbedWaiter: Waiter {
+  private let testbed: any Testbed
+
+  init(_ testbed: any Testbed) { self.testbed = testbed }
+
+  var date: Timestamp { testbed.date }
+
+  func wait(until condition: @escaping () -> Bool) -> Bool {
+    testbed.scheduler.wait(atMost: .seconds(60)) { [testbed] in condition() || testbed.failure != nil }
+    return condition()
+  }
+
+  func sleep(_ duration: Duration) { testbed.scheduler.wait(atMost: duration) { [testbed] in testbed.failure != nil } }
+}
+
+extension Testbed {
+  func client(at host: HostID) -> BlockingClient {
+    let place = LabLocation.node(firstNodeNames[host.index])
+    return BlockingClient(TestbedWaiter(self)) { request throws(EngineUnreachableError) in
+      try self.open(request, at: place)
+    }
+  }
+
+  /// Sends an Engine API request to a node, and returns the JSON response. Throws on a status of 400 or above.
+  @discardableResult
+  func call(_ method: String, _ path: String, _ body: JSON? = nil, at host: HostID) throws(ExperimentError) -> JSON {
+    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let request = EngineRequest(method, "/v1.51" + path, headers: headers, body: Array((body?.text ?? "").utf8))
+    let response: EngineResponse
+    do { response = try client(at: host).send(request) } catch {
+      throw .cannotTell("\(method) \(path): \(error.reason)")
+    }
+    let answer = (try? JSON.parse(response.body)) ?? .null
+    if response.status >= 400 { throw .cannotTell("\(method) \(path): \(answer["message"].string ?? "refused")") }
+    return answer
+  }
+
+  /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
+  func advanceTime(until instant: Instant) throws(ExperimentError) {
+    scheduler.wait(until: instant)
+    if let failure { throw .cannotTell("\(failure)") }
+  }
+}

@@ -1,0 +1,73 @@
+import ClusterControl
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import Explain
+import OSSupport
+import SimBase
+import Simulation
+import Workloads
+import World
+
+extension InProcessBackend {
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+    switch command {
+    case .fault(let words):
+      defer { simulation.collectOutputs() }
+      do { return .fault(try simulation.inject(words)) } catch { throw error.labError }
+    case .listFaults:
+      return .faultTable([FaultParser.listingHeader] + FaultParser.listing(of: simulation.world))
+    case .clock(let change): return .clock(try set(change, for: program))
+    case .wait(let duration):
+      if isPaused { throw .refused(ClockLimits.waitWhilePaused) }
+      program.sleep(try checked(duration))
+      return .done
+    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: program))
+    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: program))
+    case .explain(let name):
+      do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
+        throw .refused(error.message)
+      }
+    case .tool(let words, let place): return .exitCode(Int(run(words, at: place, for: program)))
+    }
+  }
+
+  private func set(_ change: ControlCommand.Clock, for program: any Waiter) throws(LabError) -> ClockStatus {
+    switch change {
+    case .status: break
+    case .pause, .resume: isPaused = change == .pause
+    case .speed(let factor): speed = factor
+    case .advance(let duration):
+      if jumpTarget != nil { throw .refused("the clock is advancing already") }
+      jumpTarget = now + (try checked(duration))
+      program.sleep(duration)
+      jumpTarget = nil
+    case .rewind:
+      throw .refused("only a running lab keeps a history to rewind: make one with `swarmlab up --lab FILE`.")
+    case .step(let events):
+      isPaused = true
+      simulation.step(events: Int(events))
+    }
+    return ClockStatus(now: now.description, date: date.rfc3339, speed: speed, isPaused: isPaused)
+  }
+
+  private func checked(_ duration: Duration) throws(LabError) -> Duration {
+    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockLimits.tooFar) }
+    return duration
+  }
+
+  private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & Waiter) -> Int32 {
+    let host = place == .laptop ? nil : simulation.world.host(named: place.name)
+    let id = simulation.start(words, at: host.map(Origin.node) ?? .outside)
+    defer { simulation.close(id) }
+    while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
+    {
+      let hasEnded = simulation.hasEnded(id)
+      let report = exchange(&simulation[response: id].report, with: CommandReport())
+      for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
+      for (path, bytes) in report.saved where !program.save(bytes, to: path) { return 1 }
+      if hasEnded { return report.status ?? 1 }
+    }
+    return 130
+  }
+}

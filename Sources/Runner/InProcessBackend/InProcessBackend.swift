@@ -1,0 +1,137 @@
+import ClusterControl
+import Engine
+import EngineTransport
+import EngineTypes
+import GuestCLI
+import Invariants
+import Personas
+import LabFiles
+import Shell
+import SimBase
+import SimKernel
+import Simulation
+import SwarmNode
+import World
+
+/// A simulated cluster in this process. Time passes only while all tasks wait, so a run depends only on its seed.
+package final class InProcessBackend: ClusterBackend {
+  package var simulation: Simulation
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
+  package let firstNodeNames: [String]
+
+  /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed.
+  var isPaused: Bool = false
+  var speed: Double = 1
+  /// The target time of a `clock advance` in progress, which also works while paused.
+  var jumpTarget: Instant?
+  private var timeInPauses: Duration = .zero
+
+  /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
+  package convenience init(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog? = nil)
+    throws(SwarmSetupError)
+  {
+    let nodes = document.nodes.all.map {
+      WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
+    }
+    try self.init(
+      nodes, managers: document.nodes.managers, seed: seed,
+      catalog: catalog ?? PersonaCatalog(isStrict: document.hasStrictImages),
+      checker: Simulation.collectingChecker)
+  }
+
+  package init(
+    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, catalog: PersonaCatalog,
+    checker: InvariantChecker? = nil,
+    recorder: TraceRecorder? = nil
+  ) throws(SwarmSetupError) {
+    var plan = WorldPlan(seed: seed, nodes: nodes)
+    plan.engine = catalog.engine
+    plan.engine.commands = .docker
+    simulation = Simulation(plan, checker: checker)
+    firstNodeNames = nodes.map(\.name)
+    simulation.recorder = recorder
+    if managers > 0 { try simulation.setUpSwarm(managers: managers) }
+  }
+
+  /// Restores a snapshot of the simulation, and resumes the clock.
+  package func reset(to snapshot: Simulation) {
+    simulation = snapshot
+    isPaused = false
+  }
+
+  package var now: Instant { simulation.now }
+  package var elapsed: Instant { now + timeInPauses }
+  package var date: Timestamp { Epoch.fixed.date(now) }
+
+  package func idle(until alarm: Instant?, or timeout: Instant?) {
+    let limit = [alarm, timeout.map { $0 - timeInPauses }].compactMap { $0 }.min() ?? .distantFuture
+    if !isPaused || jumpTarget != nil || simulation.world.nextEventAt == now {
+      simulation.advance(toOutputOr: isPaused ? min(limit, jumpTarget ?? now) : limit)
+    } else if let timeout {
+      timeInPauses += timeout - elapsed
+    }
+  }
+
+  package var nodes: [ClusterNode] {
+    simulation.world.machines.map { host in
+      let node = simulation.world.plan.nodes[host.index]
+      return ClusterNode(name: node.name, address: node.ip, isUp: simulation.world[host].isUp)
+    }
+  }
+
+  package var summary: RunSummary {
+    var summary = RunSummary(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
+    summary.violations = simulation.violations
+    return summary
+  }
+
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
+    guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
+      throw EngineUnreachableError(reason: "there is no node \(place.name)")
+    }
+    return SimulatedExchange(simulation.open(DateRewriting.rewrite(request, with: .fixed), at: host), on: self)
+  }
+
+  package func files(of node: String) -> FileTree? {
+    guard let host = simulation.world.host(named: node) else { return nil }
+    return simulation.world.files(of: host)
+  }
+
+  package func apply(_ changes: FileChanges, to node: String) {
+    if let host = simulation.world.host(named: node) { simulation.accept(.files(host, changes)) }
+  }
+}
+
+private final class SimulatedExchange: EngineExchange {
+  private let id: RequestID
+  private let backend: InProcessBackend
+  /// The response as it was when the exchange was closed.
+  private var last: ResponseBuffer?
+
+  init(_ id: RequestID, on backend: InProcessBackend) {
+    self.id = id
+    self.backend = backend
+  }
+
+  private var response: ResponseBuffer { last ?? backend.simulation[response: id] }
+
+  var head: EngineResponse? { response.head }
+  var hasBytes: Bool { last == nil && !response.body.isEmpty }
+  var isCongested: Bool { false }
+
+  var end: Result<Void, EngineUnreachableError>? {
+    if !response.isEnded { return last == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled")) }
+    return response.wasCut ? .failure(EngineUnreachableError(reason: "connection reset by peer")) : .success(())
+  }
+
+  func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }
+  func write(_ bytes: [UInt8]) { if last == nil { backend.simulation.write(bytes, to: id) } }
+  func closeWriting() { if last == nil { backend.simulation.closeWriting(id) } }
+
+  func close() {
+    last = response
+    backend.simulation.close(id)
+  }
+}

@@ -1,0 +1,57 @@
+import ClusterControl
+import SimBase
+
+extension OutputMatcher {
+  /// Compares a command's output with the lab file's expected output. A nil `status` means that the command timed out.
+  mutating func compare(_ command: LabCommand, of file: String, printing output: [UInt8], status: Int?) -> LabStep {
+    var step = LabStep(
+      file: file, line: command.line, place: command.place, script: substituted(command.script),
+      expected: command.expected.map(substituted), actual: Self.lines(output, status), status: status, verdict: .failed)
+    let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
+    // The output of a `swarmlab` command is compared only if the lab file shows some.
+    let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
+    if counts ? matches(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
+      step.verdict = .passed
+    }
+    return step
+  }
+
+  /// Splits output into lines, and appends `[exit N]` for a nonzero status. A timeout gives only `[no answer]`.
+  private static func lines(_ output: [UInt8], _ status: Int?) -> [String] {
+    guard let status else { return ["[no answer]"] }
+    var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
+      // A progress line ends with an extra carriage return: `\r\r\n`.
+      String(decoding: line.reversed().drop { $0 == UInt8(ascii: "\r") }.reversed(), as: UTF8.self)
+    }
+    if lines.last == "" { lines.removeLast() }
+    return lines + (status == 0 ? [] : ["[exit \(status)]"])
+  }
+
+  /// Returns whether a line is `swarmlab clock` status or a `load` outage. These count only if the lab shows one.
+  fileprivate static func isOptionalLine(_ line: String) -> Bool {
+    ClockVerb.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
+      || line.hasPrefix("outage ") && line.hasSuffix(" s")
+  }
+
+  /// Returns the IDs, tokens and randomly generated names in a text.
+  package static func variables(in text: String) -> [String] {
+    GeneratedIDScanner.pieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+  }
+}
+
+extension LabStep {
+  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isOptionalLine($0) } }
+}
+
+extension LabCommand {
+  /// Whether the command is a `swarmlab` command, which acts on the lab itself.
+  package var isSwarmlabCommand: Bool { script.hasPrefix("swarmlab ") }
+
+  private var lastLine: String { expected.last { !$0.trimmed().isEmpty }?.trimmed() ?? "" }
+
+  /// Whether the lab file expects the command never to finish: its output ends in `[no answer]`.
+  package var isEndless: Bool { lastLine == "[no answer]" }
+
+  /// Returns whether the exit status is acceptable: success, or the failure that the lab file shows.
+  package func ends(with status: Int?) -> Bool { status == 0 || isEndless || status.map { "[exit \($0)]" } == lastLine }
+}

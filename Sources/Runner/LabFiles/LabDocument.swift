@@ -1,0 +1,197 @@
+import ClusterControl
+import Engine
+import OSSupport
+import Shell
+import SimBase
+
+/// A lab: a Markdown file that reads as a tutorial and runs as a test.
+public struct LabDocument: Sendable, Equatable {
+  /// The lab's title, from the front matter or the first heading.
+  public var title: String
+  /// The nodes that the lab starts with.
+  public var nodes: LabNodes
+  /// The seed on which the lab's transcript is expected to match; nil if the file sets none.
+  public var seed: UInt64?
+  /// Whether pulling an unknown image fails, as it would on Docker Hub: `images: strict`.
+  public var hasStrictImages = false
+  /// Whether each exercise can be skipped, and stays passed once it is solved: `exercises: independent`.
+  public var hasIndependentExercises = false
+  /// The path of the lab's persona files, relative to the lab file: `personas:`. Nil if it has none.
+  public var personas: String?
+  /// The dockerd flags of each node, by node name: `dockerd:`.
+  public var daemons = SortedMap<String, DaemonFlags>()
+  /// The lab's commands, files, checks and solutions, in file order.
+  public var items: [LabItem]
+  /// The lab file's original text, for display and for rewriting.
+  public var source: SavedText
+  /// The 1-based numbers of the prose lines: all but the front matter, commands, outputs, checks and notes.
+  public var prose: [Int] = []
+  /// The `##` sections, in file order.
+  public var sections: [LabSection] = []
+  /// The presenter's notes, in file order.
+  public var notes: [LabNote] = []
+
+  /// The checks, in the order of the file.
+  public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
+
+  /// Returns the solution of a check, or nil if the lab file has none.
+  public func solution(of check: LabCheck) -> LabScript? {
+    for case .solution(let script) in items where script.name == check.name { return script }
+    return nil
+  }
+
+  /// Returns the deliberately wrong solutions of a check, after which the check must still fail.
+  public func wrongSolutions(of check: LabCheck) -> [LabScript] {
+    items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
+  }
+
+  /// The commands, in the order of the file.
+  public var commands: [LabCommand] {
+    items.compactMap { if case .command(let command) = $0 { command } else { nil } }
+  }
+}
+
+/// The nodes that a lab starts with.
+public enum LabNodes: Sendable, Equatable {
+  /// Named nodes that are not yet in a swarm. A node without an address gets a default one.
+  case bare([LabNode])
+  /// A swarm that is formed already.
+  case formed(managers: Int, workers: Int)
+
+  /// The number of nodes that start as managers.
+  public var managers: Int { if case .formed(let managers, _) = self { managers } else { 0 } }
+
+  /// The names and addresses of all nodes, with default addresses where the file gives none.
+  public var all: [(name: String, address: String)] {
+    switch self {
+    case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.defaultAddress($0)) }
+    case .formed(let managers, let workers):
+      let names = (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
+      return names.enumerated().map {
+        ($1, IPv4Address(raw: IPv4Address(192, 168, 99, 100).raw + UInt32($0)).description)
+      }
+    }
+  }
+
+  /// Returns `count` nodes without a swarm, named `node1`, `node2`, …, at 10.99.0.11 and up.
+  public static func count(_ count: Int) -> LabNodes {
+    .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.defaultAddress($0)) })
+  }
+}
+
+/// A node that a lab file declares.
+public struct LabNode: Sendable, Equatable {
+  /// The node's host name.
+  public var name: String
+  /// The node's IPv4 address; nil for the default address.
+  public var address: String?
+
+  public init(name: String, address: String? = nil) {
+    self.name = name
+    self.address = address
+  }
+
+  /// Returns the default address of the node at a 0-based index, in a lab that starts without a swarm.
+  package static func defaultAddress(_ place: Int) -> String { "10.99.0.\(11 + place)" }
+}
+
+/// An executable element of a lab file: a command, a file to write, a check, or a check's solution.
+public enum LabItem: Sendable, Equatable {
+  /// A command with its expected output.
+  case command(LabCommand)
+  /// A file to write, at a path on the laptop or at `node:path`.
+  case file(LabFile)
+  /// An exercise's check: conditions that the cluster's state must meet.
+  case check(LabCheck)
+  /// Commands that reach a check's goals.
+  case solution(LabScript)
+  /// A wrong solution: commands after which a check must still fail.
+  case wrong(LabScript)
+}
+
+/// A command in a lab file, with its expected output.
+public struct LabCommand: Sendable, Equatable {
+  /// The 1-based line on which the command begins.
+  public var line: Int
+  /// The machine on which the command runs.
+  public var place: LabLocation
+  /// The command's text for the shell, without prompts and continuation markers.
+  public var script: String
+  /// The expected output lines, including a status line such as `[exit 1]`.
+  public var expected: [String]
+  /// The 1-based line numbers of the expected output.
+  public var expectedLines: Range<Int>
+  /// Whether the output lines may come in any order. Set by a trailing `# any order` comment.
+  public var isUnordered: Bool
+  /// Whether the output must match on every seed. Set by a trailing `# always` comment.
+  public var isRequired: Bool
+
+  /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
+  package static func withoutRemark(_ script: String) -> String {
+    guard ["always", "any order"].contains(Prompt.trailingComment(script)), let mark = script.lastIndex(of: "#") else {
+      return script
+    }
+    let plain = script[..<mark].trimmed()
+    return ShellLanguage.isComplete(plain) ? plain : script
+  }
+}
+
+/// A `file` code block, which writes a file when the lab runs.
+public struct LabFile: Sendable, Equatable {
+  /// The 1-based line of the opening fence.
+  public var line: Int
+  /// The machine on which the file is written.
+  public var place: LabLocation
+  /// The file's path, relative to the working directory of that machine's shell.
+  public var path: String
+  /// The file's contents.
+  public var text: String
+}
+
+/// A `note` code block, which is shown to the presenter and not to the audience.
+public struct LabNote: Sendable, Equatable {
+  /// The 1-based line of the opening fence.
+  public var line: Int
+  /// The note's text.
+  public var lines: [String]
+}
+
+/// An exercise's check: a list of goals, each a command with the output that it must print.
+public struct LabCheck: Sendable, Equatable {
+  /// The 1-based line of the opening fence.
+  public var line: Int
+  /// The name that links the check to its solutions.
+  public var name: String
+  /// The goals that must all be met, in order; never empty.
+  public var goals: [LabGoal]
+}
+
+/// One goal of a check.
+public struct LabGoal: Sendable, Equatable {
+  /// A read-only command, with the output that it must print.
+  public var command: LabCommand
+  /// The hint that a student sees while the goal is not met: the text after `else:`.
+  public var message: String
+}
+
+/// The commands of a correct or wrong solution. Their output is not compared.
+public struct LabScript: Sendable, Equatable {
+  /// The 1-based line of the opening fence.
+  public var line: Int
+  /// The name of the check that the solution belongs to.
+  public var name: String
+  public var commands: [LabCommand]
+}
+
+/// An error in a lab file, with its line number.
+public struct LabFileError: Error, Sendable, Equatable {
+  /// The 1-based line number.
+  public var line: Int
+  /// What is wrong, and what to write instead.
+  public var message: String
+
+  public init(line: Int, _ message: String) {
+    self.line = line
+    self.message = message.printable
+  }
+}

@@ -1,0 +1,177 @@
+import ClusterControl
+import OSSupport
+import Shell
+import SimBase
+
+/// Persists a lab file's progress on a running lab, which outlives the runner.
+package protocol ProgressStore: AnyObject {
+  /// Returns a unifier that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
+  func unifier(for text: String) -> OutputMatcher
+  /// Records that an item was run. `step` is nil for a file.
+  func record(_ item: LabItem, _ step: LabStep?)
+}
+
+/// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
+///
+/// Each machine has a shell that persists between commands. A command that exceeds its time limit is interrupted as by
+/// Ctrl+C, and its output counts as `[no answer]`. Background jobs keep running, and their output appears before the
+/// next command's output on the same machine.
+package final class LabRunner {
+  package struct Options: Sendable {
+    /// How long a command may run before it is interrupted.
+    package var commandTimeout: Duration = .seconds(90)
+
+    package init() {}
+  }
+
+  package let document: LabDocument
+  package let prompts: PromptSessions
+  package let options: Options
+  /// A message for each check that was skipped because the backend does not support one of its commands.
+  private(set) var skippedChecks: [String] = []
+  private let file: String
+  private weak var progress: (any ProgressStore)?
+  private var unifier: OutputMatcher = OutputMatcher()
+  private var next: Int = 0
+  private var steps: [LabStep] = []
+  /// The backend's summary at `close`. Nil before then, and always nil if the runner does not own its prompts.
+  private var finalSummary: RunSummary?
+  private var ownsPrompts: Bool = false
+
+  /// Creates a runner with its own shells, on a backend whose nodes already exist.
+  package convenience init(
+    _ document: LabDocument, file: String, on backend: any ClusterBackend, options: Options = Options()
+  ) {
+    self.init(document, file: file, at: PromptSessions(on: backend), progress: nil, options: options)
+    ownsPrompts = true
+  }
+
+  package init(
+    _ document: LabDocument, file: String, at prompts: PromptSessions, progress: (any ProgressStore)?,
+    options: Options = Options()
+  ) {
+    self.document = document
+    self.file = file
+    self.prompts = prompts
+    self.progress = progress
+    self.options = options
+  }
+
+  deinit { close() }
+
+  package var backend: any ClusterBackend { prompts.backend }
+
+  /// Ends the background jobs, and lets the backend clean up.
+  package func close() {
+    guard ownsPrompts, finalSummary == nil else { return }
+    finalSummary = backend.summary
+    prompts.close()
+    backend.close()
+  }
+
+  /// Runs the whole lab and closes the runner. `each` is called after every command.
+  package func run(each: (LabStep) -> Void = { _ in }) -> LabReport {
+    while let step = step() { each(step) }
+    close()
+    return report
+  }
+
+  /// The report of the commands run so far.
+  package var report: LabReport {
+    LabReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
+  }
+
+  /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
+  package func step() -> LabStep? {
+    let count = steps.count
+    while steps.count == count, next < document.items.count, backend.failure == nil { advance(toItem: next + 1) }
+    return steps.count > count ? steps.last : nil
+  }
+
+  /// Runs the remaining commands and writes the remaining files before the item at `index`.
+  func advance(toItem index: Int) {
+    while next < min(index, document.items.count), backend.failure == nil {
+      switch document.items[next] {
+      case .file(let file): write(file)
+      case .command(let command): steps.append(run(command))
+      case .check, .solution, .wrong: break
+      }
+      next += 1
+    }
+  }
+
+  // MARK: Commands and files
+
+  /// Returns a command's text, with the lab file's IDs and tokens replaced by this run's.
+  package func script(of command: LabCommand) -> String { bindings(for: command.script).substituted(command.script) }
+
+  /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
+  package func run(_ command: LabCommand) -> LabStep { run(command, limit: options.commandTimeout) }
+
+  /// Runs a command with the given time limit. `typed` is the user's own text for the command, if any.
+  package func run(_ command: LabCommand, as typed: String? = nil, limit: Duration?) -> LabStep {
+    var bound = bindings(for: command.script)
+    let step = run(command, as: typed, at: prompts.session(at: command.place), limit: limit, binding: &bound)
+    unifier = bound
+    progress?.record(.command(command), step)
+    return step
+  }
+
+  private func run(
+    _ command: LabCommand, as typed: String? = nil, at session: PromptSession, limit: Duration?,
+    binding unifier: inout OutputMatcher
+  ) -> LabStep {
+    let earlier = backend.summary.skips
+    if !command.isSwarmlabCommand { prompts.scheduler.wait(atMost: PromptSessions.startTime) }
+    let (output, status) = session.run(typed ?? unifier.substituted(command.script), limit: limit)
+    var step = unifier.compare(command, of: file, printing: output, status: status)
+    if let skip = backend.summary.skips.dropFirst(earlier.count).first {
+      step.verdict = .skipped(skip.reason)
+    } else if step.verdict == .failed, let cause = earlier.first(where: \.changesCluster) {
+      step.verdict = .skipped("it differs after a skipped command (\(cause.reason))")
+    }
+    return step
+  }
+
+  /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
+  @discardableResult
+  package func write(_ file: LabFile) -> String? {
+    let session = prompts.session(at: file.place)
+    let path = FileTree.absolute(file.path, from: session.directory)
+    let text = bindings(for: file.text).substituted(file.text)
+    if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
+    progress?.record(.file(file), nil)
+    return nil
+  }
+
+  private func bindings(for text: String) -> OutputMatcher { progress?.unifier(for: text) ?? unifier }
+
+  // MARK: Checks
+
+  /// Runs a check's commands, and returns the goals that are not met. After `delay`, waits fast-forward a paced clock.
+  package func evaluate(_ check: LabCheck, hurryingAfter delay: Duration = .seconds(1)) -> CheckResult {
+    // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
+    // using the real shell.
+    var unifier = bindings(for: check.goals.map(\.command.script).joined(separator: "\n"))
+    var copies: [LabLocation: PromptSession] = [:]
+    var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
+    for goal in check.goals where backend.failure == nil || finding.isPassed {
+      let place = goal.command.place
+      let session = copies[place] ?? prompts.session(at: place).copyForCheck()
+      copies[place] = session
+      let step = backend.fastForwarding(after: delay) {
+        run(goal.command, at: session, limit: options.commandTimeout, binding: &unifier)
+      }
+      if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
+      if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
+    }
+    for place in copies.keys.sorted() { copies[place]?.close() }
+    if let reason = finding.skipReason {
+      skippedChecks.append("\(file):\(check.line): check \(check.name) skipped: \(reason)")
+    }
+    return finding
+  }
+
+  /// Runs a solution's commands, ignoring their output.
+  func perform(_ script: LabScript) { for command in script.commands where backend.failure == nil { _ = run(command) } }
+}

@@ -1,0 +1,187 @@
+import ClusterControl
+import SimBase
+
+/// The result of evaluating an exercise's check.
+public struct CheckResult: Sendable, Equatable {
+  /// A goal that is not met.
+  public struct Failure: Sendable, Equatable {
+    /// The hint shown to the student.
+    public var message: String
+    /// The goal's command and its actual output.
+    public var step: LabStep
+  }
+
+  /// The check's name.
+  public var name: String
+  /// The line on which the check begins.
+  public var line: Int
+  /// The number of goals in the check.
+  public var goals: Int
+  /// The goals that are not met, in order.
+  public var failures: [Failure]
+
+  /// The reason why the backend could not evaluate one of the goals.
+  public var skipReason: String?
+
+  /// Whether all goals are met.
+  public var isPassed: Bool { failures.isEmpty && skipReason == nil }
+
+  /// The result as text: one line for a passed check, otherwise a hint for each goal that is not met.
+  public var text: String {
+    let messages = isPassed ? ["done"] : failures.map(\.message) + (skipReason.map { ["skipped: " + $0] } ?? [])
+    return messages.map { "\(name): \($0)" }.joined(separator: "\n")
+  }
+}
+
+/// The result of `lab test`, which verifies a lab's transcript on its own seed, and its checks on every seed.
+///
+/// A check must fail before its solution, pass after it, and fail after each wrong solution. The transcript depends on
+/// timing and randomness, so on other seeds the test only reports how often each command matches. A command marked
+/// `# always` must match on all seeds.
+public struct LabTrial: Sendable, Equatable {
+  /// How often one command's output matched the transcript, over all seeds.
+  public struct Agreement: Sendable, Equatable {
+    public var command: LabCommand
+    /// The number of seeds on which the command ran.
+    public var runs: Int
+    /// The seeds on which the output differed, in the order tried.
+    public var differing: [UInt64]
+    /// The command's result on the first seed on which it differed.
+    public var firstDifference: LabStep?
+  }
+
+  /// The path of the lab file.
+  public var file: String
+  /// The transcript's run on the lab's own seed.
+  public var transcript: LabReport
+  /// A message for each defective check or broken invariant, with its file, line and seed.
+  public var problems: [String]
+  /// The match statistics of each command in the transcript.
+  public var agreements: [Agreement]
+
+  /// A message for each check that the backend cannot evaluate.
+  public var skippedChecks: [String] = []
+
+  /// A message for each solution that does not work after a wrong solution. Warnings do not fail the lab.
+  public var warnings: [String] = []
+
+  /// Whether the transcript matches, all checks are sound, and every `# always` command matches on all seeds.
+  public var isPassed: Bool {
+    transcript.failed == 0 && problems.isEmpty
+      && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
+  }
+
+  /// Tests a lab on the given seeds, of which the first is the transcript's own. Each run gets a new backend, after
+  /// the previous one is closed.
+  package static func run(
+    _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
+    makeBackend: (_ seed: UInt64) throws -> any ClusterBackend
+  ) throws -> LabTrial {
+    var agreements = document.commands.map { Agreement(command: $0, runs: 0, differing: [], firstDifference: nil) }
+    var transcript = LabReport?.none
+    var problems = [String]()
+    var skipped = [String]()
+    var warnings: [String] = []
+    for seed in seeds {
+      func fresh() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
+      let asksIndependence = document.hasIndependentExercises && transcript == nil
+      let runner = try fresh()
+      problems += verifyChecks(runner, "\(file):", "seed \(seed)")
+      let report = runner.report
+      if asksIndependence {
+        for check in document.checks { problems += unmetGoals(check, on: runner, "at the end of the lab") }
+      }
+      runner.close()
+      skipped += runner.skippedChecks
+      problems += report.summary.violations.map { "\(file): seed \(seed): invariant broken: \($0)" }
+      for case (let index, .check(let check)) in document.items.enumerated() {
+        for wrong in document.wrongSolutions(of: check) {
+          let other = try fresh()
+          defer { other.close() }
+          replay(document, before: index, on: other)
+          other.perform(wrong)
+          let head = "\(file):\(check.line):"
+          let mistake = "the wrong solution of line \(wrong.line) (seed \(seed))"
+          if other.evaluate(check).isPassed {
+            problems.append("\(head) check \(check.name) passes after \(mistake)")
+          } else if let solution = document.solution(of: check) {
+            other.perform(solution)
+            if other.evaluate(check).failures.isEmpty { continue }
+            warnings.append("\(head) warning: the solution of \(check.name) does not help after \(mistake)")
+          }
+        }
+      }
+      if asksIndependence { problems += try independenceProblems(of: document, fresh: fresh) }
+      for (index, step) in report.steps.enumerated() {
+        agreements[index].runs += 1
+        if step.verdict != .failed { continue }
+        agreements[index].differing.append(seed)
+        agreements[index].firstDifference = agreements[index].firstDifference ?? step
+      }
+      transcript = transcript ?? report
+    }
+    guard let transcript else { preconditionFailure("a trial needs a seed") }
+    return LabTrial(
+      file: file, transcript: transcript, problems: problems, agreements: agreements,
+      skippedChecks: Set(skipped).sorted(),
+      warnings: warnings)
+  }
+
+  /// Runs the whole lab, solving each exercise in turn. Returns a message for each defect of a check.
+  private static func verifyChecks(_ runner: LabRunner, _ file: String, _ seed: String) -> [String] {
+    var problems: [String] = []
+    for case (let index, .check(let check)) in runner.document.items.enumerated() {
+      runner.advance(toItem: index)
+      let head = "\(file)\(check.line): check \(check.name)"
+      if runner.evaluate(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
+      guard let solution = runner.document.solution(of: check) else {
+        problems.append("\(head) has no solution")
+        continue
+      }
+      runner.perform(solution)
+      problems += unmetGoals(check, on: runner, "after its solution")
+    }
+    runner.advance(toItem: runner.document.items.count)
+    return problems
+  }
+
+  /// Evaluates a check, and returns a message for each goal that is not met.
+  static func unmetGoals(_ check: LabCheck, on runner: LabRunner, _ when: String) -> [String] {
+    let file = runner.report.file
+    let seed = runner.report.summary.seed
+    return runner.evaluate(check).failures.map {
+      "\(file):\(check.line): check \(check.name) fails \(when) (seed \(seed)): \($0.message)\n\($0.step.text)"
+    }
+  }
+
+  /// Runs a fresh lab up to the item at `index`, solving the earlier exercises.
+  private static func replay(_ document: LabDocument, before index: Int, on runner: LabRunner) {
+    for (position, item) in document.items[..<index].enumerated() {
+      guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }
+      runner.advance(toItem: position)
+      runner.perform(solution)
+    }
+    runner.advance(toItem: index)
+  }
+
+  /// The result as text: the problems, the match rate of commands that differ on some seeds, and the totals.
+  public var text: String {
+    var lines = (transcript.failures + transcript.skips).map(\.text) + skippedChecks + warnings + problems
+    for agreement in agreements where !agreement.differing.isEmpty && agreement.runs > 1 {
+      let share = "\(agreement.runs - agreement.differing.count)/\(agreement.runs)"
+      let seeds = agreement.differing.prefix(5).map(String.init).joined(separator: ", ")
+      let more = agreement.differing.count > 5 ? ", …" : ""
+      let mark = agreement.command.isRequired ? " (always)" : ""
+      lines.append("\(file):\(agreement.command.line): agrees on \(share) seeds\(mark), not on \(seeds)\(more)")
+      if agreement.command.isRequired, let step = agreement.firstDifference { lines.append(step.text) }
+    }
+    // A command that must agree on every seed has failed if it differs on one.
+    let unsteady = zip(transcript.steps, agreements).count {
+      $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
+    }
+    let counts = LabReport.counts(
+      transcript.passed - unsteady, transcript.failed + unsteady, transcript.skips.count + skippedChecks.count)
+    lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine
+    return lines.joined(separator: "\n") + "\n"
+  }
+}

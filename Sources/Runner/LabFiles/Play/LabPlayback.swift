@@ -1,0 +1,162 @@
+import ClusterControl
+import OSSupport
+import SimBase
+
+/// The state of `lab play`: the position among a lab's cues, and the means to step back or undo ad hoc commands.
+///
+/// The same cues on the same seed give the same history. So stepping back replays a fresh cluster up to an earlier cue,
+/// and so does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
+public final class LabPlayback {
+  /// The result of playing a cue.
+  struct Outcome {
+    /// The output to show.
+    var lines: [String] = []
+    /// A description of how the output differs from the lab file; nil if it matches.
+    var difference: String?
+    /// Whether the presenter's ad hoc commands had to be undone to play the cue as rehearsed.
+    var isRecovered = false
+  }
+
+  private let cues: [LabCue]
+  /// The index of the cue that comes next.
+  private(set) var position = 0
+  /// Whether the cues are played on a running lab.
+  var isLive: Bool { live != nil }
+  /// Called with the presenter notes of each section when the section begins.
+  public var showNotes: ([String]) -> Void = { _ in }
+  /// Rewinds the running lab to before the given line of the lab file.
+  public var rewindLive: ((_ line: Int) throws -> Void)?
+  private let live: LabRunner?
+  /// The runner of the simulated cluster. It does not advance when a running lab is used.
+  private var runner: LabRunner
+  private let fresh: () throws -> LabRunner
+  /// The outcome of each cue in the rehearsal; empty if there was none.
+  private var rehearsed: [Outcome] = []
+  private var hasStrayed = false
+  private var prompted: [String] = []
+
+  /// Creates a playback at the first cue, on the running lab `live` if given. `fresh` must create an identical
+  /// simulated cluster on every call.
+  package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
+    self.live = live
+    self.fresh = fresh
+    runner = try fresh()
+    cues = runner.document.cues
+  }
+
+  /// Plays all cues silently on a separate cluster, and returns the differences from the lab file.
+  public func rehearse() throws -> [String] {
+    let rehearsal = try fresh()
+    rehearsed = cues.map { Self.play($0, on: rehearsal) }
+    return rehearsed.compactMap(\.difference?.printable)
+  }
+
+  /// Silently plays all cues before a section. A running lab must already have been advanced to that section.
+  public func skip(to step: LabSection) { skip(to: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
+
+  /// Returns the next cue, or nil at the end. Calls `showNotes` if the cue begins a new section.
+  func nextCue() -> LabCue? {
+    guard position < cues.count else { return nil }
+    if notes != prompted { showNotes(notes) }
+    prompted = notes
+    return cues[position]
+  }
+
+  /// The heading and the presenter notes of the current section.
+  var notes: [String] { runner.document.notes(around: position < cues.count ? cues[position].line : .max) }
+
+  /// Returns a command's text as it will run, without its prompt.
+  func script(of command: LabCommand) -> String {
+    (live ?? runner).script(of: command).printable
+  }
+
+  /// Plays the next cue.
+  func advance() throws -> Outcome {
+    let cue = cues[position]
+    var outcome = Self.play(cue, on: live ?? runner, isLive: isLive)
+    if hasStrayed, !isLive, !rehearsed.isEmpty, !isAsRehearsed(outcome) {
+      try rewind(to: position)
+      outcome = Self.play(cue, on: runner)
+      outcome.isRecovered = true
+    }
+    position += 1
+    outcome.lines = outcome.lines.map(\.printable)
+    return outcome
+  }
+
+  /// Steps back to the last command or exercise before the cue at `index`. Returns false if there is none.
+  func goBack(before index: Int) throws -> Bool {
+    guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
+    guard isLive else {
+      try rewind(to: stop)
+      return true
+    }
+    guard let rewindLive else { throw LabError.refused("This lab cannot go back.") }
+    try rewindLive(cues[stop].line)
+    // The commands of a solution are undone together.
+    position = cues.firstIndex { $0.isStop && $0.line == cues[stop].line } ?? stop
+    return true
+  }
+
+  /// Runs a presenter's ad hoc command on a machine, or on the one that its prompt names: `worker1# docker ps`.
+  func runAdHocCommand(_ line: String, at place: LabLocation) -> [String] {
+    var own = LabCommand(
+      line: 0, place: place, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
+    let first = line.prefix { $0 != " " }
+    if first == LabLocation.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
+      own.place = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
+      own.script = line.dropFirst(first.count).trimmed()
+    }
+    hasStrayed = true
+    return (live ?? runner).run(own).actual.map(\.printable)
+  }
+
+  /// Evaluates the current exercise's check, and skips its solution if the check passes.
+  func attempt(_ check: LabCheck) -> CheckResult {
+    // Even read-only commands take virtual time, and so change the history.
+    hasStrayed = true
+    let finding = (live ?? runner).evaluate(check)
+    while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
+    return finding
+  }
+
+  private func isAsRehearsed(_ outcome: Outcome) -> Bool {
+    // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
+    if case .command = cues[position].kind, outcome.difference == nil { return true }
+    var unifier = OutputMatcher()
+    return unifier.matches(expected: rehearsed[position].lines, actual: outcome.lines)
+  }
+
+  private func rewind(to index: Int) throws {
+    runner = try fresh()
+    position = 0
+    hasStrayed = false
+    skip(to: index)
+  }
+
+  private func skip(to index: Int) {
+    for cue in cues[position..<index] where !isLive { _ = Self.play(cue, on: runner) }
+    position = index
+  }
+
+  private static func play(_ cue: LabCue, on runner: LabRunner, isLive: Bool = false) -> Outcome {
+    switch cue.kind {
+    case .passage: return Outcome()
+    case .file(let file): return Outcome(lines: runner.write(file).map { [$0] } ?? [])
+    case .command(let command):
+      let step = runner.run(command)
+      // A running lab has a different history, so only an unexpected exit status counts as a difference.
+      let isForeseen = isLive ? command.ends(with: step.status) : step.verdict != .failed
+      return Outcome(lines: step.actual, difference: isForeseen ? nil : step.text)
+    case .exercise(let check):
+      // `lab test` also evaluates the check here, so playback has exactly the history that was tested.
+      if !isLive { _ = runner.evaluate(check) }
+      return Outcome()
+    case .solution(let command): return Outcome(lines: runner.run(command).actual)
+    case .verdict(let check):
+      let finding = runner.evaluate(check)
+      let difference = "\(runner.report.file):\(check.line): not done after its solution: \(finding.text)"
+      return Outcome(lines: [finding.text], difference: finding.isPassed ? nil : difference)
+    }
+  }
+}

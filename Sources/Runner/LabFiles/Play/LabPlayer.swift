@@ -1,0 +1,68 @@
+import ClusterControl
+import OSSupport
+import SimBase
+
+/// Plays a lab line by line when there is no terminal. Each command is shown, and an empty input line runs it.
+///
+/// Any other input line runs as a command on the same machine. At an exercise, an empty line evaluates the check, and
+/// `solve` runs the solution. Output is shown but not compared. When the input ends, the rest plays without pauses.
+public struct LabPlayer {
+  private let performance: LabPlayback
+  private let show: (String) -> Void
+  private let listen: () -> String?
+  private var hasQuit = false
+
+  /// Creates a player that prints with `show` and reads input with `listen`, which returns nil at the end of input.
+  public init(_ performance: LabPlayback, show: @escaping (String) -> Void, listen: @escaping () -> String?) {
+    self.performance = performance
+    self.show = show
+    self.listen = listen
+  }
+
+  /// Plays the lab to its end, or until the user types `quit`.
+  public mutating func play() throws {
+    while !hasQuit, let cue = performance.nextCue() {
+      switch cue.kind {
+      case .passage(let lines): lines.forEach(show)
+      case .command(let command): offer(command)
+      case .solution(let command): showTyped(command)
+      case .file, .exercise, .verdict: break
+      }
+      if !hasQuit { try performance.advance().lines.forEach(show) }
+      if case .exercise(let check) = cue.kind { offer(check) }
+    }
+  }
+
+  private func showTyped(_ command: LabCommand) {
+    show("\(command.place.prompt.printable) \(performance.script(of: command))")
+  }
+
+  private mutating func offer(_ command: LabCommand) {
+    while true {
+      showTyped(command)
+      guard let line = readInputLine(), !line.isEmpty else { return }
+      performance.runAdHocCommand(line, at: command.place).forEach(show)
+    }
+  }
+
+  private mutating func offer(_ check: LabCheck) {
+    let place = check.goals[0].command.place
+    show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the way.")
+    while let line = readInputLine(), line != "solve" {
+      guard line.isEmpty else {
+        performance.runAdHocCommand(line, at: place).forEach(show)
+        continue
+      }
+      let finding = performance.attempt(check)
+      show(finding.text.printable)
+      if finding.isPassed { return }
+    }
+  }
+
+  /// Reads the next input line. Returns nil at the end of input and for `quit`.
+  private mutating func readInputLine() -> String? {
+    let line = listen()?.trimmed()
+    hasQuit = line == "quit"
+    return hasQuit ? nil : line
+  }
+}

@@ -1,0 +1,189 @@
+import ClusterControl
+import OSSupport
+import SimBase
+
+/// Presents a lab to an audience on a terminal. Whichever keys the presenter presses, the prepared command is typed.
+///
+/// Nothing runs or scrolls without a key press. Prose waits too, since it often explains output that the audience is
+/// still reading.
+public struct LabPresenter {
+  /// How a presentation ended.
+  public enum Ending: Sendable {
+    /// The lab was played through.
+    case finished
+    /// The presenter pressed Ctrl+D or typed `quit`.
+    case quit
+    /// The presenter pressed Ctrl+C.
+    case interrupted
+  }
+
+  /// The help text that lists the presenter's keys.
+  public static let legend = [
+    "Any key types, Tab types the rest, Enter runs; → does the next of these.",
+    "← a step back    ! a command of your own    ^N notes    ^D quit",
+  ]
+  private static let wayBack = "`swarmlab lab goto --fresh STEP` makes the lab anew."
+  private static let lettersPerKey = 3
+
+  private let performance: LabPlayback
+  private var stage: PresenterTerminal
+  private var ending: Ending?
+  /// The machine whose prompt was shown last.
+  private var place = LabLocation.laptop
+  private var ownLines: [String] = []
+
+  /// Creates a presenter that starts at the playback's current cue.
+  public init(_ performance: LabPlayback, on stage: PresenterTerminal) {
+    self.performance = performance
+    self.stage = stage
+  }
+
+  /// Rehearses the lab, shows the differences from the lab file, and then presents it.
+  public mutating func play() throws -> Ending {
+    let differences = try performance.rehearse()
+    let verdict =
+      differences.isEmpty
+      ? "all goes as the file says." : "\(differences.count) of the steps will differ from the file (-), as above (+)."
+    stage.show(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], .remark)
+    stage.show(Self.legend, .faint)
+    while ending == nil {
+      if let cue = performance.nextCue() {
+        try present(cue)
+      } else if try pause("The end. Enter leaves.", endsAtAnyKey: false) {
+        ending = .finished
+      }
+    }
+    stage.show([])
+    return ending ?? .finished
+  }
+
+  private mutating func present(_ cue: LabCue) throws {
+    switch cue.kind {
+    case .passage(let passage):
+      let lines = MarkdownRenderer(stage: stage).lines(of: passage)
+      if !lines.isEmpty {
+        guard try pause("…", endsAtAnyKey: true) else { return }
+        stage.show((stage.endsWithGap ? [] : [""]) + lines + [""])
+      }
+      try advance()
+    case .command(let command), .solution(let command): if try type(command) { try advance() }
+    case .exercise(let check): try runExercise(check)
+    case .file, .verdict: try advance()
+    }
+  }
+
+  private mutating func advance() throws {
+    let outcome = try performance.advance()
+    if outcome.isRecovered { stage.show(["Back on the rehearsed history: what was improvised is undone."], .remark) }
+    show(output: outcome.lines)
+    if performance.isLive, outcome.difference != nil {
+      stage.show(["Not as the file has it. \(Self.wayBack)"], .remark)
+    }
+  }
+
+  /// Waits for a key. Returns true to continue, and false if the presenter stepped back or quit.
+  private mutating func pause(_ sign: String, endsAtAnyKey: Bool) throws -> Bool {
+    while true {
+      stage.type("", after: sign, .faint)
+      switch stage.keys.next() {
+      case .enter, .forward: return true
+      case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
+      case .tab where endsAtAnyKey: return true
+      case let key: if try handleGlobalKey(by: key) { return false }
+      }
+    }
+  }
+
+  /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
+  private mutating func type(_ command: LabCommand) throws -> Bool {
+    place = command.place
+    let script = LabCommand.withoutRemark(performance.script(of: command))
+    var count = 0
+    while true {
+      stage.type(String(script.prefix(count)), after: place.prompt.printable)
+      switch stage.keys.next() {
+      case .letter(let letter) where letter != "!": count = min(script.count, count + Self.lettersPerKey)
+      case .backspace: count = max(0, count - Self.lettersPerKey)
+      case .tab: count = script.count
+      case .forward where count < script.count: count = script.count
+      case .enter, .forward:
+        stage.type(script, after: place.prompt.printable)
+        stage.enter()
+        return true
+      case let key: if try handleGlobalKey(by: key) { return false }
+      }
+    }
+  }
+
+  /// Runs an exercise interactively, until it is solved or the presenter asks for the solution.
+  private mutating func runExercise(_ check: LabCheck) throws {
+    let start = performance.position
+    try advance()
+    place = check.goals[0].command.place
+    stage.show(["Your turn: keys are your own now. Enter checks, Tab shows the way."], .remark)
+    while ending == nil {
+      switch readLine() {
+      case ("solve", _), (_, .tab), (_, .forward): return
+      case ("", .enter):
+        let finding = performance.attempt(check)
+        stage.show([finding.text.printable])
+        if finding.isPassed { return }
+      case (let line, .enter): runAdHocCommand(line)
+      case (_, let key): if try handleGlobalKey(by: key, from: start) { return }
+      }
+    }
+  }
+
+  /// Handles the keys that work at every cue. Returns true if the key leaves the current cue.
+  private mutating func handleGlobalKey(by key: PresenterKey, from cue: Int? = nil) throws -> Bool {
+    switch key {
+    case .quit: ending = .quit
+    case .interrupt: ending = .interrupted
+    case .notes: stage.show(performance.notes, .remark)
+    case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { runAdHocCommand(line) }
+    case .back:
+      do {
+        let hasMoved = try performance.goBack(before: cue ?? performance.position)
+        stage.show([hasMoved ? "A step back." : "This is the first step."], .remark)
+        return hasMoved
+      } catch let refusal as LabError where performance.isLive {
+        stage.show(refusal.description.split(separator: "\n").map(String.init), .remark)
+      }
+    case .letter, .enter, .tab, .backspace, .forward, .recall, .clear, .cancel, .other: break
+    }
+    return ending != nil
+  }
+
+  /// Reads an ad hoc command up to Enter. While the line is empty, any non-editing key also ends the read.
+  private mutating func readLine() -> (line: String, last: PresenterKey) {
+    var line = ""
+    var earlier = ownLines
+    while true {
+      stage.type(line, after: "!" + place.prompt.printable, .remark)
+      switch stage.keys.next() {
+      case .letter("!") where line.isEmpty: break
+      case .letter(let letter): line.append(letter)
+      case .backspace: _ = line.popLast()
+      case .clear: line = ""
+      case .recall: line = earlier.popLast() ?? line
+      case .enter: return (line.trimmed(), .enter)
+      case let key where line.isEmpty: return ("", key)
+      case .cancel, .interrupt, .quit: return ("", .cancel)
+      case .tab, .forward, .back, .notes, .other: break
+      }
+    }
+  }
+
+  private mutating func runAdHocCommand(_ line: String) {
+    stage.enter()
+    ownLines.append(line)
+    if line == "quit" { ending = .quit } else { show(output: performance.runAdHocCommand(line, at: place)) }
+  }
+
+  /// Shows a command's output without the intermediate progress lines, which a terminal would have overwritten.
+  private mutating func show(output: [String]) {
+    let last = output.lastIndex { $0.hasPrefix("overall progress:") }
+    stage.show(
+      output.indices.filter { last == nil || $0 == last || !LineScanner.isProgress(output[$0]) }.map { output[$0] })
+  }
+}

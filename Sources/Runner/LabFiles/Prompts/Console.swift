@@ -1,0 +1,37 @@
+import ClusterControl
+import EngineTypes
+
+/// The terminal of a shell session: it collects the output, and tells programs whether the session is interactive.
+package final class Console {
+  /// Called with all bytes that are written.
+  package var show: ([UInt8]) -> Void = { _ in }
+  /// The terminal's size; nil if the session is not interactive.
+  package var size: (columns: Int, rows: Int)?
+  /// Whether the current command comes from a lab file, so that its programs read end-of-file from the terminal.
+  package var isScripted: Bool = false
+  /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
+  package internal(set) var attachedStream: (any EngineStream)?
+  /// The file that `vi` or `nano` has open. The program waits until this is nil again.
+  package var editedFile: (place: LabLocation, path: String)? { didSet { show([]) } }
+  /// Whether the session runs a check's commands, which must not inject faults or change the clock.
+  var isReadOnly: Bool = false
+  /// Whether a program has written terminal output, which may contain cursor movements.
+  var wasDrawnOn: Bool = false
+
+  private var printed: [UInt8] = []
+  private static let outputLimit: Int = 16 << 20
+
+  func write(_ bytes: [UInt8]) {
+    printed += bytes.prefix(Self.outputLimit - printed.count)
+    show(bytes)
+  }
+
+  /// Removes and returns the output since the last command, with cursor movements applied.
+  func takeOutput() -> [UInt8] {
+    defer {
+      printed = []
+      wasDrawnOn = false
+    }
+    return wasDrawnOn || size != nil ? Screen.text(of: printed) : printed
+  }
+}

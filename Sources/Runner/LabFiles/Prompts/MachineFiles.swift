@@ -1,0 +1,70 @@
+import ClusterControl
+import OSSupport
+import Shell
+import SimBase
+
+/// The file system that the shells and programs of one machine use.
+///
+/// For a node it is a local copy, which `sync` refreshes and `push` writes back. The laptop's files exist only here, so
+/// a lab file cannot reach the user's real files.
+package final class MachineFiles {
+  package var tree: FileTree
+  /// Why the last change could not be stored.
+  var error: LabError?
+  private let place: LabLocation
+  private let backend: any ClusterBackend
+  /// Whether `tree` is a view of a node's files.
+  private var isView: Bool = false
+  private let sizeLimit: Int
+
+  init(at place: LabLocation, among prompts: PromptSessions, _ tree: FileTree?) {
+    self.place = place
+    backend = prompts.backend
+    sizeLimit = prompts.fileSpace
+    self.tree = tree ?? Self.initialTree(at: place, backend.now)
+    self.tree.freeSpace = sizeLimit - self.tree.size()
+  }
+
+  /// Returns the initial files of a machine whose files the backend does not provide.
+  package static func initialTree(at place: LabLocation, _ now: Instant) -> FileTree {
+    var files = FileTree()
+    for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
+    try? files.write("/etc/hostname", Array("\(place.name)\n".utf8), at: now)
+    return files
+  }
+
+  /// Replaces the tree with one that another process has stored.
+  func replace(with stored: FileTree) {
+    tree = stored
+    tree.freeSpace = sizeLimit - stored.size()
+  }
+
+  /// Writes a file, creating its parent folders. Returns an error message on failure.
+  package func write(_ bytes: [UInt8], to path: String) -> String? {
+    sync()
+    do {
+      try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
+      try tree.write(path, bytes, at: backend.now)
+    } catch { return error.message }
+    push()
+    return error.take()?.description
+  }
+
+  /// Sends the local writes to the node.
+  func push() {
+    guard isView else { return }
+    let changes = tree.takeWrites()
+    tree.recordWrites()
+    if changes.isEmpty { return }
+    do { try backend.apply(changes, to: place.name) } catch { self.error = error }
+  }
+
+  /// Sends the local writes to the node, and then fetches the node's current files.
+  package func sync() {
+    push()
+    guard place != .laptop, let fresh = backend.files(of: place.name), !tree.isCopy(of: fresh) else { return }
+    replace(with: fresh)
+    tree.recordWrites()
+    isView = true
+  }
+}

@@ -1,0 +1,44 @@
+import ClusterControl
+import NetTools
+import Shell
+import SimBase
+
+extension LabLocation {
+  /// The programs that exist only in the dashboard's terminals.
+  package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
+}
+
+extension Program {
+  func runPageProgram(_ name: String, _ arguments: [String]) -> Int {
+    name == "help"
+      ? printMessage(helpText) : edit(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, as: name)
+  }
+
+  private func edit(_ paths: [String], as name: String) -> Int {
+    if paths.isEmpty { return printMessage("\(name): name the file to edit: \(name) FILE\n", status: 1) }
+    let console = shell.console
+    defer { console.editedFile = nil }
+    for path in paths where !isInterrupted {
+      console.editedFile = (shell.place, FileTree.absolute(path, from: command.directory))
+      backend.scheduler.wait { console.editedFile == nil || self.isInterrupted }
+    }
+    shell.files.sync()
+    return isInterrupted ? 130 : 0
+  }
+
+  private var helpText: String {
+    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(LabLocation.pagePrograms + ["swarmlab"])
+    let docker = all.filter { $0.hasPrefix("docker") }
+    func list(_ names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
+    return """
+      This is swarmlab's built-in shell on \(shell.place.name). Tab completes, and Ctrl+C interrupts.
+
+      Docker: \(list(docker))
+      The lab: swarmlab \(PromptVerbs.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
+      Editor: vi FILE, nano FILE
+      Network: \(list(all.intersection(NetTool.names)))
+      Others: \(list(all.subtracting(docker).subtracting(NetTool.names)))
+
+      """
+  }
+}

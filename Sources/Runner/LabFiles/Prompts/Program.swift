@@ -1,0 +1,274 @@
+import Compose
+import ClusterControl
+import DockerCLI
+import DockerMachineCLI
+import EngineTransport
+import EngineTypes
+import NetTools
+import OSSupport
+import Shell
+import SimBase
+import Workloads
+
+/// A running built-in program, started by a prompt's shell. It can access only its machine's files and the backend.
+final class Program {
+  let id: ExternalID
+  let command: ExternalCommand
+  let shell: ShellDriver
+  var isFullyFed: Bool = false
+  private(set) var isInterrupted: Bool = false
+  /// Whether the shell has stopped waiting for the program.
+  private(set) var isAbandoned: Bool = false
+  private var exchanges: [any EngineExchange] = []
+  private var fed: [UInt8] = []
+  private var fedCount: Int = 0
+  private var terminals: [CLIStream] = []
+
+  private static let inputBuffer: Int = 64 << 10
+  /// The address of the laptop's own Docker.
+  private static let laptopAddress: String = "unix:///run/laptop.sock"
+
+  init(_ id: ExternalID, _ command: ExternalCommand, in shell: ShellDriver) {
+    self.id = id
+    self.command = command
+    self.shell = shell
+    if shell.console.size == nil { return }
+    if shell.isKeyboard(of: id) { terminals.append(.input) }
+    if shell.goesToTerminal(.output, of: self) { terminals.append(.output) }
+    if shell.goesToTerminal(.error, of: self) { terminals.append(.error) }
+  }
+
+  var backend: any ClusterBackend { shell.prompts.backend }
+  var isVerb: Bool { words.first == "swarmlab" }
+  private var scheduler: CooperativeScheduler { backend.scheduler }
+  private var place: LabLocation { shell.place }
+  private var words: [String] { command.arguments }
+
+  /// Runs the program, and returns its exit status, or nil if there is no such program.
+  func run() -> Int? {
+    let name = words.first ?? ""
+    let rest = Array(words.dropFirst())
+    let prompts = shell.prompts
+    if isVerb {
+      return PromptVerbs.run(
+        rest, on: backend, named: [prompts.labName].compactMap { $0 }, for: self, onlyLooking: shell.console.isReadOnly)
+    }
+    if place == .laptop, let exec = NodeExec(words), backend.firstNodeNames.contains(exec.node) { return run(exec) }
+    // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
+    prompts.startedPrograms += 1
+    if prompts.startedPrograms > 1 { scheduler.wait(atMost: PromptSessions.startTime) { self.isInterrupted } }
+    if isInterrupted { return 130 }
+    shell.files.sync()
+    if shell.console.size != nil, LabLocation.pagePrograms.contains(name) { return runPageProgram(name, rest) }
+    if !place.programs.contains(name), !isOnNode(name) { return nil }
+    defer { shell.files.push() }
+    if backend.runsInCluster(words) { return runTool() }
+    switch name {
+    case "docker": return docker(rest)
+    case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
+    case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
+    case "curl": return Int(CurlCommandLine.run(rest, in: self))
+    case "clear": return printMessage("\u{1B}[H\u{1B}[2J")
+    case "hostname" where rest.isEmpty: return printMessage(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
+    default:
+      // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
+      let folder = ["-w", command.directory]
+      return place == .laptop ? nil : docker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
+    }
+  }
+
+  /// Returns whether the program is an init script on the node, or was installed there by a package.
+  private func isOnNode(_ name: String) -> Bool {
+    NodeTools.command(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
+  }
+
+  private func docker(_ words: [String]) -> Int {
+    Int(DockerCommandLine.run(words, in: self, plugins: [ComposeCommandLine.plugin]))
+  }
+
+  private func runTool() -> Int {
+    do { return try backend.perform(.tool(words, at: place), for: self).exitStatus ?? 1 } catch {
+      return printMessage("swarmlab: \(error)\n", status: Int(error.exitCode))
+    }
+  }
+
+  /// Runs a command in a new shell on a node.
+  private func run(_ exec: NodeExec) -> Int {
+    let node = shell.prompts.session(at: .node(exec.node))
+    var settings = node.place.shellSettings(on: backend, for: shell.console)
+    settings.isTerminal = exec.takesInput && terminals.contains(.input)
+    let console = exec.takesInput && terminals.contains(.output) ? shell.console : Console()
+    console.isReadOnly = shell.console.isReadOnly
+    let inner = ShellDriver(
+      exec.process(like: settings), at: node.place, files: node.files, console: console, among: shell.prompts
+    ) { [self] in write($1, to: $0 == .error ? .error : .output) }
+    inner.send(.start)
+    scheduler.start { [self] in
+      while exec.takesInput, let bytes = readInput() { inner.send(.bytes(bytes)) }
+      inner.send(.endOfInput)
+    }
+    scheduler.wait { inner.status != nil || self.isInterrupted }
+    if console.wasDrawnOn { shell.console.wasDrawnOn = true }
+    defer { inner.close() }
+    return inner.status ?? 130
+  }
+
+  func printMessage(_ text: String, status: Int = 0) -> Int {
+    write(Array(text.utf8), to: status == 0 ? .output : .error)
+    return status
+  }
+
+  // MARK: Interrupts
+
+  /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does to stop its containers. Other
+  /// programs get one second for final read-only requests and output.
+  private var cleansUpAfterInterrupt: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
+
+  func interrupt() {
+    isInterrupted = true
+    if cleansUpAfterInterrupt { return }
+    scheduler.start { [self] in
+      scheduler.wait(atMost: .seconds(1)) { self.isAbandoned }
+      abandon()
+    }
+  }
+
+  func abandon() {
+    isInterrupted = true
+    isAbandoned = true
+    for exchange in exchanges { exchange.close() }
+    exchanges = []
+  }
+
+  // MARK: Engines
+
+  /// Returns an engine client. On a node it is always the node's own engine. On the laptop it is the node with the
+  /// given address, or else the first node. The laptop uses its own engine if the lab began without nodes, or if
+  /// `docker cp` names a node.
+  func client(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
+    if address == Self.laptopAddress { return client(of: .laptop) }
+    if place != .laptop { return client(of: place) }
+    if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
+    {
+      guard let node = backend.nodes.first(where: { $0.address == ip.description }) else {
+        throw EngineUnreachableError(reason: "dial tcp \(ip): connect: no route to host")
+      }
+      return client(of: .node(node.name))
+    }
+    let first = backend.firstNodeNames
+    let copiesToNode = words.contains("cp") && first.contains { node in words.contains { $0.hasPrefix(node + ":") } }
+    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else { return client(of: .laptop) }
+    return client(of: .node(node))
+  }
+
+  private func client(of place: LabLocation) -> any EngineClient {
+    BlockingClient(self) { [self] request throws(EngineUnreachableError) in
+      let mayAsk =
+        !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
+        || request.target.hasSuffix("/kill?signal=INT")
+      if isAbandoned || !mayAsk { throw EngineUnreachableError(reason: "context canceled") }
+      let exchange = try backend.open(request, at: place)
+      exchanges = exchanges.filter { $0.end == nil } + [exchange]
+      return exchange
+    }
+  }
+}
+
+extension Program: Waiter {
+  var date: Timestamp { backend.date }
+
+  func wait(until condition: @escaping () -> Bool) -> Bool {
+    let endsWithInterrupt = !isInterrupted && !cleansUpAfterInterrupt
+    scheduler.wait { [self] in condition() || isAbandoned || isInterrupted && endsWithInterrupt }
+    return condition()
+  }
+
+  func sleep(_ duration: Duration) {
+    // An interrupted program must not wait for a paused clock, but must still yield to other tasks if it loops.
+    if isInterrupted {
+      scheduler.wait(atMost: min(duration, .milliseconds(isAbandoned ? 1 : 200)))
+    } else {
+      scheduler.wait(until: backend.now + duration) { self.isInterrupted }
+    }
+  }
+}
+
+// MARK: Standard streams
+
+extension Program: CLIHost {
+  var terminalSize: (columns: Int, rows: Int)? { shell.console.size }
+
+  /// Whether the command asks for a TTY, like `docker exec -it`. Its input is then a terminal, even in a lab file.
+  private var asksForTerminal: Bool {
+    guard words.contains("exec") || words.contains("run") else { return false }
+    return words.contains {
+      $0 == "--tty" || $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.dropFirst().allSatisfy("it".contains)
+    }
+  }
+
+  func isTerminal(_ stream: CLIStream) -> Bool { terminals.contains(stream) || stream == .input && asksForTerminal }
+
+  func write(_ bytes: [UInt8], to stream: CLIStream) {
+    if isInterrupted {
+      // After Ctrl+C, show the program's final output, but not its errors about the closed connection.
+      if !isAbandoned, stream == .output || cleansUpAfterInterrupt, terminals.contains(stream) {
+        shell.console.write(bytes)
+      }
+      return
+    }
+    var bytes = bytes
+    if shell.console.size == nil, asksForTerminal {
+      // Turn CRLF into LF, because a transcript has plain lines even when the output goes into a pipe.
+      bytes = bytes.indices.filter { !bytes[$0...].starts(with: [13, 10]) }.map { bytes[$0] }
+      shell.console.wasDrawnOn = true
+    }
+    shell.send(.wrote(id, stream == .error ? .error : .output, bytes))
+  }
+
+  func feed(_ bytes: [UInt8]) {
+    if isAbandoned { return }
+    let wasFull = fed.count >= Self.inputBuffer
+    fed += bytes
+    fedCount += bytes.count
+    if fedCount > ShellProcess.maxMemory {
+      shell.console.write(Array("Killed\n".utf8))
+      abandon()
+    } else if !wasFull, fed.count >= Self.inputBuffer {
+      shell.send(.pausesInput(id))
+    }
+  }
+
+  func readInput() -> [UInt8]? {
+    if terminals.contains(.input), shell.console.isScripted { return nil }
+    if fed.isEmpty, !isFullyFed { shell.send(.wantsInput(id)) }
+    scheduler.wait { [self] in !fed.isEmpty || isFullyFed || isInterrupted }
+    defer { fed = [] }
+    return fed.isEmpty || isInterrupted ? nil : fed
+  }
+
+  func sendInput(to stream: any EngineStream) {
+    scheduler.start { [self] in
+      while !isInterrupted, let more = readInput() {
+        stream.write(more)
+        // Large writes take virtual time. Otherwise an endless input would never let the container start.
+        if more.count >= 4_096 { scheduler.wait(atMost: .nanoseconds(Int64(more.count) * 100)) { self.isInterrupted } }
+      }
+      if !isAbandoned { stream.closeWriting() }
+    }
+  }
+
+  func relayTerminal(with stream: any EngineStream) {
+    if terminals.contains(.input) { shell.console.attachedStream = stream } else { sendInput(to: stream) }
+    while !isInterrupted, let more = stream.read() { write(more, to: .output) }
+    if shell.console.attachedStream === stream { shell.console.attachedStream = nil }
+  }
+}
+
+extension LabLocation {
+  /// The programs available on this machine, besides the shell's built-in commands.
+  package var programs: [String] { self == .laptop ? Self.laptopPrograms : Self.nodePrograms }
+
+  private static let common: [String] = ["clear", "docker", "docker-compose", "hostname", "swarmlab"] + NetTool.names
+  private static let laptopPrograms: [String] = common + ["docker-machine"]
+  private static let nodePrograms: [String] = Set(common + PersonaLibrary.nodePrograms).sorted()
+}

@@ -1,0 +1,42 @@
+import ClusterControl
+import SimBase
+
+/// The shell sessions of a cluster, one for the laptop and one for each node, and the state that they share.
+package final class PromptSessions {
+  package let backend: any ClusterBackend
+  /// The lab's name, which `--name` may give at a prompt.
+  let labName: String?
+  /// Returns the persisted state with which a machine's session starts, if there is one.
+  package var storedState: (LabLocation) -> PromptState? = { _ in nil }
+  /// The maximum total size of one machine's files, in bytes.
+  package var fileSpace: Int = 256 << 20
+  package private(set) var sessions: [LabLocation: PromptSession] = [:]
+  /// The number of programs that are running, and the number that the current command has started.
+  var runningPrograms: Int = 0
+  var startedPrograms: Int = 0
+
+  /// The virtual time that starting a command costs, and each further program in it. It models a CLI's start-up.
+  package static let startTime: Duration = .milliseconds(40)
+
+  package init(on backend: any ClusterBackend, labName: String? = nil) {
+    self.backend = backend
+    self.labName = labName
+  }
+
+  package var scheduler: CooperativeScheduler { backend.scheduler }
+
+  package func session(at place: LabLocation) -> PromptSession {
+    let session = sessions[place] ?? PromptSession(at: place, storedState(place), among: self)
+    sessions[place] = session
+    return session
+  }
+
+  /// Ends all shells and their background jobs.
+  package func close() {
+    for place in sessions.keys.sorted() { sessions[place]?.close() }
+    scheduler.wait(atMost: .seconds(1)) { self.runningPrograms == 0 }
+    // Let the tasks that were only waiting for a shell finish too.
+    scheduler.wait(atMost: .zero)
+    sessions = [:]
+  }
+}

@@ -1,0 +1,174 @@
+import LiveBackend
+import ClusterControl
+import EngineTypes
+import OSSupport
+import LabFiles
+import Shell
+import SimBase
+
+/// A terminal in the dashboard. It routes typed lines to the shell or a program, and buffers output for the browser.
+final class DashboardTerminal {
+  /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
+  struct ID: Hashable {
+    var place: LabLocation
+    var pane: Int = 0
+  }
+
+  let promptSession: PromptSession
+  private let pane: Int
+  /// Whether the terminal has changes that the browser has not received.
+  private(set) var hasUpdate = true
+  private let session: LiveSession
+  private var output: [UInt8] = []
+  /// Typed lines that are queued until the shell is idle.
+  private var typed: [String] = []
+  /// The lines of an incomplete multi-line command.
+  private var begun: [String] = []
+  private var isRunningCommand = false
+  private var isDrainingQueue = false
+  /// How often Ctrl+C was pressed during the current command.
+  private var interrupts = 0
+
+  /// The limit on buffered output, in bytes. Beyond twice this amount, only the end is sent to the browser.
+  private static let outputBufferLimit = 128 << 10
+
+  init(_ id: ID, at session: LiveSession) {
+    let first = session.prompts.session(at: id.place)
+    self.session = session
+    pane = id.pane
+    promptSession = id.pane == 0 ? first : first.sibling()
+    promptSession.console.size = (120, 24)
+    promptSession.console.show = { [unowned self] in show($0) }
+  }
+
+  private var scheduler: CooperativeScheduler { session.backend.scheduler }
+
+  private var prompt: String {
+    if !begun.isEmpty { return "> " }
+    let folder =
+      promptSession.directory == promptSession.place.home
+      ? "~" : promptSession.directory.split(separator: "/").last ?? "/"
+    return
+      (promptSession.place == .laptop ? "[you@laptop \(folder)]$ " : "[root@\(promptSession.place.name) \(folder)]# ")
+      .printable
+  }
+
+  /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs.
+  func takeUpdate() -> JSON {
+    defer {
+      output = []
+      hasUpdate = false
+    }
+    return [
+      "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.text(output)),
+      "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
+        ?? .null,
+      "prompt": isRunningCommand || isDrainingQueue ? .null : .string(prompt),
+    ]
+  }
+
+  /// Resends the prompt to the browser, since another session may have changed the working directory.
+  func renewPrompt() { hasUpdate = true }
+
+  // MARK: Keys
+
+  /// Sends a line to the program that is reading input, or otherwise to the shell as a command.
+  func type(_ line: String) {
+    if promptSession.console.attachedStream != nil { interrupts = 0 }
+    if let partner = promptSession.console.attachedStream {
+      return scheduler.start { partner.write(Array((line + "\r").utf8)) }
+    }
+    guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return enter(line) }
+    show(line + "\n")
+    shell.send(.bytes(Array((line + "\n").utf8)))
+  }
+
+  /// Queues lines to run as commands when the shell is idle.
+  func enter(_ lines: String) {
+    typed += lines.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+    if isDrainingQueue { return }
+    isDrainingQueue = true
+    scheduler.start { [self] in
+      while scheduler.wait(for: { !self.isRunningCommand }), !typed.isEmpty { handleLine(typed.removeFirst()) }
+      isDrainingQueue = false
+      hasUpdate = true
+    }
+  }
+
+  /// Handles Ctrl+C. A second press kills the command; an attached container is left only at the third. `line` is the
+  /// text that was typed but not entered.
+  func interrupt(_ line: String) {
+    typed = []
+    guard promptSession.isBusy else {
+      show(prompt + line.printable + "^C\n")
+      return begun = []
+    }
+    interrupts += 1
+    if let partner = promptSession.console.attachedStream, interrupts < 3 {
+      return scheduler.start { partner.write([3]) }
+    }
+    show("^C\n")
+    if interrupts == 1 { promptSession.shell?.send(.signal(2)) } else { promptSession.shell?.kill() }
+  }
+
+  /// Handles Ctrl+D, which ends the running program's input.
+  func endInput() {
+    if let partner = promptSession.console.attachedStream { return scheduler.start { partner.write([4]) } }
+    if promptSession.isBusy { promptSession.endInput() }
+  }
+
+  // MARK: Commands
+
+  /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
+  func run(_ command: LabCommand, as script: String) -> Bool {
+    scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
+    begun = []
+    show(prompt + script.printable + "\n")
+    runExclusively(script, isScripted: true) {
+      _ = session.runner?.run(command, as: script, limit: command.isEndless ? LabRunner.Options().commandTimeout : nil)
+    }
+    return interrupts == 0 || command.isEndless
+  }
+
+  private func handleLine(_ line: String) {
+    session.reloadProgress()
+    show(prompt + line.printable + "\n")
+    begun.append(line)
+    let script = begun.joined(separator: "\n")
+    if !ShellLanguage.isComplete(script) { return }
+    begun = []
+    runExclusively(script, isScripted: false) {
+      let command = session.nextCommand(typedAs: script, at: promptSession.place)
+      if let command, pane == 0 {
+        _ = session.runner?.run(command, as: script, limit: nil)
+      } else {
+        let status = promptSession.run(script, limit: nil).status
+        session.persist(command.flatMap { $0.ends(with: status) ? .command($0) : nil })
+      }
+    }
+  }
+
+  private func runExclusively(_ script: String, isScripted: Bool, by work: () -> Void) {
+    isRunningCommand = true
+    interrupts = 0
+    promptSession.console.isScripted = isScripted
+    if !script.isEmpty {
+      session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable }
+    }
+    work()
+    // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
+    show([0x1E])
+    isRunningCommand = false
+    hasUpdate = true
+  }
+
+  private func show(_ text: String) { show(Array(text.utf8)) }
+
+  private func show(_ bytes: [UInt8]) {
+    output += bytes
+    if output.count > 2 * DashboardTerminal.outputBufferLimit {
+      output = Array("\n[output left out]\n".utf8) + output.suffix(DashboardTerminal.outputBufferLimit)
+    }
+    hasUpdate = true
+  }
+}

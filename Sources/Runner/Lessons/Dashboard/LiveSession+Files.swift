@@ -1,0 +1,59 @@
+import LiveBackend
+import ClusterControl
+import Crypto
+import EngineTypes
+import LabFiles
+import Shell
+import SimBase
+
+/// File access for the dashboard's editor. Errors are returned as `{"error":"…"}`.
+extension LiveSession {
+  private static let largestFile: Int = 4 << 20
+
+  /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
+  func readFile(_ path: String, at place: LabLocation) -> JSON {
+    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
+    let tree = presentFiles(at: place).tree
+    do {
+      if tree.isDirectory(path) {
+        let names = try tree.list(path).map { $0 + (tree.isDirectory(FileTree.absolute($0, from: path)) ? "/" : "") }
+        return ["path": .string(path), "names": .strings(names)]
+      }
+      let bytes = tree.exists(path) ? try tree.read(path) : []
+      if bytes.count > Self.largestFile { return Self.tooLarge(path) }
+      return ["path": .string(path), "bytes": .string(Base64.text(bytes)), "version": Self.version(of: path, in: tree)]
+    } catch { return ["error": .string("\(path): \(error.message)")] }
+  }
+
+  /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
+  func writeFile(_ path: String, at place: LabLocation, _ request: JSON) -> JSON {
+    if let lack = place.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
+    guard let bytes = request["bytes"].string.flatMap({ Base64.bytes($0) }) else {
+      return ["error": "the file did not arrive whole"]
+    }
+    if bytes.count > Self.largestFile { return Self.tooLarge(path) }
+    let files = presentFiles(at: place)
+    if !request["version"].isNull, request["version"] != Self.version(of: path, in: files.tree) {
+      return ["conflict": true]
+    }
+    if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
+    persist()
+    if place == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
+    return ["version": Self.version(of: path, in: files.tree)]
+  }
+
+  private func presentFiles(at place: LabLocation) -> MachineFiles {
+    reloadProgress()
+    let files = prompts.session(at: place).files
+    files.sync()
+    return files
+  }
+
+  private static func version(of path: String, in tree: FileTree) -> JSON {
+    .string((try? tree.read(path)).map { hexText(SHA256.digest($0)) } ?? "")
+  }
+
+  private static func tooLarge(_ path: String) -> JSON {
+    ["error": .string("\(path) is larger than the page's limit of \(largestFile >> 20) MiB")]
+  }
+}

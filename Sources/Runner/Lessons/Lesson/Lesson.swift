@@ -1,0 +1,146 @@
+import ClusterControl
+import Crypto
+import EmbeddedFiles
+import Engine
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import Personas
+import LabFiles
+import SimBase
+
+/// A lab file that a user works through in a running lab.
+package struct Lesson: Equatable, Sendable {
+  package let document: LabDocument
+  /// The lab file's path, or only its name if it was opened through the dashboard.
+  package let path: String
+  /// The commands of the transcript and of the solutions, in file order.
+  let commands: [LabCommand]
+  /// A hash of the lesson's commands. It ignores the prose, so stored progress survives edits to the text.
+  let commandHash: String
+
+  package init(_ document: LabDocument, at path: String) {
+    self.document = document
+    self.path = path
+    let commandsByItem = document.items.map { item -> [LabCommand] in
+      switch item {
+      case .command(let command): [command]
+      case .solution(let script): script.commands
+      case .file, .check, .wrong: []
+      }
+    }
+    commands = commandsByItem.flatMap { $0 }
+    let text = commandsByItem.map { $0.map { "\($0.place.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
+    commandHash = Base64.text(SHA256.digest(text.utf8))
+  }
+
+  /// Loads the built-in lesson with this file name, or returns nil if there is none.
+  package init?(builtIn name: String) {
+    guard BuiltInLabs.lessons.contains(name), let document = try? LabDocument(SavedText(BuiltInLabs.bytes(of: name)))
+    else { return nil }
+    self.init(document, at: name)
+  }
+
+  /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
+  package init?(of folder: LabFolder) {
+    guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
+    let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
+    let present = isAtHand ? try? LabDocument(SavedText(Files.read(path))) : nil
+    guard let document = present ?? Self.document(in: kept, at: path) else { return nil }
+    self.init(document, at: path)
+  }
+
+  /// Parses the stored copy, or returns nil if it is corrupt. Earlier builds and saved labs have no checksum.
+  private static func document(in kept: JSON, at path: String) -> LabDocument? {
+    guard let text = kept["text"].string else { return nil }
+    if let stored = kept["checksum"].string, stored != checksum(of: text, at: path) { return nil }
+    return try? LabDocument(text)
+  }
+
+  private static func checksum(of text: String, at path: String) -> String {
+    String(FNV.hash(path + "\0" + text), radix: 16)
+  }
+
+  /// Stores this lesson as the lab's current lesson.
+  package func save(in folder: LabFolder) throws(LabError) {
+    let text = document.source.text
+    let kept: JSON = [
+      "path": .string(path), "text": .string(text), "checksum": .string(Self.checksum(of: text, at: path)),
+    ]
+    try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
+  }
+
+  /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
+  package func startAfresh(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
+    _ = try folder.stopAndRemove()
+    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else {
+      throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+    }
+    try folder.create(plan)
+    try save(in: folder)
+    try prepare()
+    try ServerLauncher(folder).launch(hold, progress: { _ in }, remark: CurrentProcess.log)
+  }
+
+  /// The lesson's file name.
+  package var id: String { String(path.split(separator: "/").last ?? "") }
+
+  /// The file name without language and extension, which a lesson shares with its translations.
+  package var name: String {
+    [".md", ".lab", ".ko"].reduce(id) { $0.hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
+  }
+
+  package var isKorean: Bool { id.hasSuffix(".ko.lab.md") }
+
+  /// The built-in lesson that has the same commands in the other language.
+  var translation: Lesson? {
+    let other = path == id ? Lesson(builtIn: name + (isKorean ? ".lab.md" : ".ko.lab.md")) : nil
+    return other?.commandHash == commandHash ? other : nil
+  }
+
+  package var managers: Int { document.nodes.managers }
+
+  /// Returns the nodes that the lesson starts with. Nodes of a formed swarm have a nil address, meaning the default.
+  package func machines() throws(LabError) -> [LabNode] {
+    switch document.nodes {
+    case .formed(let managers, let workers):
+      return LabPlan.names(managers: managers, workers: workers).map { LabNode(name: $0) }
+    case .bare(var nodes):
+      for (index, node) in nodes.enumerated() {
+        let address = node.address ?? LabNode.defaultAddress(index)
+        if IPv4Address(address) == nil {
+          throw .refused("\(path): '\(address)' of \(node.name) is no IPv4 address.".printable)
+        }
+        nodes[index].address = address
+      }
+      return nodes
+    }
+  }
+
+  /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
+  func mismatch(with plan: LabPlan) -> String? {
+    let wanted: [LabNode]
+    do { wanted = try machines() } catch { return "\(error)" }
+    func describe(_ names: [String], managers: Int) -> String {
+      let some = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
+      return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")
+    }
+    if wanted.map(\.name) != plan.nodes.map(\.name) || managers != plan.managers {
+      return "This file begins with \(describe(wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
+        + "\(describe(plan.nodes.map(\.name), managers: plan.managers))."
+    }
+    for (wanted, node) in zip(wanted, plan.nodes) {
+      if let address = wanted.address, address != node.address {
+        return "This file has \(node.name) at \(address), but lab \(plan.name) has it at \(node.address)."
+      }
+      if let daemon = document.daemons[node.name], !daemon.arguments.allSatisfy(node.daemon.arguments.contains) {
+        return
+          "This file starts \(node.name) with \(daemon.arguments.joined(separator: " ")), but lab \(plan.name) does not."
+      }
+    }
+    let lacksImages =
+      document.hasStrictImages && !plan.catalog.isStrict || document.personas != nil && plan.catalog.files.isEmpty
+    return lacksImages ? "This file says which images there are, but lab \(plan.name) was made without that." : nil
+  }
+}

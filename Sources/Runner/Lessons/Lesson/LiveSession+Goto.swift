@@ -1,0 +1,139 @@
+import LiveBackend
+import ClusterControl
+import LabStore
+import OSSupport
+import LabFiles
+import SimBase
+
+/// The implementation of `lab goto`, which moves a running lab to a step of the lesson.
+extension LiveSession {
+  /// Throws if the lab does not match the lesson.
+  package func requireMatchingLab() throws(LabError) {
+    if let misfit = mismatch { throw refusal(misfit) }
+  }
+
+  /// Rewinds the lab to a step, or runs the lesson up to that step, fast-forwarding the clock during waits.
+  ///
+  /// The session does not know what the student did by hand. So a command that fails with "already exists" is accepted,
+  /// and a solution runs only if its check fails. `tell` is called with a progress line for each action.
+  package func go(to step: LabSection, tell: (String) -> Void) throws(LabError) {
+    guard let runner else { return }
+    if position > step.firstItem {
+      let instant = try goBack(before: step.firstItem)
+      tell("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
+    }
+    let start = position
+    var failedCommands: [String] = []
+    for item in items.prefix(step.firstItem).dropFirst(start) {
+      switch item {
+      case .command(let command): failedCommands += try runFastForwarded(command, by: runner, tell)
+      case .file(let file):
+        tell("\(file.place.name): \(file.path)")
+        if let failure = runner.write(file) { throw refusal("Line \(file.line) cannot be written: \(failure).") }
+      case .check(let check): try solve(check, by: runner, tell)
+      case .solution, .wrong: continue
+      }
+      persist(item)
+      try checkStored()
+    }
+    if failedCommands.isEmpty { return }
+    let head =
+      "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
+    throw .undecided(([head] + failedCommands + [LiveSession.wayOut]).joined(separator: "\n").printable)
+  }
+
+  /// Rewinds the lab to before the first lesson item at or after the given line.
+  package func goBack(toLine line: Int) throws(LabError) {
+    reloadProgress()
+    _ = try goBack(before: items.firstIndex { $0.firstLine >= line } ?? items.count)
+  }
+
+  /// Rewinds the lab to the last instant at which an earlier item, and no item from `index` on, had been completed.
+  private func goBack(before index: Int) throws(LabError) -> Instant {
+    var progress = progress
+    let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
+    guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
+      throw refusal("Lab \(backend.plan.name) cannot go back: it has no record of when that step began.")
+    }
+    do { try backend.rewind(to: min(instant, backend.exactNow)) } catch {
+      throw refusal("Lab \(backend.plan.name) cannot go back: \(error)")
+    }
+    reloadProgress()
+    progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
+    progress.done = progress.done.filter { progress.instants[$0] != nil }
+    persist(progress)
+    try checkStored()
+    return instant
+  }
+
+  private func checkStored() throws(LabError) {
+    if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
+  }
+
+  /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
+  func nextCommand(typedAs script: String, at place: LabLocation) -> LabCommand? {
+    func words(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
+    for case .command(let command) in items.dropFirst(position) {
+      return command.place == place && words(bound.substituted(command.script)) == words(script) ? command : nil
+    }
+    return nil
+  }
+
+  /// The index of the next item. Students skip blocks and try later ones, so this is the position with the most
+  /// completed items before it and the fewest after it.
+  var position: Int {
+    var best = (place: 0, lead: 0)
+    var lead = 0
+    for (index, item) in items.enumerated() {
+      switch item {
+      case .command, .file: lead += done.contains(index) ? 2 : -1
+      case .check: lead += done.contains(index) ? 1 : 0
+      case .solution, .wrong: break
+      }
+      if lead > best.lead { best = (index + 1, lead) }
+    }
+    return best.place
+  }
+
+  /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
+  private func runFastForwarded(_ command: LabCommand, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError)
+    -> [String]
+  {
+    tell("\(command.place.prompt) \(LabCommand.withoutRemark(runner.script(of: command)))")
+    let step = backend.fastForwarding(after: .zero) { runner.run(command) }
+    let lines = step.actual
+    let status = step.status
+    if let failure = backend.failure { throw failure }
+    func says(_ phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
+    if command.ends(with: status) || says("already", "AlreadyExists", "File exists") { return [] }
+    let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
+    // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
+    if status == nil || says("Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
+      let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
+      let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
+      throw refusal(
+        "The command of line \(command.line) cannot be done: \(words)\nMend the lab (\(cure)) and try again.")
+    }
+    return ["  line \(command.line): \(words)"]
+  }
+
+  private func solve(_ check: LabCheck, by runner: LabRunner, _ tell: (String) -> Void) throws(LabError) {
+    var finding = runner.evaluate(check, hurryingAfter: .zero)
+    if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
+      for command in solution.commands { _ = try runFastForwarded(command, by: runner, tell) }
+      // This lab's history is not the author's, and may take longer to settle.
+      for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
+        _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
+        finding = runner.evaluate(check, hurryingAfter: .zero)
+      }
+      if !finding.isPassed {
+        throw refusal("The solution is not enough after what was done in this lab.\n\(finding.text)")
+      }
+    }
+    tell(finding.text)
+  }
+
+  private static let wayOut = "`swarmlab lab goto --fresh …` makes the lab anew; what was done in it is lost."
+
+  private func refusal(_ reason: String) -> LabError { .refused("\(reason)\n\(LiveSession.wayOut)".printable) }
+}

@@ -1,0 +1,48 @@
+import LiveBackend
+import ClusterControl
+import EngineTypes
+import LabFiles
+import SimBase
+
+/// Maps the IDs and tokens in a lesson's text to those of the running lab.
+extension LiveSession {
+  /// The ID bindings derived from the most recent output of the lesson's commands.
+  var bound: OutputMatcher {
+    var unifier = OutputMatcher()
+    for (index, command) in (lesson?.commands ?? []).enumerated() {
+      guard let printed = progress.printed[index],
+        !unifier.matches(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
+      else { continue }
+      // A running lab's output may differ from the lesson's. The lines that do match still provide bindings.
+      for line in command.expected { _ = unifier.matches(expected: [line, "..."], actual: printed, isUnordered: true) }
+    }
+    return unifier
+  }
+
+  /// Returns the ID bindings, plus the join tokens that `text` needs. Those are fetched from the nodes, since the user
+  /// may have created the swarm by hand.
+  package func unifier(for text: String) -> OutputMatcher {
+    reloadProgress()
+    var unifier = bound
+    for token in OutputMatcher.variables(in: text)
+    where token.hasPrefix("SWMTKN-") && unifier.substituted(token) == token {
+      guard let role = role(of: token) else { continue }
+      for node in backend.nodeNames {
+        guard let own = get("/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
+        _ = unifier.matches(expected: [token], actual: [own])
+        break
+      }
+    }
+    return unifier
+  }
+
+  /// Returns the role of a join token, from the first command that prints it. Returns nil if no command does: such a
+  /// token is deliberately invalid.
+  private func role(of token: String) -> String? {
+    let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
+    return source.map { command in
+      let words = command.script.split { !$0.isLetter && $0 != "-" }
+      return words.drop { $0 != "join-token" }.contains("manager") ? "Manager" : "Worker"
+    }
+  }
+}

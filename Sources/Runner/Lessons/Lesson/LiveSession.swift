@@ -1,0 +1,156 @@
+import LiveBackend
+import ClusterControl
+import Engine
+import EngineTransport
+import EngineTypes
+import LabStore
+import OSSupport
+import LabFiles
+import Shell
+import SimBase
+
+/// A user's session on a running lab: its shells, and optionally a lesson whose commands run in them.
+///
+/// `lab goto`, `lab check`, `lab play` and each dashboard page have their own session. Sessions share their state
+/// through the lab's `StoredProgress`.
+package final class LiveSession: ProgressStore {
+  let backend: LiveBackend
+  let prompts: PromptSessions
+  private(set) var lesson: Lesson?
+  /// Runs the lesson's commands and checks.
+  package private(set) var runner: LabRunner?
+  private var stored: StoredProgress = StoredProgress()
+  private var stamp: FileStamp?
+  private var openedAt: Instant = .zero
+  /// The error of the last attempt to write the progress file; nil if it succeeded.
+  private(set) var storeError: LabError?
+  /// Tells the user that progress could not be stored.
+  var warn: (String) -> Void = CurrentProcess.log
+
+  package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
+    backend = try LiveBackend(folder)
+    prompts = PromptSessions(on: backend, labName: folder.name)
+    if backend.plan.isConfined { prompts.fileSpace = StudentLimits.fileBytes }
+    // This file tells the server that lessons may have started containers, so it must exist before any command runs.
+    if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
+    reloadProgress()
+    try moveFilesToNodes()
+    prompts.storedState = { [unowned self] in stored.prompts[$0] }
+    if let lesson { open(lesson) }
+  }
+
+  func open(_ lesson: Lesson) {
+    (self.lesson, runner) = (lesson, LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self))
+    openedAt = backend.now
+    backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
+  }
+
+  /// Migrates files from lab format 4 and earlier, which stored a node's files with its prompt, onto the node itself.
+  private func moveFilesToNodes() throws(LabError) {
+    let before = stored
+    for (place, state) in before.prompts where place != .laptop {
+      guard let own = state.files, let present = backend.files(of: place.name) else { continue }
+      var merged = present
+      let first = MachineFiles.initialTree(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
+      merged.adopt(own, beyond: first, fresh: Engine.freshMachineFiles)
+      try backend.apply(FileChanges(from: present, to: merged), to: place.name)
+      stored.prompts[place]?.files = nil
+    }
+    if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
+  }
+
+  var items: [LabItem] { lesson?.document.items ?? [] }
+  /// The stored progress of this lesson; empty if the stored progress belongs to another lesson.
+  var progress: StoredProgress.Progress {
+    stored.progress.lesson == lesson?.commandHash ? stored.progress : .init(lesson: lesson?.commandHash ?? "")
+  }
+  var done: Set<Int> { progress.done }
+
+  /// The reason why the lab does not fit the lesson; nil if it does.
+  var mismatch: String? {
+    let isOthers = done.isEmpty && !stored.progress.done.isEmpty
+    return lesson?.mismatch(with: backend.plan)
+      ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
+  }
+
+  /// A reason why a check may fail even though the student has solved the exercise.
+  var checkObstacle: String? {
+    if backend.isPaused {
+      return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
+    }
+    return planMismatch
+  }
+
+  /// How the lab's nodes differ from those that the lesson is written for.
+  package var planMismatch: String? { lesson?.mismatch(with: backend.plan) }
+
+  package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
+
+  /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
+  func get(_ path: String, at place: LabLocation) -> JSON {
+    guard let exchange = try? backend.open(EngineRequest("GET", path), at: place) else { return .null }
+    defer { exchange.close() }
+    var body: [UInt8] = []
+    while backend.scheduler.wait(atMost: .seconds(2), for: { exchange.hasBytes || exchange.end != nil }),
+      exchange.hasBytes
+    {
+      body += exchange.takeBytes()
+    }
+    return (try? JSON.parse(body)) ?? .null
+  }
+
+  // MARK: Stored progress
+
+  package func record(_ item: LabItem, _ step: LabStep?) {
+    guard case .command(let command) = item, let step else { return persist(item) }
+    let binds = command.expected.contains { !OutputMatcher.variables(in: $0).isEmpty }
+    persist(command.ends(with: step.status) ? item : nil, printed: binds ? Array(step.actual.prefix(500)) : [])
+  }
+
+  /// Reloads the progress file if another session has changed it.
+  func reloadProgress() {
+    let present = FileStamp(backend.folder.progressPath)
+    if present == stamp { return }
+    let read = StoredProgress(of: backend.folder)
+    for (place, state) in read.prompts where state != stored.prompts[place] { prompts.sessions[place]?.state = state }
+    stored = read
+    stamp = present
+  }
+
+  /// Persists the state of the shells, and marks `item` as completed.
+  func persist(_ item: LabItem? = nil, printed: [String] = []) {
+    reloadProgress()
+    var progress = progress
+    var doneAt: Instant?
+    if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
+      let now = backend.exactNow
+      if progress.done.isEmpty { progress.instants = [StoredProgress.Progress.beginning: min(openedAt, now)] }
+      progress.done.insert(index)
+      progress.instants[index] = now
+      doneAt = now
+    }
+    if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
+      progress.printed[index] = printed
+    }
+    persist(progress, at: doneAt)
+  }
+
+  func persist(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
+    var next = stored
+    if progress != self.progress { next.progress = progress }
+    for (place, session) in prompts.sessions { next.prompts[place] = session.state }
+    if next == stored && storeError == nil { return }
+    let instant = instant ?? backend.exactNow
+    if backend.failure != nil { return }
+    do {
+      try next.write(to: backend.folder, at: instant)
+      storeError = nil
+    } catch {
+      // Continue with the state in memory. The next call tries to write it again.
+      if error != storeError { warn("the lesson's progress and the prompts' files are not stored: \(error)") }
+      storeError = error
+    }
+    stored = next
+    stamp = FileStamp(backend.folder.progressPath)
+  }
+}

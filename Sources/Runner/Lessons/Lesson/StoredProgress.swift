@@ -1,0 +1,75 @@
+import ClusterControl
+import EngineTypes
+import LabStore
+import OSSupport
+import LabFiles
+import Shell
+import SimBase
+
+/// A lab's lesson progress and shell state, which all sessions of the lab share through a file.
+struct StoredProgress: Equatable {
+  struct Progress: Equatable {
+    /// The lesson's `commandHash`.
+    var lesson = ""
+    /// The indices of the completed items.
+    var done: Set<Int> = []
+    /// The output of the commands that bind IDs, by their index in `Lesson.commands`.
+    var printed: [Int: [String]] = [:]
+    /// When each item was first completed, by item index. The key `beginning` holds the lesson's start time.
+    var instants: [Int: Instant] = [:]
+
+    static let beginning: Int = -1
+  }
+
+  var progress = Progress()
+  var prompts: [LabLocation: PromptState] = [:]
+
+  init() {}
+
+  /// Reads a lab's progress file. The result is empty if the file is missing or unreadable.
+  init(of folder: LabFolder) {
+    var archive = Archive(reading: (try? Files.read(folder.progressPath)) ?? [])
+    var text = [UInt8]()
+    archive.field(&text)
+    guard let kept = try? JSON.parse(text) else { return }
+    progress.lesson = kept["book"].string ?? ""
+    progress.done = Set((kept["done"].array ?? []).compactMap { $0.int.map(Int.init) })
+    for item in kept["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
+    for item in kept["instants"].array ?? [] {
+      progress.instants[Int(item[0].int ?? 0)] = Instant(nanoseconds: item[1].int ?? 0)
+    }
+    for prompt in kept["seats"].array ?? [] {
+      var files = FileTree()
+      files.archive(&archive)
+      if !archive.isValid { return }
+      var state = PromptState()
+      state.files = files == FileTree() ? nil : files
+      state.directory = prompt["directory"].string
+      state.variables = prompt["variables"].string ?? ""
+      state.functions = prompt["functions"].strings
+      prompts[prompt["node"].string.map(LabLocation.node) ?? .laptop] = state
+    }
+  }
+
+  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`ProgressHistory`).
+  func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
+    let states = Array(prompts)
+    let prompts = states.map { place, prompt -> JSON in
+      [
+        "node": place == .laptop ? .null : .string(place.name), "directory": prompt.directory.map(JSON.string) ?? .null,
+        "variables": .string(prompt.variables), "functions": .strings(prompt.functions),
+      ]
+    }
+    let kept: JSON = [
+      "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
+      "printed": .array(progress.printed.map { [.int(Int64($0)), .strings($1)] }), "seats": .array(prompts),
+      "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
+      ProgressHistory.instantKey: .int(instant.nanoseconds),
+    ]
+    var archive = Archive()
+    var text = Array(kept.text.utf8)
+    archive.field(&text)
+    for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
+    try Files.write(ProgressChecksum.added(to: archive.exactBytes), to: folder.progressPath, synced: false)
+  }
+}

@@ -1,0 +1,204 @@
+import LiveBackend
+import ClusterControl
+import EngineTypes
+import LabStore
+import OSSupport
+import LabFiles
+import SimBase
+
+/// One student's results, as reported to the teacher. The file is stored beside the student's lab, and outlives it.
+package struct StudentResults: Equatable, Sendable {
+  package struct Exercise: Equatable, Sendable {
+    /// The `Lesson.name` of the exercise's lesson.
+    package var lesson: String
+    package var name: String
+    /// Whether the exercise's check has ever passed.
+    package var isPassed: Bool = false
+    package var checkCount: Int = 0
+    /// Whether the student ran the solution before passing the check.
+    package var usedSolution: Bool = false
+    /// The hints of the goals that the last check missed; empty if it passed.
+    package var failure: String = ""
+
+    package var result: String { isPassed ? "passed" : checkCount > 0 ? "failed" : "not checked" }
+  }
+
+  /// `Lesson.id` and `Lesson.name` of the lesson that the lab is made for.
+  package var lessonID: String = ""
+  package var lesson: String = ""
+  /// The heading of the section that contains the student's next command.
+  package var section: String = ""
+  package var lastCommand: String = ""
+  /// The exercise whose check failed last, unless it has passed since.
+  package var failingExercise: String = ""
+  /// When the student last ran a command or a check, in seconds since 1970.
+  package var activeAt: Int64?
+  /// The exercises of all lessons that the student has started.
+  package var exercises: [Exercise] = []
+  /// Whether earlier results were lost because both the file and its copy were unreadable.
+  package private(set) var isIncomplete: Bool = false
+  /// Messages about crashes, corruption and data loss in the student's current lab.
+  private var notices: [String] = []
+
+  package static let lossNotice: String = "Earlier results are lost: their file was damaged or missing."
+  private static let mostNotices: Int = 8
+
+  /// The problems to show to both the student and the teacher.
+  package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
+
+  package static func file(of folder: LabFolder) -> MirroredFile {
+    MirroredFile(path: folder.absolutePath + ".results")
+  }
+
+  /// Writes empty results for a new student. From then on, a missing file means that results were lost.
+  package static func create(for folder: LabFolder) throws(LabError) {
+    try file(of: folder).write(StudentResults().stored)
+  }
+
+  private init() {}
+
+  package init(of folder: LabFolder) { self.init((try? Self.file(of: folder).read())?.content, of: folder) }
+
+  private init(_ stored: JSON?, of folder: LabFolder) {
+    guard let stored, Self.hasAllFields(stored) else {
+      isIncomplete = true
+      if let lesson = Lesson(of: folder) { begin(lesson) }
+      return
+    }
+    isIncomplete = stored["incomplete"] == true
+    notices = stored["notices"].strings
+    lessonID = stored["lessonID"].string ?? ""
+    lesson = stored["lesson"].string ?? ""
+    section = stored["section"].string ?? ""
+    lastCommand = stored["lastCommand"].string ?? ""
+    failingExercise = stored["failingExercise"].string ?? ""
+    activeAt = stored["activeAt"].int
+    exercises = (stored["exercises"].array ?? []).map {
+      Exercise(
+        lesson: $0["lesson"].string ?? "", name: $0["name"].string ?? "", isPassed: $0["result"] == "passed",
+        checkCount: Int($0["checks"].int ?? 0), usedSolution: $0["usedSolution"] == true,
+        failure: $0["failure"].string ?? "")
+    }
+  }
+
+  /// Returns whether all required fields are present. Format 1 has no checksum, so this is its only check.
+  private static func hasAllFields(_ stored: JSON) -> Bool {
+    guard let exercises = stored["exercises"].array, stored["lessonID"].string != nil, stored["lesson"].string != nil
+    else { return false }
+    return exercises.allSatisfy { exercise in
+      ["lesson", "name", "checks", "usedSolution"].allSatisfy { !exercise[$0].isNull }
+        && ["passed", "failed", "not checked"].contains(exercise["result"].string)
+    }
+  }
+
+  private var stored: JSON {
+    let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .strings(notices))]
+    return .object((json.fields ?? []) + own)
+  }
+
+  package var json: JSON {
+    let exercises = exercises.map { exercise -> JSON in
+      [
+        "lesson": .string(exercise.lesson), "name": .string(exercise.name), "result": .string(exercise.result),
+        "checks": .int(Int64(exercise.checkCount)), "usedSolution": .bool(exercise.usedSolution),
+        "failure": .string(exercise.failure),
+      ]
+    }
+    return [
+      "lessonID": .string(lessonID), "lesson": .string(lesson), "section": .string(section),
+      "lastCommand": .string(lastCommand), "failingExercise": .string(failingExercise),
+      "activeAt": activeAt.map(JSON.int) ?? .null, "exercises": .array(exercises),
+    ]
+  }
+
+  /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
+  package static func update(of folder: LabFolder, _ change: (inout StudentResults) -> Void) throws(LabError) {
+    // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
+    let lock = Files.isFolder(folder.absolutePath) ? try FileLock(waitingFor: folder.absolutePath) : nil
+    defer { withExtendedLifetime(lock) {} }
+    let file = file(of: folder)
+    let reading = try file.read()
+    let before = StudentResults(reading.content, of: folder)
+    var results = before
+    change(&results)
+    let isReadable = reading.content.map(hasAllFields) == true
+    if !isReadable, let remains = try? Files.read(file.path) { try Files.write(remains, to: damagedPath(of: folder)) }
+    let isWhole = isReadable && reading.damagedPath == nil && reading.content?["format"].int == MirroredFile.format
+    if isWhole, results == before { return }
+    let isMinor =
+      results.exercises == before.exercises && results.notices == before.notices && results.lessonID == before.lessonID
+    try file.write(results.stored, durable: !isWhole || !isMinor)
+  }
+
+  package static func remove(of folder: LabFolder) throws(LabError) {
+    try file(of: folder).remove()
+    try Files.removeFile(damagedPath(of: folder))
+  }
+
+  /// Returns the path at which an unreadable results file is preserved for the teacher.
+  private static func damagedPath(of folder: LabFolder) -> String { file(of: folder).path + ".damaged" }
+
+  /// Adds a notice, which stays until the lab is recreated.
+  package mutating func add(notice: String) {
+    if !notices.contains(notice) { notices = (notices + [notice]).suffix(Self.mostNotices) }
+  }
+
+  /// Records that the lab was recreated for a lesson.
+  package mutating func begin(_ lesson: Lesson) {
+    lessonID = lesson.id
+    self.lesson = lesson.name
+    section = ""
+    lastCommand = ""
+    failingExercise = ""
+    notices = []
+    for check in lesson.document.checks { change(exercise: check.name) { _ in } }
+  }
+
+  mutating func record(_ finding: CheckResult) {
+    if !finding.isPassed {
+      failingExercise = finding.name
+    } else if failingExercise == finding.name {
+      failingExercise = ""
+    }
+    change(exercise: finding.name) {
+      $0.checkCount += 1
+      $0.isPassed = $0.isPassed || finding.isPassed
+      $0.failure = finding.failures.map(\.message).joined(separator: " ")
+    }
+  }
+
+  mutating func recordSolutionUse(of name: String) {
+    change(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
+  }
+
+  private mutating func change(exercise name: String, _ change: (inout Exercise) -> Void) {
+    let known = exercises.firstIndex { $0.lesson == lesson && $0.name == name }
+    if known == nil { exercises.append(Exercise(lesson: lesson, name: name)) }
+    change(&exercises[known ?? exercises.count - 1])
+  }
+}
+
+extension LiveSession {
+  /// The index of the student's next command, file or check.
+  private var nextItem: Int {
+    items.indices.dropFirst(position).first { index in
+      switch items[index] {
+      case .command, .file, .check: true
+      case .solution, .wrong: false
+      }
+    } ?? items.count
+  }
+
+  /// Updates the student's results file. Does nothing unless the lab belongs to a student in a class.
+  func updateStudentResults(_ change: (inout StudentResults) -> Void) {
+    guard backend.plan.isConfined else { return }
+    let next = nextItem
+    do {
+      try StudentResults.update(of: backend.folder) {
+        $0.activeAt = WallClock.system.date().unixNanoseconds / 1_000_000_000
+        $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
+        change(&$0)
+      }
+    } catch { CurrentProcess.log("the results could not be stored: \(error)") }
+  }
+}

@@ -1,0 +1,65 @@
+import ClusterControl
+import DockerCLI
+import EngineTypes
+import InProcessBackend
+import LabClient
+import OSSupport
+import SimBase
+import World
+
+extension ControlClient {
+  /// Performs a control command on a running lab.
+  package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
+    switch command {
+    case .fault(let words): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .strings(words)])))
+    case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
+    case .clock(.status): return .clock(ClockStatus(try get("/clock")))
+    case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
+    case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))
+    case .clock(.speed(let factor)): return .clock(ClockStatus(try post("/clock/speed", ["speed": .double(factor)])))
+    case .clock(.advance(let duration)): return .clock(ClockStatus(try advance(by: duration)))
+    case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
+    case .clock(.rewind(let target)): return .rewound(RewindResult(try rewind(target)))
+    case .explain(let name): return .explanation(ExplanationReply(try post("/explain", ["name": .string(name)])))
+    case .wait(let duration):
+      _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
+      return .done
+    case .experiment(let words): return .exitCode(try SeedRunner.run(words, atPrompt: host))
+    case .storm(let words): return .exitCode(try StormCommand.run(words, atPrompt: host))
+    case .tool(let words, let place): return .exitCode(try run(words, at: place, for: host))
+    }
+  }
+
+  func rewind(_ target: ControlCommand.Rewind) throws(LabError) -> JSON {
+    let body: JSON =
+      switch target {
+      case .by(let duration): ["by": .string("\(duration.nanoseconds)ns")]
+      case .to(let instant): ["to": .string("\(instant.nanoseconds)ns")]
+      case .undo: ["undo": true]
+      case .lastCommand: [:]
+      }
+    return try post("/clock/rewind", body)
+  }
+
+  func advance(by duration: Duration) throws(LabError) -> JSON {
+    try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
+  }
+
+  private func run(_ words: [String], at place: LabLocation, for host: any CLIHost) throws(LabError) -> Int {
+    var code = Int64?.none
+    var isSaved = true
+    let node: JSON = place == .laptop ? .null : .string(place.name)
+    try follow("/run", ["words": .strings(words), "node": node, "follow": true]) { piece in
+      if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
+      if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
+      if let path = piece["save"].string {
+        isSaved = host.save(Base64.bytes(piece["content"].string ?? "") ?? [], to: path)
+      }
+      code = piece["code"].int ?? code
+    }
+    guard let code else {
+      throw .refused("\(words.first ?? "the command") was cut short: the lab has stopped answering.")
+    }
+    return isSaved ? Int(code) : 1
+  }
+}

@@ -1,0 +1,187 @@
+import ClusterControl
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import LabClient
+import LabStore
+import OSSupport
+import Shell
+import SimBase
+
+/// The backend for a running lab, whose server is another process with its own clock.
+package final class LiveBackend: ClusterBackend {
+  package let folder: LabFolder
+  package let plan: LabPlan
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
+  /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
+  package var firstNodeNames: [String]
+  package private(set) var failure: LabError?
+  /// Notified when the session waits on a paused clock and does not fast-forward it.
+  package var waitObserver: WaitObserver?
+
+  private let control: ControlClient
+  /// The lab's clock state as last read, and the wall time of that read.
+  private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
+  private var knownNodes: [ClusterNode] = []
+  private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
+  private var exchanges: [any EngineExchange] = []
+  /// While fast-forwarding: the wall time at which it starts, and the virtual time skipped so far.
+  private var fastForward: (from: Instant, jumped: Duration)?
+  private var jumped: Duration = .zero
+  /// The number of `clock` commands in progress on the server.
+  private var clockChanges: Int = 0
+
+  package init(_ folder: LabFolder) throws(LabError) {
+    self.folder = try folder.folders.existing(folder.name)
+    control = try ControlClient(folder)
+    plan = try folder.plan()
+    firstNodeNames = plan.nodes.map(\.name)
+    CurrentProcess.raiseDescriptorLimit()
+  }
+
+  package var summary: RunSummary { RunSummary(seed: plan.seed) }
+
+  package var nodes: [ClusterNode] {
+    knownNodes = (fetchStatus("/status")["nodes"].array ?? []).map {
+      ClusterNode(name: $0["name"].string ?? "", address: $0["address"].string ?? "", isUp: $0["up"].bool ?? true)
+    }
+    return knownNodes
+  }
+
+  // MARK: Requests
+
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
+    // Check the node's name first, so that an unknown name never becomes a socket path.
+    if place.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
+      let lack = place.unknownNodeMessage(among: nodeNames)
+    {
+      throw EngineUnreachableError(reason: lack)
+    }
+    let name = place == .laptop ? LabSockets.laptopName(besides: plan.nodes.map(\.name)) : place.name
+    return try open(request.markedAsFromPrompt(), socket: folder.sockets.node(name))
+  }
+
+  private func open(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineExchange {
+    if plan.isConfined, !folder.sockets.belong(to: folder) {
+      throw EngineUnreachableError(reason: "the lab does not run")
+    }
+    let exchange = try SocketEndpoint(.unix(socket)).open(request, waking: scheduler.wakeup)
+    exchanges = exchanges.filter { $0.end == nil } + [exchange]
+    return exchange
+  }
+
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+    if case .wait(let duration) = command, fastForward != nil || !isPaused {
+      program.sleep(duration)
+      return .done
+    }
+    let changesClock = if case .clock = command { 1 } else { 0 }
+    clockChanges += changesClock
+    defer {
+      clockChanges = clockChanges - changesClock
+      clock.readAt = .zero
+    }
+    let client = BlockingClient(program) { [self] request throws(EngineUnreachableError) in
+      try open(request, socket: folder.sockets.control)
+    }
+    return try ControlClient(folder, by: client).perform(command, for: program)
+  }
+
+  package func rewind(to instant: Instant) throws(LabError) {
+    defer { clock.readAt = .zero }
+    _ = try control.rewind(.to(instant))
+  }
+
+  /// The lab's current time, read from the server without using the cached value.
+  package var exactNow: Instant {
+    clock.readAt = .zero
+    return now
+  }
+
+  package func files(of node: String) -> FileTree? {
+    let headers = [HTTPHeader("Swarmlab-Node", node), HTTPHeader("If-None-Match", knownFiles[node]?.mark ?? "")]
+    guard let answer = try? control.send(EngineRequest("GET", "/files", headers: headers)) else { return nil }
+    if let mark = answer.header("ETag"), let tree = FileTree(archived: answer.body) { knownFiles[node] = (mark, tree) }
+    return knownFiles[node]?.tree
+  }
+
+  package func apply(_ changes: FileChanges, to node: String) throws(LabError) {
+    _ = try control.send(
+      EngineRequest("POST", "/files", headers: [HTTPHeader("Swarmlab-Node", node)], body: changes.archived()))
+  }
+
+  private func fetchStatus(_ path: String) -> JSON {
+    do {
+      let answer = try control.get(path)
+      clock = (answer, wall)
+      failure = nil
+      return answer
+    } catch {
+      (clock.readAt, failure) = (wall, error)
+      return .null
+    }
+  }
+
+  // MARK: Time
+
+  private var wall: Instant { Instant(nanoseconds: WallClock.system.monotonic()) }
+
+  private var presentClock: JSON {
+    if wall - clock.readAt > .milliseconds(5) { _ = fetchStatus("/clock") }
+    return clock.state
+  }
+
+  package var now: Instant { Instant(nanoseconds: Int64(presentClock["now"].string?.filter { $0 != "." } ?? "") ?? 0) }
+  package var elapsed: Instant { wall + jumped }
+  package var isPaused: Bool { presentClock["paused"].bool ?? false }
+
+  /// The lab's date. It follows virtual time, so that programs see a fast-forward as elapsed time.
+  package var date: Timestamp { zero + (now - .zero) }
+  private lazy var zero: Timestamp =
+    (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? WallClock.system.date()) + (.zero - now)
+
+  package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result {
+    let before = fastForward
+    fastForward = (wall + delay, .zero)
+    defer { fastForward = before }
+    return body()
+  }
+
+  package func idle(until alarm: Instant?, or timeout: Instant?) {
+    var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
+    if let hurry = fastForward, wall >= hurry.from || isPaused {
+      if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
+        jump(atMost: min(pause, alarm.map { $0 - now } ?? pause))
+        if plan.real != nil { reportWait(isSleeping: alarm != nil) }
+      }
+      return
+    }
+    if let alarm {
+      // Another client may change the speed meanwhile, so the clock is read five times a second.
+      let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
+      pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
+    }
+    if waitObserver != nil { pause = min(pause, ClientWait.reportInterval) }
+    if scheduler.wakeup.wait(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
+    if fastForward == nil { reportWait(isSleeping: alarm != nil) }
+  }
+
+  private func reportWait(isSleeping: Bool) {
+    guard let waitObserver, isPaused else { return }
+    waitObserver(isSleeping ? .sleep : .response { [self] in exchanges.contains { $0.end == nil } })
+  }
+
+  private func jump(atMost limit: Duration) {
+    // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
+    if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
+    // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
+    let stride = Duration.milliseconds(min(250, 1 + (fastForward?.jumped.milliseconds ?? 0) / 8))
+    let duration = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))
+    guard duration > .zero, clockChanges == 0 else { return }
+    clock = (try? control.advance(by: duration)).map { ($0, wall) } ?? (clock.state, .zero)
+    jumped += duration
+    fastForward?.jumped += duration
+  }
+}

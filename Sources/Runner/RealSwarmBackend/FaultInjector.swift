@@ -1,0 +1,184 @@
+import ClusterControl
+import Engine
+import EngineTypes
+import OSSupport
+import SimBase
+import SimKernel
+import SimSockets
+import World
+
+/// Injects and undoes faults with the commands of a backend file.
+///
+/// A lab file only selects among those commands and supplies numbers and addresses. No other text reaches the shell.
+final class FaultInjector {
+  private unowned let backend: RealSwarmBackend
+  private(set) var active: [ActiveFault] = []
+  private var undoCommands: [FaultID: [String]] = [:]
+  private var count: UInt32 = 0
+  private var isClosed: Bool = false
+  /// The number of inject or undo operations in progress.
+  private var running: Int = 0
+
+  init(_ backend: RealSwarmBackend) { self.backend = backend }
+
+  /// The nodes whose engines an active fault has stopped or frozen.
+  var stoppedHosts: [HostID] {
+    active.compactMap { if case .freeze(let host) = $0.fault { host } else { $0.fault.downedHost } }
+  }
+
+  var listing: [[String]] {
+    active.map {
+      let words = FaultParser.commandText(for: $0.fault, in: context)
+      return [
+        $0.id.description, words, "\((backend.now - $0.since).seconds) s",
+        $0.until.map { "\(($0 - backend.now).seconds) s" } ?? "", "",
+      ]
+    }
+  }
+
+  var context: RealFaultContext { RealFaultContext(backend, lastingFaults: active, draws: count) }
+
+  /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
+  func apply(_ words: [String]) throws(LabError) -> FaultOutcome {
+    let (actions, context): ([FaultParser.TimedFault], RealFaultContext)
+    context = self.context
+    do { actions = try FaultParser.parse(words, in: context) } catch { throw error.labError }
+    let outcome = FaultOutcome(of: actions, in: context)
+    try execute(actions)
+    return outcome
+  }
+
+  func execute(_ actions: [FaultParser.TimedFault]) throws(LabError) {
+    // Look up all commands before running any, since a partial partition would be a different fault.
+    var plan: [(FaultParser.TimedFault, [BackendFile.FaultCommands])] = []
+    for action in actions where !active.contains(where: { $0.fault == action.fault }) {
+      plan.append((action, try commands(for: action.fault)))
+    }
+    for (action, commands) in plan where !isClosed {
+      if case .task(.kill, let host, let container, let name) = action.fault {
+        do { try backend.members[host.index].engine.call("POST", "/containers/\(container)/kill") } catch {
+          throw .refused("\(name) could not be killed: \(error.reason)")
+        }
+      } else if action.fault.isRemedy {
+        try undo(where: action.fault.ends)
+      } else {
+        try inject(action, commands)
+      }
+      // There is no command to start an engine that something else has stopped.
+      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .zero) }
+    }
+  }
+
+  /// Undoes all faults, and returns a message for each that could not be undone.
+  func close() -> [String] {
+    isClosed = true
+    backend.scheduler.wait { self.running == 0 }
+    return active.reversed().compactMap { fault in
+      do { try undo { $0.id == fault.id } } catch { return "\(error)" }
+      return nil
+    }
+  }
+
+  /// Returns a fault's inject and undo commands, with placeholders filled in. Empty for remedies such as `heal`.
+  private func commands(for fault: Fault) throws(LabError) -> [BackendFile.FaultCommands] {
+    func of(_ kind: String, _ host: HostID, _ more: [String: String] = [:]) throws(LabError) -> [BackendFile
+      .FaultCommands]
+    {
+      let member = backend.members[host.index]
+      guard let commands = member.engine.settings.faults[kind] else {
+        throw backend.skip("\(backend.file.path) has no commands for the fault `\(kind)`", changesCluster: true)
+      }
+      let values = more.merging(
+        ["node": member.engine.name, "address": member.realAddress], uniquingKeysWith: { own, _ in own })
+      func filled(_ line: String) -> String {
+        line.replacing(/([${]?)\{([a-z-]+)\}/) { ($0.1.isEmpty ? values[String($0.2)] : nil) ?? String($0.0) }
+      }
+      return [BackendFile.FaultCommands(inject: filled(commands.inject), undo: filled(commands.undo))]
+    }
+    var all: [BackendFile.FaultCommands] = []
+    switch fault {
+    case .kill(let host): all = try of("kill", host)
+    case .powerCut(let host): all = try of("power-cut", host)
+    case .wipe(let host): all = try of("wipe", host)
+    case .stop(let host): all = try of("stop", host)
+    case .firewall: throw .malformed("a real node's firewall is switched on at that node")
+    case .fullDisk(let host): all = try of("fill-disk", host)
+    case .narrowMTU(let host, let size): all = try of("mtu", host, ["bytes": String(size)])
+    case .skew(let host, let duration): all = try of("skew", host, ["seconds": String(duration.seconds)])
+    case .task(let fault, let host, let container, _):
+      if fault != .kill { all = try of(fault.rawValue, host, ["container": container.description]) }
+    case .registry(let name, let failure):
+      guard name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789.:-".utf8.contains($0) }) else {
+        throw .malformed("'\(name)' is no registry's address: write it as registry.example.com:5000")
+      }
+      for index in backend.members.indices { all += try of(failure.rawValue, HostID(index), ["registry": name]) }
+    case .freeze(let host): all = try of("freeze", host)
+    case .cut(let host): all = try of("cut", host)
+    case .slow(let host, let delay): all = try of("slow", host, ["milliseconds": String(delay.milliseconds)])
+    case .lossy(let host, let percent): all = try of("lossy", host, ["percent": String(percent)])
+    case .block(let host, let other), .blockOneWay(let host, let other):
+      let member = backend.members[other.index]
+      all = try of(
+        fault == .block(host, other) ? "block" : "block-one-way", host,
+        ["other": member.engine.name, "other-address": member.realAddress])
+    case .partition(let some, let others):
+      for host in some { for other in others { all += try commands(for: .block(host, other)) } }
+    case .blockPort(let host, let port, let transport), .rejectPort(let host, let port, let transport):
+      let kind = fault == .blockPort(host, port, over: transport) ? "block-port" : "reject-port"
+      for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
+        all += try of(kind, host, ["port": String(port), "protocol": name])
+      }
+    case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: break
+    }
+    return all
+  }
+
+  private func inject(_ order: FaultParser.TimedFault, _ commands: [BackendFile.FaultCommands]) throws(LabError) {
+    running += 1
+    defer { running -= 1 }
+    for (index, command) in commands.enumerated() where !run(command.inject) {
+      for tried in commands[...index].reversed() { _ = run(tried.undo) }
+      throw .refused("the command `\(command.inject)` of \(backend.file.path) failed")
+    }
+    count += 1
+    let id = FaultID(number: count)
+    let until = order.duration.map { backend.now + $0 }
+    active.append(ActiveFault(id: id, fault: order.fault, since: backend.now, until: until, selectors: order.selectors))
+    undoCommands[id] = commands.reversed().map(\.undo)
+    guard let until else { return }
+    backend.scheduler.start { [self, backend] in
+      if !backend.scheduler.wait(until: until, for: { self.isClosed }) { try? undo { $0.id == id } }
+    }
+  }
+
+  /// Undoes the matching faults, newest first. A fault whose undo command fails stays active.
+  private func undo(where isMeant: (ActiveFault) -> Bool) throws(LabError) {
+    running += 1
+    defer { running -= 1 }
+    let wereStopped = stoppedHosts
+    while let index = active.lastIndex(where: isMeant) {
+      let fault = active.remove(at: index)
+      guard let failed = undoCommands[fault.id]?.filter({ !run($0) }).first else { continue }
+      active.append(fault)
+      throw .refused(
+        "the fault \(FaultParser.commandText(for: fault.fault, in: context)): its command `\(failed)` failed")
+    }
+    for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, for: .seconds(60)) }
+  }
+
+  /// Waits until a node's engine responds. Labs do not wait themselves, since a simulated engine responds at once.
+  private func awaitEngine(of host: HostID, for limit: Duration) throws(LabError) {
+    let engine = backend.members[host.index].engine
+    let deadline = backend.now + limit
+    while engine.swarm.isNull {
+      if backend.now >= deadline { throw .refused("the engine of \(engine.name) does not answer; start it yourself") }
+      backend.scheduler.wait(atMost: .milliseconds(250))
+    }
+  }
+
+  private func run(_ line: String) -> Bool {
+    backend.scheduler.offload { [folder = backend.file.folder] in
+      ChildProcess.runShell(line, in: folder, limit: .seconds(120))
+    }
+  }
+}

@@ -1,0 +1,122 @@
+import ClusterControl
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+import World
+
+/// The backend for real Docker engines, in real time. It uses only their API, and restores them afterwards.
+package final class RealSwarmBackend: ClusterBackend {
+  /// A node of the lab, and the real engine that is assigned to it.
+  struct Member {
+    let name: String
+    let labAddress: String
+    let engine: RemoteEngine
+    var realAddress: String
+  }
+
+  let file: BackendFile
+  package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
+  package var summary: RunSummary
+  /// A message for each change that `close` could not undo.
+  package private(set) var leftovers: [String] = []
+  var members: [Member] = []
+  var ledger: ResourceTracker?
+  private(set) lazy var faults: FaultInjector = FaultInjector(self)
+  private let start: Int64 = WallClock.system.monotonic()
+
+  /// The longest wait on real engines. Labs may wait for days of virtual time, which is skipped here.
+  private static let longestWait: Duration = .seconds(900)
+
+  init(_ file: BackendFile, seed: UInt64) {
+    self.file = file
+    summary = RunSummary(seed: seed)
+  }
+
+  package var now: Instant { Instant(nanoseconds: WallClock.system.monotonic() - start) }
+  package var elapsed: Instant { now }
+  package var date: Timestamp { WallClock.system.date() }
+  package var failure: LabError? { Interrupt.isRaised ? .interrupted("interrupted") : nil }
+  package var firstNodeNames: [String] { members.map(\.name) }
+  package var nodes: [ClusterNode] { members.map { ClusterNode(name: $0.name, address: $0.labAddress) } }
+
+  package func idle(until alarm: Instant?, or timeout: Instant?) {
+    // A signal does not wake the scheduler, so poll for it ten times a second.
+    scheduler.wakeup.wait(atMost: [alarm, timeout].compactMap { $0.map { $0 - now } }.reduce(.milliseconds(100), min))
+  }
+
+  package func close() {
+    leftovers += faults.close()
+    leftovers += ledger.take()?.cleanUp(on: scheduler) ?? []
+  }
+
+  /// Records that the current command is unsupported on real engines, and returns the error to throw.
+  func skip(_ reason: String, changesCluster: Bool) -> LabError {
+    summary.skips.append(RunSummary.Skip(reason, changesCluster: changesCluster))
+    return .undecided("skipped: " + reason)
+  }
+
+  // MARK: Requests
+
+  private var names: NameMap {
+    var map = NameMap()
+    for member in members {
+      map.hostnames[member.name] = member.engine.firstInfo["Name"].string
+      if !member.realAddress.isEmpty { map.addresses[member.labAddress] = member.realAddress }
+    }
+    return map
+  }
+
+  package func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError)
+    -> any EngineExchange
+  {
+    func refusal(_ reason: String) -> EngineUnreachableError {
+      EngineUnreachableError(reason: "\(skip(reason, changesCluster: true))")
+    }
+    guard let ledger, place != .laptop, let engine = members.first(where: { $0.name == place.name })?.engine else {
+      throw refusal(
+        "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to")
+    }
+    var request = names.translate(request)
+    let call = ParsedRequest(request)
+    if let objection = ledger.rejectionReason(to: call, at: engine) { throw refusal(objection) }
+    if call.path == ["swarm", "join"], let fields = call.body?.fields {
+      var peers: [JSON] = []
+      for peer in call.values(of: "remoteaddrs").flatMap(\.strings) {
+        let host = String(peer.prefix { $0 != ":" })
+        guard let member = members.first(where: { host == $0.realAddress || host == $0.name }) else {
+          throw refusal("\(host) is none of the nodes that the backend file names")
+        }
+        peers.append(.string(member.realAddress + peer.dropFirst(host.count)))
+      }
+      request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
+    }
+    let exchange = TranslatedExchange(
+      try engine.open(request), by: names.inverse, outlivesClient: ResourceTracker.isTracked(call))
+    ledger.record(call, at: engine, exchange)
+    return exchange
+  }
+
+  package func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply {
+    switch command {
+    case .fault(let words): return .fault(try faults.apply(words))
+    case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)
+    case .tool(let words, _):
+      throw skip("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
+    case .experiment: throw skip("`experiment` takes real engines by its own --backend", changesCluster: false)
+    case .storm: throw skip("`chaos storm` runs only on simulated swarms", changesCluster: false)
+    case .explain: throw skip("`explain` needs a copy of the cluster, which only a lab has", changesCluster: false)
+    case .clock(.rewind): throw skip("a real swarm cannot go back", changesCluster: true)
+    case .wait(let duration), .clock(.advance(let duration)):
+      if duration > Self.longestWait {
+        throw skip("a real swarm is waited for 15 minutes at most", changesCluster: true)
+      }
+      program.sleep(duration)
+    case .clock(.status), .clock(.resume): break
+    case .clock(.pause), .clock(.speed), .clock(.step):
+      throw skip("a real swarm's clock cannot be set", changesCluster: false)
+    }
+    return .clock(ClockStatus(now: now.description, date: date.rfc3339))
+  }
+}

@@ -1,0 +1,94 @@
+import ClusterControl
+import EngineAPI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A real engine that a backend file names.
+final class RemoteEngine {
+  let settings: BackendFile.Node
+  /// The engine's `/info` response from before the run.
+  private(set) var firstInfo: JSON = .null
+  private let endpoint: SocketEndpoint
+  private let scheduler: CooperativeScheduler
+  private var apiVersion: APIVersion?
+
+  init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
+    self.settings = settings
+    self.scheduler = scheduler
+    endpoint = try SocketEndpoint(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
+  }
+
+  var name: String { settings.name }
+  var wasInSwarm: Bool { firstInfo["Swarm"]["LocalNodeState"].string != "inactive" }
+  var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
+
+  func connect() throws(EngineUnreachableError) {
+    apiVersion = try call("GET", "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
+    firstInfo = try call("GET", "/info")
+    if firstInfo["Swarm"].isNull { throw EngineUnreachableError(reason: "what answers there is no Docker engine") }
+  }
+
+  /// Starts a request, lowering its API version if the engine is older.
+  func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineExchange {
+    var request = request
+    if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
+      request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)
+    }
+    return try endpoint.open(request, waking: scheduler.wakeup)
+  }
+
+  /// Sends a request of the backend and waits for the response. It ignores Ctrl+C, so that cleanup can run.
+  func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachableError) -> EngineResponse {
+    let exchange = try open(request)
+    defer { exchange.close() }
+    var body: [UInt8] = []
+    scheduler.wait(atMost: limit) {
+      let hasEnded = exchange.end != nil
+      body += exchange.takeBytes()
+      return hasEnded
+    }
+    guard try exchange.end?.get() != nil, var response = exchange.head else {
+      throw EngineUnreachableError(reason: "no answer in \(limit.seconds) s")
+    }
+    response.body = body
+    return response
+  }
+
+  /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
+  @discardableResult
+  func call(_ method: String, _ path: String, _ body: JSON? = nil, limit: Duration = .seconds(30))
+    throws(EngineUnreachableError) -> JSON
+  {
+    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let response = try send(
+      EngineRequest(method, path, headers: headers, body: Array((body?.text ?? "").utf8)), limit: limit)
+    let answer = (try? JSON.parse(response.body)) ?? .null
+    if response.status < 400 { return answer }
+    if response.status == 404 { return .null }
+    throw EngineUnreachableError(
+      reason: answer["message"].string ?? String(decoding: response.body.prefix(200), as: UTF8.self).trimmed())
+  }
+
+  /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
+  var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
+
+  /// Returns the address that the engine would advertise. The API reports it only in a swarm, so it creates one.
+  func findAddress() throws(EngineUnreachableError) -> String? {
+    try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
+    let address = swarm["NodeAddr"].string
+    try leaveSwarm()
+    return address
+  }
+
+  /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
+  func leaveSwarm() throws(EngineUnreachableError) {
+    for _ in 0..<30 {
+      let isSetUp = try !call("GET", "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
+      scheduler.wait(atMost: .milliseconds(200))
+      if isSetUp { break }
+    }
+    try call("POST", "/swarm/leave?force=true")
+  }
+}

@@ -1,0 +1,108 @@
+import ClusterControl
+import DockerCLI
+import EngineTypes
+import OSSupport
+import SimBase
+import YAML
+
+/// Runs the shards of an experiment as a replicated job on a real swarm.
+///
+/// The job's input is a secret, since it holds the user's files. Its output is what its tasks log. A task that fails is
+/// restarted by the swarm; the caller runs another job for what was lost with a node.
+package final class ShardJob {
+  package static let inputPath: String = "/run/secrets/experiment"
+  /// Docker refuses larger secrets.
+  private static let inputLimit: Int = 500 * 1_024 - 1
+
+  private let backend: RealSwarmBackend
+  private let engine: RemoteEngine
+  private let context: String
+
+  package init(context: String) throws(LabError) {
+    let file: BackendFile
+    do { file = try BackendFile("nodes: {swarm: {context: \(JSON.string(context).text)}}", path: "--on") } catch {
+      throw .undecided("--on: " + (error.message.split(separator: ": ", maxSplits: 1).last ?? ""))
+    }
+    self.context = context
+    backend = RealSwarmBackend(file, seed: 0)
+    do {
+      engine = try RemoteEngine(file.nodes[0], backend.scheduler)
+      try engine.connect()
+    } catch { throw .undecided("--on \(context): the engine cannot be reached: \(error.reason).") }
+    if !engine.wasManager {
+      throw .undecided("--on \(context): that engine is no swarm manager; name a context of one.")
+    }
+  }
+
+  /// How many of the swarm's nodes can take a shard.
+  package var nodeCount: Int {
+    (try? engine.call("GET", "/nodes"))?.array?.count {
+      $0["Status"]["State"] == "ready" && $0["Spec"]["Availability"] == "active"
+    } ?? 1
+  }
+
+  /// Runs `command` in `shards` tasks, each with its slot in `SWARMLAB_SLOT`, and passes each completed task's log to
+  /// `output`. Returns the last task error, if any. The job and its secret are removed afterwards.
+  package func run(
+    image: String, command: [String], input: [UInt8], shards: Int, output: (String) -> Void
+  ) throws(LabError) -> String? {
+    if input.count > Self.inputLimit {
+      throw .undecided(
+        "--on \(context): the experiment's files come to \(input.count / 1_024) KiB, and a secret holds 500. Run it here."
+      )
+    }
+    Interrupt.watchAll()
+    let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
+    do throws(EngineUnreachableError) {
+      let secret = try engine.call(
+        "POST", "/secrets/create", ["Name": .string(name), "Data": .string(Base64.text(input))])["ID"]
+      defer { remove("/secrets/" + name) }
+      let file: JSON = ["Name": "experiment", "UID": "0", "GID": "0", "Mode": 0o444]
+      let container: JSON = [
+        "Image": .string(image), "Command": .strings(command), "Env": ["SWARMLAB_SLOT={{.Task.Slot}}"],
+        "Secrets": [["SecretID": secret, "SecretName": .string(name), "File": file]],
+      ]
+      let restart: JSON = ["Condition": "on-failure", "MaxAttempts": 2, "Delay": 1_000_000_000]
+      let count = JSON.int(Int64(shards))
+      let spec: JSON = [
+        "Name": .string(name), "Mode": ["ReplicatedJob": ["MaxConcurrent": count, "TotalCompletions": count]],
+        "TaskTemplate": ["ContainerSpec": container, "RestartPolicy": restart, "LogDriver": ["Name": "json-file"]],
+      ]
+      try engine.call("POST", "/services/create", spec)
+      defer { remove("/services/" + name) }
+      return try follow(name, shards: shards, output)
+    } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }
+  }
+
+  private func follow(_ name: String, shards: Int, _ output: (String) -> Void) throws(EngineUnreachableError) -> String?
+  {
+    var read = Set<String>()
+    var lastError = String?.none
+    var lastActivity = backend.now
+    while read.count < shards, backend.now - lastActivity < .seconds(20) {
+      backend.scheduler.wait(atMost: .milliseconds(500))
+      if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
+      for task in try engine.call("GET", "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array ?? [] {
+        let id = task["ID"].string ?? ""
+        let state = task["Status"]["State"].string ?? ""
+        lastError = task["Status"]["Err"].string ?? lastError
+        // A task on a node that went down stays "running", but its desired state is "shutdown".
+        if ["preparing", "starting", "running"].contains(state), task["DesiredState"] != "shutdown" {
+          lastActivity = backend.now
+        }
+        guard state == "complete", read.insert(id).inserted else { continue }
+        let logs = try? engine.send(EngineRequest("GET", "/tasks/\(id)/logs?stdout=1"), limit: .seconds(60))
+        var frames = LogFrameDecoder(isFramed: true)
+        let pieces = frames.decode(logs?.status == 200 ? logs?.body ?? [] : [])
+        output(String(decoding: pieces.flatMap(\.0), as: UTF8.self))
+      }
+    }
+    return lastError
+  }
+
+  private func remove(_ path: String) {
+    do { try engine.call("DELETE", path) } catch {
+      CurrentProcess.log("\(path) could not be removed from \(context): \(error.reason)")
+    }
+  }
+}

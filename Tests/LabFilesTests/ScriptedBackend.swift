@@ -1,0 +1,60 @@
+import ClusterControl
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// A backend on which `docker` and `curl` return scripted output.
+final class ScriptedBackend: ClusterBackend {
+  struct Call {
+    let place: LabLocation
+    let words: [String]
+    let program: any CLIHost & Waiter
+  }
+
+  lazy var scheduler = CooperativeScheduler(self)
+  var now = Instant.zero
+  let firstNodeNames: [String]
+  var summary: RunSummary
+  /// The commands that ran, each with its location, arguments and input.
+  var calls: [(place: String, words: [String], input: String)] = []
+  var controls: [ControlCommand] = []
+  private let answer: (ScriptedBackend, Call) -> Int
+
+  init(nodes: [String], seed: UInt64 = 7, answer: @escaping (ScriptedBackend, Call) -> Int = { _, _ in 0 }) {
+    (firstNodeNames, summary, self.answer) = (nodes, RunSummary(seed: seed, traceHash: "00000000deadbeef"), answer)
+  }
+
+  var elapsed: Instant { now }
+  var date: Timestamp { Timestamp(unixNanoseconds: 1_767_225_600_000_000_000 + now.nanoseconds) }
+  var nodes: [ClusterNode] { firstNodeNames.map { ClusterNode(name: $0, address: "") } }
+
+  func idle(until alarm: Instant?, or timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
+  func runsInCluster(_ words: [String]) -> Bool { ["docker", "curl"].contains(words[0]) }
+
+  func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange {
+    throw EngineUnreachableError(reason: "no engine")
+  }
+
+  func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) -> ControlReply {
+    switch command {
+    case .tool(let words, let place):
+      var input: [UInt8] = []
+      while words.last == "-", let more = program.readInput() { input += more }
+      calls.append((place.name, words, String(decoding: input, as: UTF8.self)))
+      return .exitCode(answer(self, Call(place: place, words: words, program: program)))
+    case .wait(let duration): program.sleep(duration)
+    default: controls.append(command)
+    }
+    return .done
+  }
+}
+
+extension ScriptedBackend.Call {
+  @discardableResult
+  func print(_ text: String, to stream: CLIStream = .output, status: Int = 0) -> Int {
+    program.write(Array(text.utf8), to: stream)
+    return status
+  }
+}

@@ -1,0 +1,33 @@
+import Foundation
+import Testing
+
+@testable import LabFiles
+
+@Suite struct TranslationTests {
+  private static let folder = #filePath.components(separatedBy: "/Tests/")[0] + "/labs/"
+  private static let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
+    .filter { $0.hasSuffix(".lab.md") && !$0.hasSuffix(".ko.lab.md") }.sorted()
+
+  /// Returns a lab's commands and expected output, without its prose.
+  private func substance(of name: String) throws -> [String] {
+    let lab = try LabDocument(String(contentsOfFile: Self.folder + name, encoding: .utf8))
+    func text(_ command: LabCommand) -> String { "\(command.place) \(command.script) \(command.expected)" }
+    return ["\(lab.nodes) \(lab.seed ?? 0) \(lab.daemons) \(lab.hasStrictImages)"]
+      + lab.items.flatMap { item in
+        switch item {
+        case .command(let command): [text(command)]
+        case .file(let file): ["\(file.place) \(file.path) \(file.text)"]
+        case .check(let check): [check.name] + check.goals.map { text($0.command) }
+        case .solution(let script), .wrong(let script): [script.name] + script.commands.map(text)
+        }
+      }
+  }
+
+  @Test("every lab has a Korean version with the same machines, commands and outputs") func korean() throws {
+    #expect(Self.names.count > 10)
+    for name in Self.names {
+      let korean = try substance(of: name.replacingOccurrences(of: ".lab.md", with: ".ko.lab.md"))
+      #expect(Array(korean.difference(from: try substance(of: name))) == [], "\(name)")
+    }
+  }
+}
