@@ -31,13 +31,13 @@ struct Ban: Sendable, CustomStringConvertible {
       pattern: #"^\s*(@\w+ )*(public |internal )?import Foundation"#,
       instead: "SimBase's text helpers, or add one there"),
     Ban("Date(", pattern: #"\bDate\("#, instead: "an Instant; the server writes dates"),
-    Ban("UUID(", pattern: #"\bUUID\("#, instead: "ID(drawnFrom: &dice)"),
-    Ban("SystemRandomNumberGenerator", pattern: #"\bSystemRandomNumberGenerator\b"#, instead: "a Dice passed inout"),
-    Ban(".random(", pattern: #"\.random\("#, instead: "dice.int(in:), dice.below(_:)"),
-    Ban(".randomElement", pattern: #"\.randomElement\b"#, instead: "dice.pick(_:)"),
-    Ban(".shuffle", pattern: #"\.shuffled?\(\)|\.shuffled\("#, instead: "dice.shuffle(&_)"),
+    Ban("UUID(", pattern: #"\bUUID\("#, instead: "ID(drawnFrom: &rng)"),
+    Ban("SystemRandomNumberGenerator", pattern: #"\bSystemRandomNumberGenerator\b"#, instead: "a SeededRNG passed inout"),
+    Ban(".random(", pattern: #"\.random\("#, instead: "rng.int(in:), rng.below(_:)"),
+    Ban(".randomElement", pattern: #"\.randomElement\b"#, instead: "rng.pick(_:)"),
+    Ban(".shuffle", pattern: #"\.shuffled?\(\)|\.shuffled\("#, instead: "rng.shuffle(&_)"),
     Ban("Task", pattern: #"(^|[=({]|\bawait)\s*Task\s*[.{(<]"#, instead: "a machine with a deadline"),
-    Ban("async", "await", pattern: #"\b(async|await)\b"#, instead: "a machine: inputs come in, orders go out"),
+    Ban("async", "await", pattern: #"\b(async|await)\b"#, instead: "a machine: inputs come in, actions go out"),
     Ban("actor", pattern: #"^\s*(public |package )?(final )?actor\s"#, instead: "a struct with mutating functions"),
     Ban("Clock", pattern: #"\b(ContinuousClock|SuspendingClock)\b"#, instead: "the Instant that is passed in"),
     Ban("hashValue", "Hasher(", pattern: #"\.hashValue\b|\bHasher\("#, instead: "FNV.hash or a TraceHasher"),
@@ -65,7 +65,7 @@ struct Ban: Sendable, CustomStringConvertible {
     for file in Repository.swift where file.isSimulated {
       for finding in try UnorderedWalks.find(in: file) {
         Issue.record(
-          "\(finding): use a Table, an array, or .sorted() first; if no order can show, say `unordered:` why")
+          "\(finding): use a SortedMap, an array, or .sorted() first; if no order can show, say `unordered:` why")
       }
     }
   }
@@ -94,7 +94,7 @@ struct Ban: Sendable, CustomStringConvertible {
       ("var a = [String: Int]()\n_ = a.map { $0 }", 1), ("var a: [Int: Int]\nfor k in self.a.keys { }", 1),
       ("var a: [Int: Int]\nfor k in a.keys.sorted() { }", 0), ("var a: [Int: Int]\nif a.contains(where: f) {}", 0),
       ("var a: [Int]\nfor x in a { }", 0), ("var a: [(n: Int, m: Int)]\nfor x in a { }", 0),
-      ("var a: Table<Int, Int>\nfor x in a { }", 0),
+      ("var a: SortedMap<Int, Int>\nfor x in a { }", 0),
       ("var s: Set<Int>\nfor x in s.sorted() { }", 0), ("var a: [Int: Int]\nlet n = a.values.reduce(0, +)", 1),
       ("var a: [Int: Int]\nlet n = a.values.reduce(0, +)  // unordered: a sum", 0),
       ("var s: Set<Int>\nlet l = Array(s)", 1), ("let s = Set(a).sorted()\nfor x in s {}", 0),
