@@ -27,7 +27,7 @@ public struct SeededRNG: Hashable, Sendable {
 
   /// A whole number in `0 ..< bound`, without bias. Precondition: `bound > 0`.
   public mutating func below(_ bound: UInt64) -> UInt64 {
-    precondition(bound > 0, "Dice.below(0) has no answer")
+    precondition(bound > 0, "SeededRNG.below(0) has no answer")
     // Lemire's method: the high word of a product, rejecting the few low words that would favour small results.
     var product = next().multipliedFullWidth(by: bound)
     if product.low < bound {

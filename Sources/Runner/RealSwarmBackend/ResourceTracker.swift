@@ -147,7 +147,7 @@ final class ResourceTracker {
   private static func complete(_ steps: [Step], on scheduler: CooperativeScheduler) -> [String] {
     var steps = steps
     var left = [String]()
-    var deadline = ContinuousClock.now + .seconds(30)
+    let deadline = ContinuousClock.now + .seconds(30)
     repeat {
       if !left.isEmpty { scheduler.wait(atMost: .milliseconds(500)) }
       left = []

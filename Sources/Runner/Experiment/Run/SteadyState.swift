@@ -86,7 +86,7 @@ struct SteadyState {
     of services: [String], on testbed: any Testbed, nodeNames: SortedMap<String, String>
   ) throws(ExperimentError) -> SortedMap<String, Int> {
     var services = services
-    var began = testbed.now
+    let began = testbed.now
     var calmSince = testbed.now
     var nextLook = testbed.now + .seconds(20)
     while true {
