@@ -101,7 +101,7 @@ extension Curl {
     if status >= 400, options.failsWithBody { statusError = .status(status) }
   }
 
-  /// Handles the server closing the connection, which either ends the body or is premature.
+  /// Completes, retries or fails the transfer after the server has closed the connection.
   mutating func connectionEnded(
     isReset: Bool, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
@@ -116,7 +116,7 @@ extension Curl {
     fail(reader.missing.map { .truncated(by: $0) } ?? .cutChunk, now, &out)
   }
 
-  /// Handles a complete response: keeps or closes the connection, and follows a redirect if there is one.
+  /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
   private mutating func finishResponse(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {

@@ -180,7 +180,7 @@ struct GNUWget: NetProgram {
     }
   }
 
-  /// Handles the response headers. Returns false if the rest of the response should not be read.
+  /// Logs and stores the response headers. Returns false if the rest of the response should not be read.
   private mutating func handleResponseHead(
     _ head: WebMessage, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {

@@ -158,7 +158,7 @@ struct Ping: NetProgram {
     out.print("\(size + 8) bytes from \(peer.isEmpty ? "\(from)" : "\(peer) (\(from))"): \(line)")
   }
 
-  /// Handles the reverse lookup of the responder and prints the buffered reply lines.
+  /// Stores the responder's host name from the reverse lookup and prints the buffered reply lines.
   private mutating func handleReverseLookup(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     printHeldLines(&out)

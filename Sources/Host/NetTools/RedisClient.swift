@@ -209,7 +209,7 @@ struct RedisClient: NetProgram {
     }
   }
 
-  /// Handles the arguments of one input line; nil means that the line has an unclosed quote.
+  /// Queues the Redis command on one input line, or quits. Nil `words` means that the line has an unclosed quote.
   private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetAction>) {
     guard let words else {
       out.print("Invalid argument(s)")

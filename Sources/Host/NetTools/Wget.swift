@@ -102,7 +102,7 @@ struct Wget: NetProgram {
     resetTimeout(from: now)
   }
 
-  /// Handles the next part of a response. Returns false if the rest of the response should not be read.
+  /// Processes a response's headers, body bytes or end. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
     _ part: WebMessageReader.Part, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) -> Bool {

@@ -8,7 +8,7 @@ public enum ShellStream: Sendable, Hashable {
   case error
 }
 
-/// Identifies a program that the shell has asked its host to run. IDs are never reused within a shell.
+/// Identifies an external program: one that the shell asks its container or node to run. IDs are never reused.
 public struct ExternalID: Hashable, Comparable, Sendable {
   /// The sequence number of the program within its shell.
   public let number: Int

@@ -27,7 +27,7 @@ public struct ShellProcess: Sendable {
     public var processID: Int
     /// Whether the shell is PID 1 of a container, and so ignores signals that it does not trap.
     public var isFirstProcess: Bool
-    /// Whether the shell keeps its state after a script ends, so that it can run another. See `run(_:)`.
+    /// Whether the shell keeps its state after a script ends, so that it can run another. See `loadScript(_:)`.
     public var isSession: Bool
     /// Whether the shell acts as bash, which enables brace expansion such as `{1..3}`.
     public var isBash: Bool
@@ -145,8 +145,8 @@ public struct ShellProcess: Sendable {
     tasks.update(configuration.processID, change)
   }
 
-  /// Gives a session its next script, in the variables, functions and directory that the last one left. The session
-  /// must have ended its last script; the next `step` begins the new one.
+  /// Loads the next script into a shell session, keeping its variables, functions and working directory. The previous
+  /// script must have ended; the next `step` starts the new script.
   public mutating func run(_ script: String) {
     precondition(configuration.isSession, "only a session takes another script")
     let (commands, error) = ShellParser.parseScript(script)

@@ -10,7 +10,7 @@ public protocol NetProgram: Sendable {
   var nextDeadline: Instant? { get }
   /// The port that the program listens on; nil for most commands, and for servers whose ports the engine tracks.
   var openPort: ListeningPort? { get }
-  /// Handles an event and posts the resulting actions to `out`.
+  /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
   mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
 }
 

@@ -111,8 +111,8 @@ public struct WebMessageReader: Sendable {
     return parts
   }
 
-  /// Handles the end of the connection. Returns the response whose body this ends; nil if there is none or it was cut
-  /// off.
+  /// Marks the connection as closed. Returns the response whose body ends with the connection, or nil if there is none
+  /// or it was cut off.
   public mutating func end() -> WebMessage? {
     defer { stage = .over }
     return stage == .untilEnd ? message : nil

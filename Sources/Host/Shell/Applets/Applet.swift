@@ -216,6 +216,6 @@ struct OptionReader {
     return words.popFirst()
   }
 
-  /// The arguments that are not options. Valid once `next()` has returned nil.
+  /// The arguments that are not options. Valid once `nextOption()` has returned nil.
   var operands: [String] { operandsSoFar + words }
 }

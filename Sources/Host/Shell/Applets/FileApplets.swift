@@ -283,7 +283,7 @@ enum FileApplets {
 
   private typealias Transfer = (inout Applet.Call, String, String) throws(FileError) -> Void
 
-  /// Handles the operands of `cp`, `mv` and `ln`: several sources go into a directory; a single one may be renamed.
+  /// Runs `action` for each source and target of `cp`, `mv` or `ln`. Several sources need a directory as target.
   private static func transfer(
     _ words: [String], _ call: inout Applet.Call, sourceIsText: Bool = false, _ action: Transfer,
     complaint: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String

@@ -30,7 +30,7 @@ struct FileWrite: Sendable {
   var empties = false
 }
 
-/// An applet that processes a stream of input bytes incrementally.
+/// An applet (built-in utility) that processes a stream of input bytes incrementally.
 ///
 /// A filter must stop once `AppletOutput.isOverBudget` is true, and continue when `resume` is called.
 protocol Filter: Sendable {
@@ -42,16 +42,16 @@ protocol Filter: Sendable {
   var bufferedByteCount: Int { get }
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
   func follows(afterOpening opened: Int) -> Bool
-  /// Handles bytes appended to a followed file. `isNext` is true if the previous bytes came from another file.
+  /// Prints bytes appended to a followed file. `isNext` is true if the previous bytes came from another file.
   mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput)
   /// Starts a new input file. Standard input is named `-`.
   mutating func begin(_ source: String, _ sink: inout AppletOutput)
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput)
   /// Continues processing buffered input.
   mutating func resume(_ sink: inout AppletOutput)
-  /// Handles the end of the current input file.
+  /// Processes any input left over at the end of the current input file.
   mutating func endSource(_ sink: inout AppletOutput)
-  /// Handles the end of all input. Returns the exit status, or nil while there is more to print.
+  /// Prints the remaining output after all input. Returns the exit status, or nil while there is more to print.
   mutating func finish(_ sink: inout AppletOutput) -> Int?
   /// Removes and returns the commands that `xargs` should run now. `isLast` is true once the filter has finished.
   mutating func takeCommands(isLast: Bool) -> [[String]]

@@ -27,7 +27,7 @@ enum SystemApplets {
     return .done(status)
   }
 
-  /// Runs a command as root, which the shell's user must be already.
+  /// Runs the `sudo` applet. Switching users is not modelled, so the shell must already run as root.
   static func sudo(_ call: inout Applet.Call) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     while let option = reader.next() {

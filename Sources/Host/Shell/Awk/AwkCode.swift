@@ -107,7 +107,7 @@ enum AwkOperation: Sendable {
   case end
 }
 
-/// Where `print` writes.
+/// The destination of an `awk` `print` statement: standard output or a file.
 enum AwkOutput: Sendable { case standard, file(appends: Bool) }
 
 enum AwkBuiltin: String, Sendable {

@@ -23,7 +23,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
 
   public var isEmpty: Bool { entries.isEmpty && attributes.isEmpty }
 
-  /// Whether a write is to this directory, or to a path above or below it.
+  /// Returns whether any changed path is the given directory, or lies above or below it.
   public func overlaps(_ directory: String) -> Bool {
     (entries.keys + attributes.keys).contains { FileTree.overlap($0, directory) }
   }

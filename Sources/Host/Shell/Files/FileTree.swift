@@ -66,7 +66,7 @@ public struct FileTree: Sendable, Equatable {
     return bytes
   }
 
-  /// The text of the file at `path`; nil if there is no such file. Bytes that are not UTF-8 are replaced.
+  /// Returns the text of the file at `path`, or nil if it cannot be read. Invalid UTF-8 is replaced.
   public func text(_ path: String) -> String? {
     guard let bytes = try? read(path) else { return nil }
     return String(decoding: bytes, as: UTF8.self)
@@ -234,7 +234,7 @@ public struct FileTree: Sendable, Equatable {
   private static var entrySize: Int { 512 }
   /// The bytes reserved for new entries, so that an empty file can still be created on a full disk.
   private static var reservedForEntries: Int { 65_536 }
-  /// Source: Linux `include/uapi/linux/limits.h` (`PATH_MAX`).
+  /// The maximum length of a path in bytes. Source: Linux `include/uapi/linux/limits.h` (`PATH_MAX`).
   private static var longestPath: Int { 4_095 }
 
   /// Returns the disk usage in bytes of the entries whose paths satisfy the predicate.

@@ -1,6 +1,8 @@
 import Archives
 import SimBase
 
+/// Converts between file tree entries and tar archive items.
+///
 /// **Differs from Docker:** timestamps assume that the simulation started at the beginning of 2026, because checksums
 /// cover them and simulated time has no calendar date.
 extension TarArchive {

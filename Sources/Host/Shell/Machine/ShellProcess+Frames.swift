@@ -295,7 +295,7 @@ extension ShellProcess {
 
   // MARK: Command completion
 
-  /// Handles a fatal error: a non-interactive shell exits, and an interactive shell returns to its prompt.
+  /// Aborts the command after a fatal error: a non-interactive shell exits; an interactive one returns to its prompt.
   private mutating func abortCommand(_ task: inout ShellTask, _ context: inout ShellContext) {
     if let place = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
       unwind(&task, to: place + 1)

@@ -24,7 +24,7 @@ extension ShellProcess {
     var held = 0
     /// The work that may be done before the next measurement.
     var workLeft = 65_536
-    /// Whether a process was OOM-killed since the last call of `takeOutOfMemory`.
+    /// Whether a process was OOM-killed since the last call of `takeOOMKillFlag`.
     var hasKilled = false
   }
 

@@ -226,7 +226,7 @@ extension ShellProcess {
     return configuration.mortalPrograms.contains(program) && task.frames.allSatisfy(\.isExhausted)
   }
 
-  /// Handles a signal in an interactive shell: SIGINT aborts the command and prompts again; others are ignored.
+  /// Aborts an interactive shell's command on SIGINT and prompts again. Other signals are ignored.
   private mutating func interrupt(
     _ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext
   ) {

@@ -22,7 +22,7 @@ struct SimpleCommand: Sendable {
   var redirections: [Redirection] = []
 }
 
-/// `name=word` before a command.
+/// A shell variable assignment, `name=word`, before a command.
 struct Assignment: Sendable {
   var name: String
   var value: Word
@@ -48,7 +48,7 @@ struct ForLoop: Sendable {
   var body: Command
 }
 
-/// One branch of a `case`.
+/// One branch of a shell `case` command: its patterns and its body.
 struct CaseBranch: Sendable {
   var patterns: [Word]
   var body: Command?
@@ -69,7 +69,7 @@ struct Redirection: Sendable {
   var target: Word
 }
 
-/// A word before expansion.
+/// A word of a shell command, before expansion.
 struct Word: Sendable {
   var parts: [WordPart] = []
 
@@ -90,7 +90,7 @@ struct Word: Sendable {
   }
 }
 
-/// A piece of a word.
+/// A part of a shell word: literal text, or an expansion.
 indirect enum WordPart: Sendable {
   case text(String, isQuoted: Bool)
   case parameter(Parameter, isQuoted: Bool)

@@ -1,4 +1,4 @@
-/// Questions about shell syntax, for callers that collect a script line by line.
+/// Checks whether a shell script is complete, and lists the commands that the shell implements.
 public enum ShellLanguage {
   /// Returns whether a script is complete: no quote, here-document, parenthesis or compound command is open, and it
   /// does not end in a backslash. A script with any other syntax error counts as complete.

@@ -5,7 +5,7 @@ import SimBase
 /// Shell tokens depend on context, so the parser skips blanks and decides from the next byte. A here-document is read
 /// as soon as its `<<` is found, starting on the following line; `resumeAfterLine` records where the script continues.
 ///
-/// This file has lists, pipelines and shared helpers. `+EmbeddedShell`, `+ParsedArguments` and `+Redirections` parse those constructs,
+/// This file has lists, pipelines and shared helpers. `+Commands`, `+Words` and `+Redirections` parse those constructs,
 /// and `+Conditions` parses bash extensions.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.10 (grammar); busybox ash for the error messages.

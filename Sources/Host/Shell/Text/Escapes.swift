@@ -1,4 +1,4 @@
-/// Backslash escapes as `echo -e`, `printf` and `$'…'` read them.
+/// Decodes backslash escapes as `echo -e`, `printf` and `$'…'` do.
 enum Escapes {
   /// Resolves the backslash escapes in `raw`. `isCut` is true if `\c` ended the text.
   static func resolved(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {

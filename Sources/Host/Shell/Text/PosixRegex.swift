@@ -15,7 +15,7 @@ package struct PosixRegex: Sendable {
     /// The capture groups, starting with group 1; nil for a group that did not participate.
     var groups: [Range<Int>?]
 
-    /// Group 0 is the whole match.
+    /// Returns the byte range of a capture group, or nil if it did not match. Group 0 is the whole match.
     func group(_ number: Int) -> Range<Int>? {
       number == 0 ? range : number <= groups.count ? groups[number - 1] : nil
     }

@@ -14,7 +14,7 @@ struct UTCDateTime: Sendable {
   let minute: Int
   let second: Int
 
-  /// Source: Hinnant, "chrono-compatible low-level date algorithms".
+  /// Converts Unix time to a calendar date. Source: Hinnant, "chrono-compatible low-level date algorithms".
   init(unixSeconds: Int64, nanosecond: Int) {
     self.unixSeconds = unixSeconds
     self.nanosecond = nanosecond
