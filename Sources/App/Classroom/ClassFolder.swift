@@ -11,7 +11,7 @@ import OSSupport
 
 /// A class's storage: its record, and a folder of student labs that is hidden from other `swarmlab` commands.
 package struct ClassFolder: Sendable {
-  /// Holds the server's lock and log, as a lab's folder does.
+  /// The folder that holds the class server's lock and log, laid out like a lab's folder.
   package let server: LabFolder
   let labs: LabFolders
 
@@ -77,7 +77,7 @@ package struct ClassFolder: Sendable {
 }
 
 extension LabFolder {
-  /// Signals the lab's server, if it has one.
+  /// Sends a signal to the lab's server process, if one is running.
   func send(_ signal: Int32) {
     if let pid = holder?.pid, pid != CurrentProcess.pid, isHeld(by: pid) { kill(pid, signal) }
   }

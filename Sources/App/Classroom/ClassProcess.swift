@@ -24,7 +24,8 @@ package struct ClassProcess {
     self.credentials = credentials
   }
 
-  /// Runs the server, blocking the process's only thread so far. Calls `ready` once students can connect.
+  /// Runs the class server until it is signalled to stop, and calls `ready` once students can connect.
+  /// Call it before the process has started any other thread.
   package func run(_ hold: LabLock, ready: () throws -> Void) throws {
     let record = try ClassRecord(reading: folder)
     try folder.labs.prepare()

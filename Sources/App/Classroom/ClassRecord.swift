@@ -14,7 +14,8 @@ package struct ClassRecord: Sendable {
     package var name: String
     var key: String
 
-    /// A key that gives access only to the student's published ports, because pages served there can read their URL.
+    /// A key that gives access only to the student's published ports. It is separate from `key` because pages served on
+    /// those ports can read their own URL.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
 
@@ -24,7 +25,7 @@ package struct ClassRecord: Sendable {
   /// The paths of the PEM certificate and key files.
   package var tls: (certificate: String, key: String)?
   package var seats: Int = 30
-  /// The files of `--lab`, which are offered before the built-in lessons.
+  /// The lesson files given with `--lab`, which are offered before the built-in lessons.
   package var lessonPaths: [String] = []
   /// The `Lesson.id` that a new student gets.
   package var lesson: String = ""

@@ -64,7 +64,7 @@ package struct ClassReport: Sendable {
 }
 
 extension StudentResults {
-  /// The field `problem` of the student's page and of the roster.
+  /// Returns the lab's start failure and the student's file problems as one JSON string, or null if there are none.
   func problem(after startFailure: String?) -> JSON {
     let messages = (startFailure.map { [$0] } ?? []) + problems
     return messages.isEmpty ? .null : .string(messages.joined(separator: " "))

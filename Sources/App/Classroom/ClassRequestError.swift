@@ -1,6 +1,6 @@
 import HTTP
 
-/// A rejected request: its HTTP status and the message that the page shows.
+/// An error that rejects a request to the class server, with the HTTP status and the message to show.
 struct ClassRequestError: Error, CustomStringConvertible {
   let status: Int
   let description: String

@@ -2,7 +2,7 @@ import EngineTypes
 import HTTP
 import NIOCore
 
-/// One request to a socket of a student's lab.
+/// One HTTP request from the class server to a Unix socket of a student's lab.
 final class LabCall: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
@@ -11,7 +11,7 @@ final class LabCall: ChannelInboundHandler {
   private var onBytes: ([UInt8]) -> Void = { _ in }
   private var onEnd: ((_ isWhole: Bool) -> Void)?
 
-  /// The size and time limits for a response read by `fetch`.
+  /// The maximum size of a response body that `fetch` reads.
   private static let largestBody: Int = 2 << 20
   private static let timeout: TimeAmount = .seconds(20)
 

@@ -3,7 +3,7 @@ import NIOCore
 /// The IP address and port on which a class listens.
 package struct ListenAddress: Sendable, CustomStringConvertible {
   package private(set) var host: String = "127.0.0.1"
-  /// The port; 0 until a free one has been chosen.
+  /// The TCP port, or 0 until a free port has been chosen.
   package var port: Int = 0
 
   /// The port that is tried first if none is given.

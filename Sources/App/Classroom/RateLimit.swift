@@ -1,6 +1,6 @@
 import NIOCore
 
-/// A token bucket.
+/// A rate limiter that uses the token bucket algorithm.
 struct RateLimit {
   private let burst: Double
   private let perSecond: Double
@@ -20,7 +20,7 @@ struct RateLimit {
   /// Whether the bucket has refilled completely.
   var isFull: Bool { tokens(at: .now()) >= burst }
 
-  /// Consumes tokens if enough are available, and returns whether it did.
+  /// Consumes `count` tokens and returns true, or returns false if too few are available.
   mutating func tryConsume(_ count: Int = 1) -> Bool {
     let now = NIODeadline.now()
     tokens = tokens(at: now)

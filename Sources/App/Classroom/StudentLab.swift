@@ -50,7 +50,7 @@ final class StudentLab {
 
   // MARK: Requests
 
-  /// Connects to one of the lab's sockets, and starts the lab if it does not run.
+  /// Connects to one of the lab's sockets, starting the lab first if it is not running.
   func openCall(_ socket: KeyPath<LabSockets, String>) -> EventLoopFuture<LabCall>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
@@ -89,7 +89,7 @@ final class StudentLab {
     }
   }
 
-  /// Replaces the lab by a new one for a lesson.
+  /// Replaces the student's lab with a new lab for the given lesson.
   func renew(for lesson: ClassLesson) -> EventLoopFuture<Void> {
     // Kill the server even if it is still starting, since that would delay this job.
     folder.send(SIGKILL)

@@ -13,18 +13,18 @@ import OSSupport
 /// Repairs without data loss are only logged. Any loss becomes a notice for the student and the teacher.
 struct StudentLabRepair {
   let folder: LabFolder
-  /// The lesson that the student has, as far as the class knows.
+  /// The student's current lesson, according to the class's records.
   let lesson: ClassLesson
 
   static let missingLabNotice: String = "The lab's files were missing, so it begins anew."
 
-  /// Whether there is a lab to resume.
+  /// Returns whether the folder contains a fully created lab that can be resumed.
   static func hasLab(in folder: LabFolder) -> Bool {
     let states = [folder.disksPath, folder.journalPath, folder.path + "/start"]
     return !Files.exists(folder.unfinishedPath) && states.contains(where: Files.exists)
   }
 
-  /// Whether the student had a lab, of which nothing is left to resume.
+  /// Returns whether the student once had a lab whose files have all disappeared.
   static func isLost(_ folder: LabFolder, _ results: StudentResults) -> Bool {
     let wasMade = !results.lessonID.isEmpty || results.isIncomplete
     return wasMade && !hasLab(in: folder) && !Files.exists(folder.unfinishedPath)

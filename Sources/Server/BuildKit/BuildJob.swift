@@ -9,10 +9,10 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// One build, from a client's first call to the image.
+/// The state of one BuildKit build, from the client's first gRPC call to the finished image.
 ///
-/// `ControlService.Solve` names the output image and lasts as long as the build. buildx then asks the *gateway* to
-/// solve the Dockerfile and returns the result; other clients name the Dockerfile in the first call.
+/// `BuildKitControlService.Solve` names the output image and lasts as long as the build. buildx then asks the *gateway*
+/// to solve the Dockerfile and returns the result; other clients name the Dockerfile in the first call.
 ///
 /// Source: moby/buildkit `control/control.go`, `client/build.go`.
 final class BuildJob {
@@ -22,7 +22,7 @@ final class BuildJob {
   private var gateway: (request: PBGatewayRequest, call: GRPCCall)?
   /// The build's result, or nil while it runs.
   private var outcome: Result<Void, GRPCError>?
-  /// The built image's ID, and the response for the client.
+  /// The built image's ID, or nil until the engine reports it.
   private var image: String?
   private var response: PBSolveResponse = PBSolveResponse()
   private var fetcher: ContextFetcher?
@@ -33,7 +33,7 @@ final class BuildJob {
     progress = BuildProgress(of: name, server.engine)
   }
 
-  /// Handles `ControlService.Solve`.
+  /// Attaches the `BuildKitControlService.Solve` call to the build, and starts building if the Dockerfile is known.
   func begin(_ request: PBSolveRequest, _ call: GRPCCall) {
     control = (request, call)
     if outcome != nil { return answer() }
@@ -42,7 +42,7 @@ final class BuildJob {
     if let gateway { solve(gateway.request, gateway.call) }
   }
 
-  /// Handles `LLBBridge.Solve`.
+  /// Starts building the Dockerfile that an `LLBBridge.Solve` call names.
   func solve(_ request: PBGatewayRequest, _ call: GRPCCall) {
     if outcome != nil { return call.finish(.canceled) }
     if fetcher != nil { return call.finish(GRPCError("a lab solves one Dockerfile at a time for a build")) }

@@ -3,7 +3,7 @@ import SimBase
 
 /// The engine that runs builds for BuildKit. No callback is invoked before the method has returned.
 public protocol BuildEngine {
-  /// The current date.
+  /// The current date on the engine's clock.
   var date: Timestamp { get }
   /// Sends a request and returns a function that cancels it. `hear` gets the chunks of a successful response, and `end`
   /// gets the error message, or nil on success.
@@ -16,14 +16,15 @@ public protocol BuildEngine {
 
 /// An engine's BuildKit endpoint, as used by buildx and compose.
 ///
-/// A client opens two connections. On `/grpc` it requests a build (`ControlService`). On `/session` the roles are
-/// reversed, and the server requests the client's files (`Session`). The engine then gets one request with all files.
+/// A client opens two connections. On `/grpc` it requests a build (`BuildKitControlService`). On `/session` the roles
+/// are reversed, and the server requests the client's files (`BuildKitSession`). The engine then gets one request with
+/// all files.
 ///
 /// Source: moby/moby `api/server/router/grpc`, `api/server/router/session`; moby/buildkit `session/manager.go`.
 public final class BuildKitServer {
   /// How a BuildKit-related request is handled.
   public enum Verdict: Equatable {
-    /// Upgrade the connection and pass it to ``open(_:write:hangUp:)``.
+    /// Upgrade the connection and pass it to ``openGRPCConnection(_:write:hangUp:)``.
     case upgrade
     /// Reject the request with this message, because the client would otherwise wait forever.
     case refuse(String)
@@ -64,7 +65,7 @@ public final class BuildKitServer {
     request.target.prefix { $0 != "?" }.split(separator: "/").drop { $0.hasPrefix("v1.") }.joined(separator: "/")
   }
 
-  /// Takes over a connection that has been upgraded.
+  /// Starts speaking gRPC on an HTTP connection that has been upgraded at `/grpc` or `/session`.
   public func open(_ request: EngineRequest, write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
     -> GRPCConnection
   {

@@ -23,7 +23,7 @@ struct BuildRequest {
   /// The session's path for a context that is uploaded as an archive, as in `docker build - < context.tar`.
   private(set) var upload: String?
 
-  /// The options that affect the image. The others contain paths and random names, which should not be journaled.
+  /// The build options that affect the image. Other options hold paths and random names, and are not journaled.
   private static let relevantOptions: Set<Substring> = [
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
@@ -31,7 +31,7 @@ struct BuildRequest {
   /// The metadata key for a result's image config. Clients pass the value on unread, so ours holds the image's ID.
   private static let configKey = "containerimage.config"
 
-  /// Parses a `ControlService.Solve` request and the options for its frontend.
+  /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.
   init(_ request: PBSolveRequest, frontend: String, _ options: [String: String]) throws(GRPCError) {
     guard frontend == "dockerfile.v0" || options["source"]?.includes("docker/dockerfile") == true else {
       throw GRPCError(

@@ -1,8 +1,8 @@
 /// Inspects a client's traffic to a real BuildKit, and blocks the call that would prune that engine's cache.
 public final class CallFilter {
-  /// What to do with the client's bytes.
+  /// The filter's decision to forward or reject the bytes that a client has sent.
   public enum Verdict: Equatable, Sendable {
-    /// Forward the bytes. They request builds of images with these names.
+    /// Forward the bytes to BuildKit. `building` lists the names of the images whose builds they request.
     case pass(building: [String])
     /// Answer with these bytes, and close the connection.
     case refuse([UInt8])

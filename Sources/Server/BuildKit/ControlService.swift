@@ -8,7 +8,7 @@ import SwiftProtobuf
   import Foundation
 #endif
 
-/// The methods that a client may call on one connection to `/grpc`.
+/// Implements BuildKit's gRPC methods for one client connection to `/grpc`.
 ///
 /// Source: moby/buildkit `api/services/control/control.proto`, `api/types/worker.proto`,
 /// `frontend/gateway/pb/gateway.proto`.
@@ -65,7 +65,7 @@ final class ControlService {
     call.ended = { _ in link.close() }
   }
 
-  /// The BuildKit in Docker 28.5.2.
+  /// The BuildKit worker description that Docker 28.5.2 reports.
   private static let worker: PBWorker = .with {
     $0.version.package = "github.com/moby/buildkit"
     $0.version.version = "v0.25.2"

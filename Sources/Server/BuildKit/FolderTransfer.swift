@@ -39,7 +39,7 @@ final class FolderTransfer {
     return archive
   }
 
-  /// Handles a packet and returns the packets to send in reply.
+  /// Records the directory entry or file data in a packet, and returns the packets to send in reply.
   func handle(_ packet: PBPacket) -> [PBPacket] {
     switch packet.kind {
     case .entry where packet.hasStat:

@@ -74,7 +74,7 @@ final class Session {
     }
   }
 
-  /// Fetches a secret; nil if the client has none of this name.
+  /// Fetches a build secret from the client. `resume` receives nil if the client has no secret with this ID.
   func fetchSecret(_ id: String, then resume: @escaping ([UInt8]?) -> Void) {
     var secret: [UInt8]?
     let call = link.call("/moby.buildkit.secrets.v1.Secrets/GetSecret")

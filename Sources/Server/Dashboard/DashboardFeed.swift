@@ -15,15 +15,15 @@ final class DashboardFeed {
   private var lastSentClock = JSON.null
   private var lastClockSendTime: NIODeadline = .now()
 
-  /// Reverse proxies close connections that are silent for a minute.
+  /// The interval between keep-alive events. Reverse proxies close connections that are silent for a minute.
   static let keepAliveInterval: TimeAmount = .seconds(25)
   private static let updateInterval = TimeAmount.milliseconds(100)
-  /// A limit is needed because `clock advance` produces frames faster than a browser can process them.
+  /// The maximum number of frames in one update. `clock advance` produces frames faster than a browser handles them.
   private static let framesPerUpdate = 100
 
   init(_ server: any DashboardHost) { self.server = server }
 
-  /// Adds a viewer, sends it the current scene, and streams changes from then on.
+  /// Adds a viewer, sends it a snapshot of the lab's current state, and streams changes from then on.
   func addViewer(_ viewer: HTTPConnection) {
     server.pump()
     sendUpdates()
@@ -39,7 +39,7 @@ final class DashboardFeed {
     if timer == nil { sendAndReschedule() }
   }
 
-  /// Sends all viewers the current scene, replacing the history that they have received.
+  /// Sends all viewers a snapshot of the lab's current state, replacing the history that they have received.
   func restart() {
     if viewers.isEmpty { return }
     let news = event("scene", server.world.scene().json) + event("clock", clock)

@@ -3,7 +3,7 @@ import HTTP
 import LabStore
 import NIOCore
 
-/// The lab's server, as the dashboard uses it. All calls are made on its event loop.
+/// The interface through which the dashboard uses the lab's server. All calls are made on the server's event loop.
 package protocol DashboardHost: HTTPService {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }
@@ -13,7 +13,7 @@ package protocol DashboardHost: HTTPService {
   var speed: Double { get }
   var isPaused: Bool { get }
 
-  /// Runs the world up to the current time.
+  /// Processes the simulation's due events and pending inputs, and sends the resulting responses.
   func pump()
   /// Answers a request of the control API.
   func handleControlRequest(_ request: EngineRequest, _ connection: HTTPConnection)

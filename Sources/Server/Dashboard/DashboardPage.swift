@@ -8,7 +8,7 @@ import SimBase
 /// files. The Content Security Policy allows only this script and style, by hash, so user text that is mistaken for
 /// markup cannot run.
 public enum DashboardPage {
-  /// The live page.
+  /// The HTML of the live dashboard.
   public static let dashboard = document(
     styles: styles + ["desk.css"],
     scripts: ["address.js", "request.js", "lesson-names.js"] + views + desk + [

@@ -30,7 +30,7 @@ package final class DashboardServer: HTTPService {
     "/explain",
   ]
 
-  /// Opens the listener.
+  /// Creates the dashboard server and starts listening on its TCP port or Unix socket.
   package init(_ server: any DashboardHost, _ folder: LabFolder) throws(LabError) {
     self.server = server
     address = server.plan.isConfined ? nil : try DashboardAddress(of: folder)
@@ -104,7 +104,7 @@ package final class DashboardServer: HTTPService {
     }
   }
 
-  /// Sends viewers a fresh scene after the world has been replaced.
+  /// Sends dashboard viewers a fresh snapshot after a rewind has replaced the simulation's state.
   package func restartFeed() { feed.restart() }
 
   /// Ends all child processes. Call it when the lab stops.
@@ -124,7 +124,7 @@ package final class DashboardServer: HTTPService {
 
   package func closedWriting(_ connection: HTTPConnection) {}
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) {}
-  /// A viewer that falls this far behind is disconnected. The browser then reconnects and gets a fresh scene.
+  /// The maximum bytes buffered for a slow viewer before it is disconnected. Its browser then reconnects.
   package var unreadLimit: Int { address == nil ? StudentLimits.unreadBytes : 64 << 20 }
   package var log: (String) -> Void { server.log }
   package var date: Timestamp { server.date }

@@ -18,7 +18,7 @@ final class LessonRenewal {
 
   init(loop: any EventLoop) { self.loop = loop }
 
-  /// The body's `id` names a built-in lesson; without it, the lab's own lesson starts again.
+  /// Starts replacing the lab with the built-in lesson that the request's `id` names, by default the current lesson.
   func start(_ request: EngineRequest, _ connection: HTTPConnection) {
     guard let body = try? JSON.parse(request.body), body.fields != nil,
       body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")

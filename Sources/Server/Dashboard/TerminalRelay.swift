@@ -56,7 +56,7 @@ final class TerminalRelay: ChannelInboundHandler {
     }
   }
 
-  /// Ends the process and the connection.
+  /// Kills the terminal process and closes the WebSocket.
   func close() {
     if isClosed { return }
     isClosed = true
@@ -107,7 +107,7 @@ final class TerminalRelay: ChannelInboundHandler {
   }
 }
 
-/// Sends what the process writes to the page.
+/// Forwards the terminal process's output to the browser's WebSocket.
 private final class ChildOutput: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

@@ -18,7 +18,7 @@ struct CertificateFiles {
   private static let unit = DER.oid(0x55, 4, 11)
   private static let serverAuthentication = DER.oid(0x2B, 6, 1, 5, 5, 7, 3, 1)
 
-  /// Writes the files. A simulated certificate is only a value, so it is signed here with the managers' CA key.
+  /// Writes the node's key and certificates. A simulated certificate is unsigned, so it is signed here with the CA key.
   /// If no manager is running, the certificate cannot be new, and its file is left unchanged.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }

@@ -16,10 +16,10 @@ import TLS
   import Glibc
 #endif
 
-/// Where a daemon serves the Engine API. Source: moby/moby `opts/hosts.go`.
+/// A Unix or TCP address on which a daemon serves the Engine API. Source: moby/moby `opts/hosts.go`.
 enum DaemonAddress: Equatable {
   case unix(String)
-  /// Always on the loopback interface: any other address is replaced by 127.0.0.1.
+  /// A TCP address on the loopback interface. Any other IP address is replaced by 127.0.0.1.
   case tcp(String, port: Int)
 
   /// Parses a `--host` value.

@@ -11,8 +11,8 @@ import Synchronization
   import Glibc
 #endif
 
-/// The `dockerd` process. Its node runs in the `DaemonWorld` as long as this process stays connected to it, so SIGKILL
-/// kills the node too. Other signals are forwarded, and the connection streams the daemon's log.
+/// The `dockerd` process. Its node runs in the `DaemonSimulationServer` as long as this process stays connected to it,
+/// so SIGKILL kills the node too. Other signals are forwarded, and the connection streams the daemon's log.
 public enum DaemonProcess {
   private static let wantsStop = Atomic(false)
   private static let wantsReload = Atomic(false)
@@ -82,7 +82,7 @@ public enum DaemonProcess {
     pthread_sigmask(SIG_SETMASK, &none, nil)
   }
 
-  /// Source: moby/moby `pkg/pidfile`.
+  /// Writes the PID file, or throws if the process that it names is still running. Source: moby/moby `pkg/pidfile`.
   private static func writePID(to path: String) throws(LabError) {
     let known = (try? Files.read(path)).flatMap { Int32(String(decoding: $0, as: UTF8.self).trimmed()) }
     if let known, known > 0, known != getpid(), kill(known, 0) == 0 || errno == EPERM {
@@ -104,7 +104,6 @@ public enum DaemonProcess {
   }
 }
 
-/// The levels of a daemon's log.
 enum DaemonLog {
   case info
   case warning

@@ -9,7 +9,7 @@ extension DaemonSettings {
     do { try self.init(words) } catch { throw .malformed(error.text) }
   }
 
-  /// The daemon's data folder. It is valid after `completed`.
+  /// The daemon's `--data-root` folder. It is set only in settings that `resolvingDefaults` has returned.
   var dataRoot: String { self["data-root"] ?? "" }
 
   /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
@@ -73,7 +73,7 @@ extension DaemonSettings {
     Array(JSON.object(values.map { JSON.Field($0.key, .array($0.value.map(JSON.string))) }).text.utf8)
   }
 
-  /// Decodes settings that `json` encoded.
+  /// Decodes settings from the JSON that the `json` property produces.
   init(json: [UInt8]) {
     self.init()
     for field in (try? JSON.parse(json))?.fields ?? [] { values[field.key] = field.value.array?.compactMap(\.string) }

@@ -52,7 +52,7 @@ public final class DaemonWorld {
   /// The deadline until which the process keeps running without any node.
   private var staysUntil = NIODeadline.now() + DaemonWorld.timeout
 
-  /// Serves in the working directory, and exits when no daemon is left.
+  /// Runs the simulation server in the working directory, and exits when no daemon is left.
   public static func run() throws -> Never {
     signal(SIGPIPE, SIG_IGN)
     // `pkill dockerd` may match this process too, but it must outlive the daemons.

@@ -12,7 +12,7 @@ import SimBase
   import Glibc
 #endif
 
-/// A daemon's connection to the `DaemonWorld` process, which the first daemon starts.
+/// A daemon's connection to the `DaemonSimulationServer` process, which the first daemon starts.
 ///
 /// Daemons share a folder in `TMPDIR` that is named after their user, build and namespaces. The world binds ports,
 /// opens paths and starts processes for them, so these must mean the same in both processes.
@@ -31,7 +31,7 @@ struct DaemonWorldLink {
     do { client = try BlockingClient(host: "unix://" + DaemonWorld.socket) } catch { throw .refused(error.reason) }
   }
 
-  /// The error for a world process that has exited unexpectedly.
+  /// The error to throw when the shared simulation process has exited unexpectedly.
   var worldExitedError: LabError {
     .refused("the process that simulates this daemon has ended; \(folder)/log may say why. Start the daemon again.")
   }

@@ -11,7 +11,7 @@ import World
 /// | `engine-id` | the engine's UUID |
 /// | `swarmlab/` | images, containers, volumes and networks, as a `StateFile`; the lock |
 /// | `swarm/raft/` | the node's swarm state, in the same form |
-/// | `swarm/certificates/` | its `CertificateFiles` |
+/// | `swarm/certificates/` | its `CertificateFileWriter` |
 final class DataRoot {
   /// The engine's UUID.
   let engineID: String
@@ -20,7 +20,7 @@ final class DataRoot {
 
   private let path: String
   private var lock: FileLock?
-  /// The open state files, to which changes are appended. A half that has no open file is written in full.
+  /// The open state file of each part of the disk, to which changes are appended. Other parts are written in full.
   private var files: [PersistedNode.Part: StateFile] = [:]
   private var credentials: NodeCredentials?
 

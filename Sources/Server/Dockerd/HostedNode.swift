@@ -17,13 +17,13 @@ import World
   import Glibc
 #endif
 
-/// One daemon's node in a `DaemonWorld`, with its real resources: sockets, data root, manager port and the stand-in
-/// processes for its containers.
+/// One daemon's node in a `DaemonSimulationServer`, with its real resources: sockets, data root, manager port and the
+/// stand-in processes for its containers.
 final class HostedNode {
   let host: HostID
   /// The connection to the node's `dockerd`, or nil after that exits. With `--live-restore`, containers outlive it.
   private(set) var daemon: HTTPConnection?
-  /// The plugins on the machine.
+  /// The client for the legacy Docker plugins that are installed on the real machine.
   let plugins: LegacyPlugins
 
   private let served: ServedWorld
@@ -43,7 +43,7 @@ final class HostedNode {
 
   private var node: SwarmNode { served.world.node(host) }
 
-  /// Starts the node that the data root holds, or a new one.
+  /// Boots the node from its data root, or creates a new node if the data root is empty.
   init(
     _ settings: DaemonSettings, as host: HostID, in served: ServedWorld, standIns: StandInProcesses,
     on loop: any EventLoop
@@ -117,7 +117,7 @@ final class HostedNode {
     settings.has("live-restore") && node.engine.hasRunningContainers && !root.isRemoved
   }
 
-  /// Whether the node has finished stopping, so that `end` should be called.
+  /// Whether the node has finished stopping, so that `tearDown` should be called.
   var isOver: Bool {
     if daemon == nil { return !outlivesDaemon }
     return stopDeadline.map { $0 <= served.world.now || !node.engine.hasRunningContainers } ?? false
@@ -168,7 +168,7 @@ final class HostedNode {
     if node.engine.sparePID == pid { addSpareProcess() } else { apply(.told(.signal(name, process: pid))) }
   }
 
-  /// Brings the data root up to date.
+  /// Writes the node's changed state to its data root, and logs any new write error.
   func persist() {
     do throws(LabError) {
       try root.persist(node, in: served.world)

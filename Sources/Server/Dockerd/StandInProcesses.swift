@@ -12,7 +12,7 @@ import OSSupport
 /// Each is a shell that reports the signals that it receives. It exits when a pipe from this process closes, so it
 /// never outlives this process.
 final class StandInProcesses {
-  /// The maximum number of stand-ins. Further containers get process IDs that no real process has.
+  /// The maximum number of placeholder processes. Further containers get process IDs that no real process has.
   private static let limit = 500
   private static let script = """
     for s in HUP INT QUIT USR1 USR2 TERM; do trap "echo $$ $s; again=1" $s; done
@@ -21,7 +21,7 @@ final class StandInProcesses {
 
   private let lifetimePipe: (reading: Int32, writing: Int32)
   private let reports: (reading: Int32, writing: Int32)
-  /// The stand-ins that have not been reaped, whose process IDs therefore cannot have been reused.
+  /// The child processes that have not been reaped, whose process IDs therefore cannot have been reused.
   private var children: Set<pid_t> = []
 
   init() throws(LabError) {
@@ -30,7 +30,7 @@ final class StandInProcesses {
     _ = fcntl(reports.reading, F_SETFL, O_NONBLOCK)
   }
 
-  /// Starts a stand-in and returns its process ID, or nil if the limit is reached or spawning fails.
+  /// Starts a placeholder process and returns its ID, or nil if the limit is reached or spawning fails.
   func start() -> Int? {
     let words = ["swarmlab-container", "-c", StandInProcesses.script]
     guard children.count < StandInProcesses.limit,
@@ -41,10 +41,10 @@ final class StandInProcesses {
     return Int(pid)
   }
 
-  /// Kills a stand-in.
+  /// Sends SIGKILL to a placeholder process, if it belongs to this pool.
   func end(_ pid: Int) { if children.contains(pid_t(pid)) { kill(pid_t(pid), SIGKILL) } }
 
-  /// Returns the signals that stand-ins have received since the last call. One that has exited is reported as `KILL`.
+  /// Returns the signals that the placeholder processes have received since the last call. An exit counts as `KILL`.
   func takeSignals() -> [(pid: Int, name: String)] {
     let text = String(unsafeUninitializedCapacity: 1 << 16) { max(0, read(reports.reading, $0.baseAddress, $0.count)) }
     var signals: [(pid: Int, name: String)] = []

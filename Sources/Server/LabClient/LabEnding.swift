@@ -11,7 +11,7 @@ import SimBase
 extension LabFolder {
   /// How long a server may take to persist the lab before it is killed. A kill loses nothing, but slows the next start.
   private static let stopTimeout = Duration.seconds(30)
-  /// The timeout is shorter for a lab that is being removed, since nothing needs to be persisted.
+  /// How long the server of a lab that is being removed may take to exit. It is short because nothing is persisted.
   private static let removeTimeout = Duration.seconds(5)
 
   /// Stops the lab's process, whatever its status, and keeps the lab's files.

@@ -22,7 +22,7 @@ package struct LabInventory {
   private static let kinds: [String] = [
     "node", "service", "task", "fault", "network", "volume", "config", "secret", "swarm",
   ]
-  /// The parts of specs that a field of the summary shows too. They are left out when that field is listed.
+  /// The spec path behind each summary field. A difference at that path is omitted if the field is already listed.
   private static let summarisedPaths: [String: String] = [
     "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
@@ -30,7 +30,7 @@ package struct LabInventory {
   private var summaries: [String: [String: Fields]] = [:]
   private var specs: [String: [String: Spec]] = [:]
 
-  /// Builds the inventory from a scene's rows (docs/reference/feed.md) and the objects of `StoreSpecs`.
+  /// Builds the inventory from a dashboard snapshot (docs/reference/feed.md) and the swarm objects' specs.
   package init(scene: JSON, objects: [JSON]) {
     func rows(_ kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }
@@ -89,7 +89,7 @@ package struct LabInventory {
     }
   }
 
-  /// Specs refer to networks, configs and secrets by ID, and labs match them by name.
+  /// Replaces the IDs of networks, configs and secrets in a spec with names, so that two labs can be compared.
   private static func replacingIDs(in value: JSON, by names: [String: String]) -> JSON {
     switch value {
     case .string(let text): .string(names[text] ?? text)

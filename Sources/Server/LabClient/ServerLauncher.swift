@@ -15,7 +15,7 @@ import SimBase
 /// `remark TEXT`, then `ready` or `failed TEXT`. It inherits the lab's lock (descriptor 4).
 public struct ServerLauncher {
   private let folder: LabFolder
-  /// The child's arguments.
+  /// The command-line arguments of the server process.
   private let words: [String]
 
   /// The file descriptor on which a server reports to its parent process.

@@ -6,7 +6,7 @@ import SimBase
 /// Collects the output of a network command, such as `curl`, that runs on a node or an outside machine.
 final class CommandRun {
   private let done: (CommandRun) -> Void
-  /// The command's stdout, its stderr and, once it has ended, its exit code.
+  /// The bytes that the command has written to stdout.
   private(set) var output: [UInt8] = []
   private(set) var errors: [UInt8] = []
   private(set) var code: Int32?

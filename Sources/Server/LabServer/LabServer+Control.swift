@@ -78,7 +78,7 @@ extension LabServer: DashboardHost {
 
   // MARK: Status
 
-  /// The state of the clock.
+  /// The virtual clock's time, speed and pause state, encoded as JSON.
   var clockJSON: [UInt8] { json { clockFields(&$0) } }
 
   private var clockAndWaitsJSON: [UInt8] {

@@ -5,9 +5,9 @@ import OSSupport
 import Shell
 import SimBase
 
-/// The nodes' files, for the prompts of a lab file and of the page. Only swarmlab's own processes read these bodies.
+/// The `/files` route, through which lab files and dashboard terminals read and write a node's files.
 extension LabServer {
-  /// GET returns a node's files, or 304 if the client's copy is current. POST changes them.
+  /// Responds to GET with a node's files, or with 304 if the client's copy is current. Applies a POST's file changes.
   func handleFilesRequest(_ request: EngineRequest, _ connection: HTTPConnection) {
     let name = request.header("Swarmlab-Node") ?? ""
     guard let node = machine(named: name), !machines[node].isLaptop else {

@@ -6,9 +6,10 @@ import NIOCore
 import OSSupport
 import RealContainers
 
-/// Passes the world's actions for real containers to a `RealRuntime`, and submits the runtime's reports as inputs.
+/// Passes the world's actions for real containers to a `RealContainerRuntime`, and submits the runtime's reports as
+/// inputs.
 extension LabServer {
-  /// Begins to run containers on a real engine.
+  /// Starts the runtime that runs the lab's containers on a real Docker engine.
   package func open(_ engine: RealEngine) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []

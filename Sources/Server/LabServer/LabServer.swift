@@ -18,9 +18,9 @@ import World
 /// It is not `Sendable`, so the compiler confines it and its world to the loop's thread; other threads use a
 /// `NIOLoopBound`. The loop orders all inputs, so no lock is needed.
 ///
-/// A *turn* (`pump`) handles due events, accepts inputs and writes responses. It lasts at most 2 ms or one event, and
-/// then the sockets are polled. An input gets the instant max(last event, paced now). All queued events up to and
-/// including that instant run first, so a replay that knows only the instant behaves identically.
+/// A *turn* (`processPendingWork`) handles due events, accepts inputs and writes responses. It lasts at most 2 ms or
+/// one event, and then the sockets are polled. An input gets the instant max(last event, paced now). All queued events
+/// up to and including that instant run first, so a replay that knows only the instant behaves identically.
 ///
 /// A request is journaled before the world sees it, and every input before its results are sent. A change is on disk
 /// before it is acknowledged (`LabStore`).
@@ -30,18 +30,18 @@ package final class LabServer {
   package var machines: [LabMachine]
   var machinesMark = -1
   private(set) lazy var laptopFiles = LaptopFiles { [unowned self] in log($0) }
-  /// The nodes' listeners; set once they are bound.
+  /// The nodes' Engine API listeners, or nil until they are bound.
   package var endpoints: NodeListeners?
   /// The BuildKit server of each node, created on first use.
   var buildKits: [Int: BuildKitServer] = [:]
-  /// The file tree last sent to prompts for each node, with its ETag.
+  /// For each node, the file tree that `GET /files` last returned, with its ETag.
   var sentFiles: [Int: (files: FileTree, mark: String)] = [:]
-  /// The runtime for real containers, and the version of the last node snapshot that it received.
+  /// The runtime that runs containers on a real Docker engine, or nil if all containers are simulated.
   var real: RealRuntime?
   var realMark: UInt64?
-  /// The published ports on the laptop; set with the listeners.
+  /// The lab's published ports on the user's machine, or nil until the listeners are bound.
   package var ports: PublishedPorts?
-  /// The dashboard; set with the listeners.
+  /// The dashboard's HTTP server, or nil until the listeners are bound.
   var dashboard: DashboardServer?
   /// Restores earlier states. It is nil if the lab cannot be rewound.
   var rewinder: Rewinder?
@@ -78,7 +78,7 @@ package final class LabServer {
   private(set) var replies: [RequestID: ReplyTarget] = [:]
   /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
-  /// For each such request, the number of outputs that are held back until the state is persisted.
+  /// For each modifying request, the number of outputs that are held back until the state is persisted.
   private var heldOutputCounts: [RequestID: Int] = [:]
   /// The pending binds of listeners for nodes that have restarted.
   private var opening: [EventLoopFuture<any Channel>] = []
@@ -86,7 +86,7 @@ package final class LabServer {
   package var slowReaderCount = 0
   /// Port clients that are paused until their data has crossed the simulated network.
   var pausedClients: [RequestID: any PortClient] = [:]
-  /// Whether a turn is already scheduled for enqueued inputs.
+  /// Whether a call of `processPendingWork` is already scheduled for the queued inputs.
   private var isTurnDue = false
   private var isPumping = false
   /// Whether virtual time follows the wall clock yet. It is false while the lab is being formed or restored.
@@ -107,7 +107,7 @@ package final class LabServer {
     let connection: HTTPConnection
   }
 
-  /// Creates a server. `lastRequest` is the highest request number that the epoch has used.
+  /// Creates a server. `lastRequest` is the highest request number used since the lab's machines booted.
   package init(
     plan: LabPlan, world: ServedWorld, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
     lastRequest: UInt64 = 0
@@ -173,7 +173,7 @@ package final class LabServer {
     pump()
   }
 
-  /// Queues an input for the next turn, so that inputs from many clients share one turn and one journal write.
+  /// Queues an input for the next event loop iteration, so that many clients' inputs share one journal write.
   func enqueue(_ input: JournalInput) {
     inbox.append(input)
     if isTurnDue { return }
@@ -212,7 +212,7 @@ package final class LabServer {
     return verdict
   }
 
-  /// Journals and applies an input before it returns, also during a jump of the clock.
+  /// Journals and applies an input synchronously, even during a `clock advance`.
   func acceptNow(_ input: JournalInput) {
     inbox.append(input)
     acceptAll()
@@ -245,7 +245,8 @@ package final class LabServer {
 
   // MARK: Turns
 
-  /// Runs one turn. A reentrant call returns at once, and the turn in progress picks up its input.
+  /// Processes due events and pending inputs for one time slice, and sends the responses. A reentrant call returns
+  /// at once, and the call in progress picks up its input.
   package func pump() {
     if isPumping { return }
     isPumping = true

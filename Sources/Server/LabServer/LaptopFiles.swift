@@ -11,7 +11,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The laptop's own files, as containers on its Docker see them: `-v ./stack:/stack`.
+/// Uploads the user's real files into the simulation for bind mounts such as `-v ./stack:/stack`.
 ///
 /// Before a request that may read a bind-mounted laptop folder, the folder is scanned. If it has changed, the server
 /// uploads it in a request of its own, which is journaled, so a replay does not need the laptop's files. Nothing is
@@ -46,7 +46,7 @@ final class LaptopFiles {
     return sources.sorted().compactMap(uploadRequest)
   }
 
-  /// Attaches to a lab's folder. If no prompt has used the lab yet, all existing mounts are trusted as the user's own.
+  /// Sets the lab's folder. Existing mounts are trusted as the user's own unless a lesson terminal has used the lab.
   func open(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
     if !hasPrompts { rememberSources(Set(binds.filter(LaptopFiles.isUserPath))) }
@@ -55,7 +55,7 @@ final class LaptopFiles {
   /// Forgets what was uploaded. Call it after a rewind, since the restored world may have other files.
   func forgetUploads() { uploadedDigests = [:] }
 
-  /// Whether a prompt has used the lab, in which case an untrusted lab file may have created containers.
+  /// Whether a lab file or dashboard terminal has used the lab, so that containers may have an untrusted origin.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func rememberSources(_ sources: Set<String>) {

@@ -12,7 +12,7 @@ import SimBase
   import Glibc
 #endif
 
-/// Where a node listens.
+/// The Unix socket path and TCP addresses on which a node serves the Engine API.
 public struct NodeEndpoints: Sendable, Equatable {
   /// The unix socket's path.
   public var socket: String
@@ -38,10 +38,10 @@ package struct Listeners: Sendable {
   struct Bound: Sendable {
     /// The access policies that all listeners share.
     var policies: ListenerPolicies
-    /// The lab's folder, and that of the unix sockets.
+    /// The lab's state folder.
     var folder: LabFolder
     var sockets: LabSockets
-    /// Where each node listens.
+    /// The Engine API addresses of each node, by node index.
     var endpoints: [NodeEndpoints] = []
     /// The listening sockets of each node.
     var channels: [[any Channel]] = []
@@ -128,7 +128,7 @@ package struct Listeners: Sendable {
 ///
 /// A node that is down does not listen, so clients get "Cannot connect to the Docker daemon", as with a real node.
 package final class NodeListeners {
-  /// Where each node listens, or would if it were alive.
+  /// The Engine API addresses of each node, including nodes that are down.
   private(set) var nodeEndpoints: [NodeEndpoints]
   private let listeners: Listeners
   private let policies: ListenerPolicies
@@ -139,7 +139,7 @@ package final class NodeListeners {
   private var isOpen: [Bool]
   /// The TLS listener of each node that has one.
   private var tlsListeners: [Int: TLSListener] = [:]
-  /// Whether the keys follow from the printed seed, so that a certificate alone proves nothing.
+  /// Whether the TLS keys are derived from the lab's public seed, so that a client certificate proves nothing.
   private var hasGuessableKeys: Bool = false
 
   init(_ bound: Listeners.Bound, _ listeners: Listeners) {
@@ -152,7 +152,7 @@ package final class NodeListeners {
     self.listeners = listeners
   }
 
-  /// Registers the listeners of a newly added machine. They open at the next `set`.
+  /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
   package func add(_ name: String, number: Int, _ plan: LabPlan) {
     try? sockets.add(name, for: folder)
     let tcp = plan.isConfined ? "" : "\(plan.loopback(of: number)):\(Loopback.port(2_375))"
@@ -189,7 +189,7 @@ package final class NodeListeners {
     }
   }
 
-  /// Binds a node's recorded port, or any port if that one is taken, and records which it got.
+  /// Binds a node's recorded port, or any free port if that is taken, and records the bound port.
   private func bind(
     _ bootstrap: ServerBootstrap, at field: WritableKeyPath<NodeEndpoints, String>, of node: Int
   ) -> EventLoopFuture<any Channel> {

@@ -44,7 +44,7 @@ struct Pace: Sendable {
     zero = Timestamp(unixNanoseconds: date.unixNanoseconds - now.nanoseconds)
   }
 
-  /// The instant that should have been reached by now.
+  /// Returns the virtual instant that corresponds to the current wall-clock time.
   func due(_ clock: WallClock) -> Instant {
     if isPaused { return virtualAnchor }
     let elapsed = Double(max(0, clock.monotonic() - wallAnchor)) * speed
@@ -58,7 +58,7 @@ struct Pace: Sendable {
     return wallAnchor + (wait < 9e17 ? Int64(wait.rounded(.up)) : 900_000_000_000_000_000)
   }
 
-  /// Records the instant that the world has reached, and slips if it lags too far behind.
+  /// Records the instant that the simulation has reached. If it lags too far behind, the lost time is written off.
   mutating func recordProgress(_ now: Instant, _ clock: WallClock) {
     if isPaused { return }
     let lag = Double((due(clock) - now).nanoseconds) / speed

@@ -21,7 +21,7 @@ public struct ServerProcess: Sendable {
   private let report: @Sendable (String) -> Void
   private let remark: @Sendable (String) -> Void
 
-  /// `report` receives progress messages during a long start, and `remark` receives notices for the user.
+  /// Creates the server routine. `report` receives startup progress messages, and `remark` notices for the user.
   public init(
     _ folder: LabFolder, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
   ) {
@@ -100,7 +100,7 @@ public struct ServerProcess: Sendable {
     }
   }
 
-  /// Makes the server with its world.
+  /// Creates the `LabServer` for a lab that has just been opened.
   private func makeServer(of lab: LabOpener.Opened, _ plan: LabPlan, _ loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)

@@ -15,7 +15,7 @@ package protocol PortClient: AnyObject {
   func resume()
 }
 
-/// The lab's server, as published ports and the proxy use it. All calls are made on its event loop.
+/// The interface through which published ports and the proxy use the lab's server. Call it on the server's loop.
 package protocol PortHost: AnyObject {
   var loop: any EventLoop { get }
   var plan: LabPlan { get }

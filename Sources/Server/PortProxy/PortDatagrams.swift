@@ -7,7 +7,7 @@ final class PortDatagrams: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
 
-  /// One sender's flow.
+  /// The simulated connection that carries the UDP datagrams of one sender address.
   private final class Flow: PortClient {
     let client: SocketAddress
     let channel: any Channel

@@ -14,9 +14,9 @@ import OSSupport
 /// running node that has the port.
 ///
 /// A listener opens and closes with its port in the lab; existing connections continue. The nodes are rescanned when
-/// `portsMark` changes, at most 50 times a second and for 1 ms at a time, so that a thousand nodes do not delay
-/// clients. A node is also scanned before a change on it is acknowledged (`refresh`). If a port number is unavailable
-/// on the laptop, another is used, and this is logged once.
+/// `publishedPortsRevision` changes, at most 50 times a second and for 1 ms at a time, so that a thousand nodes do not
+/// delay clients. A node is also scanned before a change on it is acknowledged (`refresh`). If a port number is
+/// unavailable on the laptop, another is used, and this is logged once.
 package final class PublishedPorts {
   /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
   private struct ListenerKey: Hashable {
@@ -25,7 +25,7 @@ package final class PublishedPorts {
     var isUDP: Bool
   }
 
-  /// A listening socket.
+  /// The listening socket for one published port, with its address on the user's machine.
   private final class Listener {
     let place: String
     var channel: (any Channel)?
@@ -60,7 +60,7 @@ package final class PublishedPorts {
   /// Whether a scan is still pending, because it was rate-limited or ran out of time.
   package private(set) var isScanPending = false
 
-  /// The minimum interval between scans, and the maximum duration of one.
+  /// The minimum interval between two scans of the nodes' ports.
   package static let scanInterval = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
 

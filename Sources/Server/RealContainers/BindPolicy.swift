@@ -13,7 +13,7 @@ import SimBase
 /// Access to the engine's socket means root on its host, and a lab's sockets lead to that engine too. Symbolic links
 /// and mounts are resolved on this machine; for a remote engine, only the standard paths are known.
 public struct BindPolicy: Sendable {
-  /// Why a path cannot be bound.
+  /// The reason why a path may not be bind-mounted into a real container.
   struct Refusal {
     let message: String
     /// Whether the path is refused even if it is shared with `--share`.

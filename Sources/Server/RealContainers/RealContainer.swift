@@ -13,7 +13,7 @@ import SimBase
   private let nodeNumber: Int
   private(set) var plan: RealPlan
   private(set) var plug: NetworkSidecar?
-  /// The real engine's IDs.
+  /// The container's ID on the real Docker engine, or nil until it has been created or looked up.
   private(set) var realID: String?
   private var plugID: String?
   private var isRunning = false

@@ -11,11 +11,11 @@ import SimBase
 public struct RealRequest: Sendable {
   /// How a request is handled in a lab with real containers.
   public enum Verdict {
-    /// The real engine answers.
+    /// The request is forwarded to the real Docker engine.
     case pass(RealRequest)
-    /// The node answers.
+    /// The simulated node answers the request.
     case simulate
-    /// The node answers, once this image is held on the real engine.
+    /// The simulated node answers the request, after this image has been pinned on the real engine.
     case hold(String)
     /// The request is rejected with this message.
     case refuse(String)
@@ -47,7 +47,7 @@ public struct RealRequest: Sendable {
 
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
-  /// For a request about images, the verdict is valid only after `syncImages` has updated the node.
+  /// For a request about images, the result is valid only after `syncImages` has updated the node.
   public static func verdict(on request: EngineRequest, at engine: Engine) -> Verdict? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
@@ -104,7 +104,7 @@ public struct RealRequest: Sendable {
     }
   }
 
-  /// Passes a `docker login` on, unless its registry is in the lab; nil for any other request.
+  /// Routes a `docker login` to the real engine. Returns nil for a registry in the lab and for any other request.
   ///
   /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines`
   /// gives the names and addresses of the lab's machines.

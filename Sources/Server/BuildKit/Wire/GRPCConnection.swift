@@ -12,7 +12,7 @@ public final class GRPCConnection {
   private let channel: EmbeddedChannel = EmbeddedChannel()
   private var write: ([UInt8]) -> Void
   private var hangUp: () -> Void
-  /// Handles the peer's calls. It is nil if this side is the client.
+  /// Called for each gRPC call that the peer starts. It is nil if this side is the client.
   private let serve: ((GRPCCall) -> Void)?
   private var calls: [HTTP2StreamID: GRPCCall] = [:]
   private var lastStream: Int = -1
@@ -127,7 +127,7 @@ public final class GRPCConnection {
 
   private func send(_ headers: [HTTPHeader], on stream: HTTP2StreamID, isLast: Bool = false) {
     var block = HPACKHeaders()
-    // Responses avoid the HPACK dynamic table, so that `CallFilter` can insert one among another server's.
+    // Responses avoid the HPACK dynamic table, so that `BuildKitCallFilter` can insert one among another server's.
     for header in headers {
       block.add(name: header.name, value: header.value, indexing: serve == nil ? .indexable : .nonIndexable)
     }

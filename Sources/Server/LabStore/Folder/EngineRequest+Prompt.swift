@@ -1,7 +1,7 @@
 import EngineTypes
 
 extension EngineRequest {
-  /// Marks a request as coming from a lab file or from a dashboard terminal.
+  /// The HTTP header that marks a request as coming from a lab file or from a dashboard terminal.
   package static let promptHeader: String = "Swarmlab-Desk"
 
   /// Returns the request with `promptHeader` set, so that the server exposes none of the user's files to it.

@@ -5,7 +5,7 @@ import OSSupport
 /// The file `copied` is written first and `formed` last. An unlocked folder that has only `copied` is not a lab, and
 /// the next process that takes the `LabFolders` lock removes it.
 extension LabFolder {
-  /// The content of `copied`. It is checked so that an unrelated folder with such a file is never removed.
+  /// The content of the marker file `copied`. It is verified so that an unrelated folder is never removed.
   private static let copyMarker: [UInt8] = Array("swarmlab copy\n".utf8)
 
   /// Whether the folder holds only the leftovers of a copy whose process was killed.

@@ -66,7 +66,7 @@ public struct LabFolders: Sendable {
   /// Throws if the state folder exists but is unreadable, which would otherwise look as if there were no labs.
   public func checkReadable() throws(LabError) { try Files.checkReadable(state) }
 
-  /// Creates both folders, and checks that the socket folder, which may be in `/tmp`, is private to this user.
+  /// Creates the state and socket folders, and checks that the socket folder is private to this user.
   public func prepare() throws(LabError) {
     try Files.makeFolder(state)
     try Files.makeFolder(runtime)
@@ -105,7 +105,7 @@ public struct LabFolder: Sendable {
   public let folders: LabFolders
   /// The lab's name. If the folder was copied or renamed, `lab.json` may still contain the old name.
   public let name: String
-  /// The path by which this process reaches the folder. It is `.` after `enter`.
+  /// The path by which this process reaches the folder. It is `.` after `enterAsWorkingDirectory`.
   public private(set) var path: String
 
   init(folders: LabFolders, name: String) {
@@ -122,7 +122,7 @@ public struct LabFolder: Sendable {
   public var pidPath: String { path + "/pid" }
   /// The server's log file.
   public var logPath: String { path + "/log" }
-  /// The journal of the current epoch.
+  /// The file that logs the lab's inputs since its machines last booted.
   public var journalPath: String { path + "/journal" }
   /// The folder of request bodies that are too large for the journal, named by digest.
   var bodiesPath: String { path + "/bodies" }
@@ -138,11 +138,11 @@ public struct LabFolder: Sendable {
   var planCopyPath: String { planPath + ".copy" }
   /// A marker that exists while the lab is being created or removed. Only then may `up` discard the folder's content.
   package var unfinishedPath: String { path + "/unfinished" }
-  /// A line for each crash of the server since the lab last opened.
+  /// The file with one line for each crash of the server since the lab last opened.
   package var crashesPath: String { path + "/crashes" }
-  /// The lab's files as they were before the last recovery from a crash or from damage.
+  /// The folder that backs up the lab's files from before the last recovery from a crash or from damage.
   var recoveryPath: String { path + "/recovery" }
-  /// The lab's files as they were before the current start, in case that start crashes.
+  /// The folder that backs up the lab's files from before the current start, in case that start crashes.
   package var beforeStartPath: String { recoveryPath + ".new" }
   /// A marker that exists from the beginning of a copy until the copy's first start.
   package var copiedPath: String { path + "/copied" }
@@ -154,13 +154,13 @@ public struct LabFolder: Sendable {
   package var disksPath: String { path + "/disks" }
   /// The folder of blobs that are too large for the state file, named by digest.
   var blobsPath: String { path + "/blobs" }
-  /// The state at the start of the current epoch. The first epoch has no such file.
+  /// The file with the lab's state when its machines last booted. It is absent until the first restart.
   var startPath: String { path + "/start" }
   /// The file with the virtual time that a lab of format 1 had reached.
   private var reachedPath: String { path + "/reached" }
   /// The files that an incompletely created lab may have left.
   var historyPaths: [String] { [journalPath, bodiesPath, disksPath, blobsPath, startPath] }
-  /// The instant stored at `reachedPath`, which format 1 overwrote every second.
+  /// The virtual time that a lab of folder format 1 had reached, read from `reachedPath`.
   var reachedInFormat1: Instant {
     guard let bytes = try? Files.read(reachedPath) else { return .zero }
     return Instant(nanoseconds: Int64(String(decoding: bytes, as: UTF8.self).trimmed()) ?? 0)
@@ -238,7 +238,7 @@ public struct LabFolder: Sendable {
     try save(plan)
   }
 
-  /// Brings `lab.json` and its copy up to date.
+  /// Writes the plan to `lab.json` and its backup copy, if they differ from it.
   package func save(_ plan: LabPlan) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)
@@ -255,7 +255,7 @@ public struct LabFolder: Sendable {
     return inside
   }
 
-  /// Creates the socket folder at server start, where this process's environment selects.
+  /// Creates the lab's socket folder, in the runtime directory that this process's environment selects.
   ///
   /// `listen` must open the control socket, which shows other processes that the folder is in use.
   package func createSocketFolder<T>(

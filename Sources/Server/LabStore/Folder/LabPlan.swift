@@ -33,7 +33,7 @@ public struct LabPlan: Sendable, Equatable {
   public var managers: Int
   /// Virtual seconds per second.
   public var speed: Double
-  /// The second byte of the loopback addresses that lead to the nodes: 127.k.0.0/16.
+  /// The second byte, k, of the lab's loopback address block 127.k.0.0/16.
   public var block: Int
   /// The images that are available in the lab.
   public var catalog: PersonaCatalog

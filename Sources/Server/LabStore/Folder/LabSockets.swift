@@ -16,12 +16,12 @@ public struct LabSockets: Sendable {
 
   /// The path of the control socket. It cannot collide with a node's socket, since no node name begins with a dot.
   public var control: String { folder + "/" + LabSockets.controlName }
-  /// The sockets for the dashboard and the proxy of a confined lab, which opens no TCP ports.
+  /// The dashboard's socket path in a confined lab, which opens no TCP ports.
   package var page: String { folder + "/" + LabSockets.pageName }
   package var proxy: String { folder + "/" + LabSockets.proxyName }
-  /// The socket of a node's Engine API.
+  /// Returns the path of a node's Engine API socket.
   public func node(_ name: String) -> String { folder + "/" + name + ".sock" }
-  /// The socket of a node's Engine API, as `DOCKER_HOST` names it.
+  /// Returns the `DOCKER_HOST` value for a node's Engine API socket.
   public func host(_ name: String) -> String { "unix://" + node(name) }
 
   /// Returns a name for the laptop's own Docker and its socket that no node uses.
@@ -88,7 +88,7 @@ public struct LabSockets: Sendable {
     try Files.write(mark.bytes, to: markPath, synced: false)
   }
 
-  /// Whether a server listens here.
+  /// Whether a server is listening on the control socket in this folder.
   private var isServed: Bool { SocketProbe.isListening(control) }
 
   /// Claims the folder for this lab and removes stale sockets.
@@ -132,7 +132,7 @@ public struct LabSockets: Sendable {
     _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSockets.names(plan))
   }
 
-  /// Removes the sockets of these names, and the folder with its mark if nothing else is in it.
+  /// Removes the sockets with these names, and then the marker file and the folder if no other files remain.
   private func removeSockets(_ names: [String]) throws(LabError) -> LeftoverFolder? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
     let others = Files.allNames(in: folder).filter { folder + "/" + $0 != markPath }

@@ -7,12 +7,12 @@ package enum StudentLimits {
   package static let tasks: Int = 300
   /// The maximum size of the lab's folder.
   package static let diskBytes: Int = 128 << 20
-  /// The maximum size of a prompt's files, and of the files that one node's containers write.
+  /// The maximum size of a lesson terminal's files, and of the files that one node's containers write.
   package static let fileBytes: Int = 8 << 20
   /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20
 
-  /// Limits this process if the lab that it works for is confined. A busy child of the server must not outlive it.
+  /// Limits this process's memory and CPU if the lab is confined. A helper process also exits with its parent.
   package static func limitProcess(for plan: LabPlan, isServer: Bool = false) {
     if !plan.isConfined { return }
     ResourceGuard.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)

@@ -24,7 +24,7 @@ package final class BlobStore {
   private var codes: [[UInt8]: RepairCode] = [:]
   /// The paths that were written but not yet synced to disk.
   private var unsynced: [String] = []
-  /// If this is not nil, `put` collects blobs here by digest instead of writing files.
+  /// If not nil, `put` collects blobs in this dictionary, by digest, instead of writing files.
   var collected: [[UInt8]: [UInt8]]?
 
   /// Creates a store. The folder is created when the first blob is written.
@@ -125,11 +125,12 @@ package final class BlobStore {
   package func path(_ digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
-/// Stands for an array's storage. An unoptimised build copies an `AnyObject` before it tests it, so that is never unique.
+/// A placeholder type for testing whether an array's storage is uniquely referenced. `AnyObject` does not work,
+/// because an unoptimised build copies the reference before testing it.
 private final class ArrayStorage {}
 
 extension [UInt8] {
-  /// Whether no other array has the same storage. An array consists of one reference, to its storage.
+  /// Returns whether no other array shares this array's storage. An array is a single reference to its storage.
   fileprivate mutating func isUnshared() -> Bool {
     withUnsafeMutablePointer(to: &self) {
       $0.withMemoryRebound(to: ArrayStorage.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }

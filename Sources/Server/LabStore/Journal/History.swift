@@ -1,17 +1,17 @@
 import OSSupport
 import SimBase
 
-/// An epoch as stored in a lab's folder: its initial world and the inputs since then.
+/// The stored history since a lab's machines last booted (an *epoch*): the initial state and all later inputs.
 package struct PastEpoch {
-  /// The world at the start of the epoch.
+  /// The simulation in its state at the start of the recorded history.
   package let world: ServedWorld
-  /// The epoch's number. Epoch 0 starts with new machines.
+  /// How many times the machines had rebooted when this history began. It is 0 for a new lab.
   package let number: UInt64
-  /// The epoch's journal records.
+  /// The journal records of all inputs since the machines booted.
   package let journal: Journal.Contents
   /// The large request bodies that the journal refers to.
   package let bodies: BlobStore
-  /// The digests of the blobs that the epoch's initial state refers to.
+  /// The digests of the blobs that the initial state refers to.
   let startBodies: Set<[UInt8]>
 
   package static let journalFullNotice: String =
@@ -26,7 +26,7 @@ package struct PastEpoch {
       "there is no journal at \(path): give a lab's folder or the journal in it, or name a lab with --name.")
   }
 
-  /// Reads the last epoch in a folder.
+  /// Reads the history since the last boot from a lab's folder.
   package init(_ folder: String, _ plan: LabPlan) throws(LabError) {
     bodies = BlobStore(folder + "/bodies")
     let path = folder + "/journal"
@@ -60,7 +60,7 @@ public struct History: Sendable {
   public var inputs: Int
   /// The instant of the last input.
   public var end: Instant
-  /// The hash of the history.
+  /// The trace hash of the replayed simulation, which is equal for identical runs.
   public var traceHash: UInt64
   /// The lab's seed.
   public var seed: UInt64

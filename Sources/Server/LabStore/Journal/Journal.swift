@@ -23,9 +23,9 @@ package struct JournalRecord: Sendable, Equatable {
 package struct JournalHeader: Sendable, Equatable {
   /// The build that wrote the journal. Another build may behave differently on the same inputs.
   package var build: String
-  /// The epoch's seed.
+  /// The lab's random seed.
   package var seed: UInt64
-  /// The epoch's number. Up to format 4 one journal held all epochs, and this is 0.
+  /// How many times the lab's machines had rebooted when the journal began. It is always 0 up to format 4.
   package var epoch: UInt64 = 0
 }
 
@@ -33,10 +33,10 @@ package struct JournalHeader: Sendable, Equatable {
 ///
 /// An epoch lasts from one boot of all machines to the next, and each epoch starts a new journal. A journal holds at
 /// most `InputLimits.historyBytes`; an empty record then marks that later inputs are missing.
-/// Records are `RecordFrames`, and large bodies are in a `BlobStore`. When `append` returns, the record has been
-/// written but not synced, so it survives a killed process.
+/// Records are `ChecksummedRecordCodec`, and large bodies are in a `BlobStore`. When `append` returns, the record has
+/// been written but not synced, so it survives a killed process.
 package final class Journal {
-  /// The records that were read from a journal for one epoch.
+  /// The header and records that were read from a journal file.
   package struct Contents {
     package var header: JournalHeader
     package var records: [JournalRecord] = []
@@ -54,11 +54,11 @@ package final class Journal {
 
   private let file: Int32
   private let path: String
-  /// The large bodies.
+  /// The store for request bodies that are too large to be written into the journal itself.
   package let bodies: BlobStore
   /// The file's length in bytes.
   private(set) var length: Int
-  /// How much of the size limit the bodies take.
+  /// The total size of the separately stored bodies, which counts toward the journal's size limit.
   private var bodyBytes: Int = 0
   package private(set) var isFull: Bool = false
   /// Encoded records that are buffered until `flush`.

@@ -22,7 +22,7 @@ package enum JournalInput: Sendable, Equatable {
   case run(RequestID, node: Int?, [String])
   /// An event from the real engine that runs a node's containers.
   case real(node: Int, RealReport)
-  /// A prompt has changed a node's files.
+  /// A lab file or dashboard terminal has changed a node's files.
   case files(node: Int, FileChanges)
 
   /// Whether the input may change the lab's persistent state.

@@ -23,9 +23,9 @@ package final class LabStore {
   private let world: ServedWorld
   let journal: Journal
   private let state: StateFile
-  /// The digests of the blobs that the current epoch's initial state refers to.
+  /// The digests of the blobs that the lab's state at the last boot refers to.
   let startBodies: Set<[UInt8]>
-  /// The CPU time that the epoch and this thread had used when the store was opened, in nanoseconds.
+  /// The CPU time that the lab had used since its last boot when the store was opened, in nanoseconds.
   private let workBefore: Int64
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
@@ -34,7 +34,7 @@ package final class LabStore {
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
-  /// The callers that wait for those threads to finish.
+  /// The callers that wait for the background blob writes to finish.
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
@@ -52,7 +52,7 @@ package final class LabStore {
   /// The journal's large request bodies.
   package var bodies: BlobStore { journal.bodies }
 
-  /// Whether the history would still record a body of this size.
+  /// Returns whether the journal has room for a request body of this size.
   package func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
 
   /// Frees the blobs that the world no longer references.
@@ -77,10 +77,10 @@ package final class LabStore {
   /// Resets the measured CPU cost of the history, so that the next start replays it however long that takes.
   func resetReplayCost() { threadBefore = CurrentProcess.threadTime }
 
-  /// Records that the world accepted an input that the journal lacks, so the epoch can no longer be replayed.
+  /// Records that the journal lacks an input that the simulation accepted, so it can no longer be replayed.
   package func markJournalGap() { serverState.hasGap = true }
 
-  /// Brings the state on the laptop's disk up to date. With `synced` it also survives a power cut.
+  /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
   package func persist(synced: Bool) throws(LabError) {
     captureState()
     try write(synced: synced)

@@ -26,7 +26,7 @@ struct RecordFrames {
   private(set) var repairedCount = 0
 
   private static let headSize = 8
-  /// Records up to this size are searched for a flipped bit: a tenth of a second at most.
+  /// The maximum size of a record that is searched for a flipped bit, which takes up to 0.1 s.
   private static let repairLimit = 8_192
   /// How many bytes after a bad record are searched for a valid one.
   private static let searchLimit = 262_144

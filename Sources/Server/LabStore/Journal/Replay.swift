@@ -6,7 +6,7 @@ import SwarmNode
 
 /// Replays a journal's inputs in a world.
 package struct Replay {
-  /// What to do if the world diverges from the hashes in the journal.
+  /// Selects what a replay does if the simulation diverges from the hashes in the journal.
   package enum DivergencePolicy {
     /// Stop and throw an error.
     case refused

@@ -9,7 +9,7 @@ extension StateFile {
     package var serverState: ServerState = ServerState()
     /// The world's part of each record, as a list of encoded pieces.
     package var changes: [[[UInt8]]] = []
-    /// Why later records are missing; nil if none are.
+    /// A description of the damage that hides later records, or nil if the file is intact.
     package var damage: String?
     /// The files that were damaged and could be corrected.
     package var repaired: [String] = []
@@ -17,7 +17,7 @@ extension StateFile {
     package var lost: [(path: String, substitute: [UInt8])] = []
   }
 
-  /// Reads a file. With `journalEnd`, only the records that were written before the journal grew beyond that.
+  /// Reads a state file, omitting the records that were written after the journal grew beyond `journalEnd`.
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError) -> Content {
     var note = RecordFrames((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)

@@ -11,13 +11,13 @@ import SimBase
 package struct ServerState: Sendable, Equatable {
   /// The number of times that all machines have rebooted from their disks. Each epoch has its own random seed.
   package var epoch: UInt64 = 0
-  /// The journal offset of the epoch's first record, or 0 if it follows the header.
+  /// The journal offset of the first record since the last boot, or 0 if that record follows the header.
   var journalStart = 0
   /// The journal's length when this state was written.
   var journalEnd = 0
-  /// The CPU time used since the epoch began, in nanoseconds. It estimates the cost of a replay.
+  /// The CPU time used since the machines last booted, in nanoseconds. It estimates the cost of a replay.
   var work: Int64 = 0
-  /// Whether the journal lacks inputs because it or the disk was full. If so, the epoch cannot be replayed.
+  /// Whether the journal lacks inputs because it or the disk was full. If so, it cannot be replayed.
   var hasGap = false
   /// Virtual seconds per second.
   package var speed = 1.0
@@ -64,7 +64,7 @@ package final class StateFile {
   /// The smallest length at which a file is compacted.
   private static let leastLimit = 4 << 20
 
-  /// Prepares to write a state file at this path. Nothing is written until `writeWhole`.
+  /// Prepares to write a state file at this path. Nothing is written until `writeFullState`.
   package init(_ path: String, bodies: BlobStore) {
     self.path = path
     self.bodies = bodies
@@ -72,10 +72,10 @@ package final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
-  /// Pieces alternate between encoded fields and the content that they share (`Archive.field(sharing:)`).
+  /// Returns whether a piece holds fields. Such pieces alternate with shared content (`Archive.field(sharing:)`).
   static func isFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
 
-  /// Frees deleted content. Once that exceeds half of the total, the next write compacts the file.
+  /// Frees deleted blobs from memory. Once they exceed half of the state's size, the next write compacts the file.
   func releaseRemoved() {
     removedBytes += bodies.releaseUnshared()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
@@ -110,7 +110,7 @@ package final class StateFile {
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 
-  /// Returns the file that `writeWhole` would write, and its blobs by digest.
+  /// Returns the file that `writeFullState` would write, and its blobs by digest.
   static func inMemory(_ serverState: ServerState, _ whole: [[UInt8]]) throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {

@@ -21,13 +21,13 @@ package struct StoredBody: Sendable {
   /// The SHA-256 digest, which is the file's name.
   package let digest: [UInt8]
 
-  /// The size from which another thread is worthwhile. Smaller bodies take about a millisecond.
+  /// The minimum size of a body that is written on another thread. Smaller bodies take about a millisecond.
   package static let minimumSize = 256 << 10
 
   /// The memory address of the content.
   package var baseAddress: UnsafeRawPointer? { bytes.withUnsafeBytes { $0.baseAddress } }
 
-  /// Stores a body on a thread of its own.
+  /// Hashes a body and writes it to the folder on a background thread.
   package static func store(_ body: [UInt8], in folder: String, for loop: any EventLoop) -> EventLoopFuture<StoredBody>
   {
     NIOThreadPool.singleton.runIfActive(eventLoop: loop) { try StoredBody(body, in: folder) }

@@ -58,7 +58,7 @@ package enum CrashReporter {
   /// Restarts the watchdog: a lab whose clock advances is slow, not hung.
   package static func resetWatchdog() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
 
-  /// Remembers an input for the report.
+  /// Stores a description of the latest input, so that a crash report can name it.
   package static func recordInput(_ input: JournalInput) {
     guard path != nil else { return }
     let words: [String]

@@ -62,7 +62,7 @@ extension LabOpener {
 
   // MARK: Damage
 
-  /// Tries the history, then what is left of the state, then the state at the last start.
+  /// Recovers a damaged lab from the journal, else from the readable part of its state, else from its last boot.
   func recover(damaged state: StateFile.Content) throws(LabError) -> Opened {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")

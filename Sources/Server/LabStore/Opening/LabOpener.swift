@@ -20,14 +20,14 @@ import World
 /// | a killed server that had done little since its last start | the journal is replayed, and the lab continues where it was |
 /// | a killed server with a long or unusable history, or with real containers | all machines start from their disks, as after a power cut |
 /// | a fork or a saved lab, at its first start | as for a killed server, but a longer history is replayed |
-/// | a crashed server, or damaged files | see `LabOpening+Recovery` |
+/// | a crashed server, or damaged files | see `LabOpener+Recovery` |
 /// | a folder of format 1 | the journal is replayed, even if this build diverges from it |
 package struct LabOpener {
   /// A lab that is ready to be served.
   package struct Opened {
     package let world: ServedWorld
     package let store: LabStore
-    /// The highest request number that the epoch has used.
+    /// The highest request number used since the lab's machines booted.
     package var lastRequest: UInt64 = 0
     /// Requests whose clients are gone.
     package var orphans: [RequestID] = []
@@ -104,7 +104,7 @@ package struct LabOpener {
 
   // MARK: From the history
 
-  /// Replays the current epoch exactly, or throws if that is impossible.
+  /// Restores the lab by replaying its journal since the last boot, or throws if an exact replay is impossible.
   func replayEpoch(_ state: StateFile.Content) throws(LabError) -> Opened {
     let past = try PastEpoch(folder.path, plan)
     var serverState = state.serverState
@@ -166,7 +166,7 @@ package struct LabOpener {
 
   // MARK: From the disks
 
-  /// Begins a new epoch by booting the machines from their persisted disks.
+  /// Boots the machines from their persisted disks, and starts a new journal.
   func startFromDisks(_ persisted: PersistedWorld, _ serverState: ServerState) throws(LabError) -> Opened {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =

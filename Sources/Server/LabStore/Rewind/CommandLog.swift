@@ -7,7 +7,7 @@ import SimBase
 /// command. So are consecutive changes with the same `EngineRequest.commandHeader`. Each change of another client, such
 /// as curl, is a command by itself.
 package struct CommandLog {
-  /// A point of a lab's history.
+  /// A position in a lab's history: a virtual instant and the journal's length at that instant.
   struct Position {
     var instant: Instant
     var journalEnd: Int
@@ -34,7 +34,7 @@ package struct CommandLog {
     fileprivate let instant: Instant
     fileprivate let isPrune: Bool
 
-    /// Whether an answer shows that nothing was changed.
+    /// Returns whether the response to this request shows that it changed nothing.
     package func hadNoEffect(status: Int, body: DatedBytes, at now: Instant) -> Bool {
       // A change that has timed out may still take effect.
       if status >= 500 { return now - instant < .seconds(5) }
@@ -45,7 +45,7 @@ package struct CommandLog {
   }
 
   private(set) var commands: [Command] = []
-  /// The last ping, until another client changes something.
+  /// The user agent and number of the last `/_ping` request. It is cleared when another client changes something.
   private var ping: (agent: String?, number: Int)?
   private var lastNumber: Int = 0
 

@@ -12,7 +12,7 @@ extension EngineRequest {
     "ping", "printenv", "ps", "pwd", "readlink", "sleep", "ss", "stat", "tail", "test", "true", "uname", "uptime", "wc",
     "which", "whoami",
   ]
-  /// Programs that only read when their first argument is one of these.
+  /// For each program, the subcommands that change nothing.
   private static let readingSubcommands: [Substring: Set<String>] = [
     "systemctl": ["cat", "is-active", "is-enabled", "show", "status"], "ufw": ["status"],
   ]

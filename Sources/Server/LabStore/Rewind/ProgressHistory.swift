@@ -12,14 +12,13 @@ package struct ProgressHistory {
 
   private struct Version {
     let position: CommandLog.Position
-    /// The file in two parts. The second holds the prompts' files, and is shared with the version before if it is
-    /// equal.
+    /// The file's header and the terminals' files. The files share storage with the previous version if equal.
     var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
 
   private let path: String
-  /// Oldest first. Before the first one there was no progress.
+  /// The recorded versions of the progress file, oldest first.
   private var versions: [Version] = []
   private var stamp: FileStamp?
 
@@ -52,7 +51,7 @@ package struct ProgressHistory {
     enforceLimit()
   }
 
-  /// The file as it was at a point; empty if there was none.
+  /// Returns the progress file's content at a position in the lab's history, or no bytes if it did not exist.
   func content(at position: CommandLog.Position) throws(LabError) -> [UInt8] {
     guard let index = index(at: position) else { return [] }
     if let content = versions[index].content { return content.head + content.files }
@@ -60,7 +59,7 @@ package struct ProgressHistory {
     throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: go back less far.")
   }
 
-  /// Forgets the versions after a point. Throws if the one at that point has lost its content.
+  /// Removes the versions after a position. Throws if the content of the version at that position was dropped.
   mutating func removeAll(after position: CommandLog.Position) throws(LabError) {
     _ = try content(at: position)
     versions.removeSubrange((index(at: position).map { $0 + 1 } ?? 0)...)
@@ -69,7 +68,7 @@ package struct ProgressHistory {
   /// Overwrites the progress file with the latest remaining version.
   mutating func restoreFile() throws(LabError) {
     let bytes = versions.last?.content.map { $0.head + $0.files } ?? []
-    // The file is emptied, never deleted: its existence shows `LaptopFiles` that a lab file has run.
+    // The file is emptied, never deleted: its existence shows `BindMountUploader` that a lab file has run.
     let present = Files.exists(path) ? try Files.read(path) : []
     if bytes != present { try Files.write(bytes, to: path) }
     stamp = FileStamp(path)

@@ -12,14 +12,14 @@ package final class Rewinder {
   package enum Target {
     case instant(Instant)
     case beforeLastCommand
-    /// Where the lab was before the last rewind.
+    /// The state that the lab had before the last rewind.
     case undo
   }
 
   /// The result of a rewind.
   package struct Outcome {
     package let reached: Snapshot
-    /// The first command that is undone.
+    /// A summary of the first command that the rewind undid, if any.
     package let undone: String?
     /// The error that prevented storing the journal, if only the state was stored.
     package let historyError: LabError?
@@ -143,7 +143,7 @@ package final class Rewinder {
     return Snapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
 
-  /// The progress file as it was at an instant.
+  /// Returns the content that the lesson progress file had at an instant.
   func progress(at instant: Instant) throws(LabError) -> [UInt8] {
     try progress.update(at: position)
     return try progress.content(at: CommandLog.Position(instant: instant, journalEnd: .max))

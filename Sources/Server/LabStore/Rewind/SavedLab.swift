@@ -2,7 +2,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// A lab as `save` writes it and `fork` hands it over: files of a lab's folder (`LabFormat`) in a `SavedLabFile`.
+/// A portable copy of a lab, made by `save` or `fork`: the files of its folder, packed in a `SavedLabFile`.
 ///
 /// The file is untrusted, so only known entry names are unpacked, and it cannot refer to host paths or a real engine.
 public struct SavedLab {
@@ -10,10 +10,10 @@ public struct SavedLab {
   public var plan: LabPlan
   private let files: [SavedLabFile.Entry]
 
-  /// Reads the file at a path.
+  /// Reads and validates the saved-lab file at a path.
   public init(at path: String) throws(LabError) { try self.init(SavedLabFile.read(path), from: path) }
 
-  /// Reads a file's bytes; `source` names it in errors.
+  /// Parses and validates a saved-lab file's bytes. `source` names the file in errors.
   public init(_ bytes: [UInt8], from source: String) throws(LabError) {
     let files = try SavedLabFile.entries(in: bytes, from: source)
     if let stray = files.first(where: { !Self.isKnown($0.name) }) {

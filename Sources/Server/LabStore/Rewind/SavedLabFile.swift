@@ -29,7 +29,7 @@ package enum SavedLabFile {
   private static let heading: String = "swarmlab save "
   private static let digestLength: Int = 2 * SHA256.size
   private static let blankManifest: [UInt8] = manifest(digest: String(repeating: "0", count: digestLength))
-  /// The manifest follows the first tar header.
+  /// The manifest's byte range in the file, directly after the first tar header.
   private static let manifestRange: Range<Int> = 512..<512 + blankManifest.count
 
   // MARK: Reading
@@ -46,7 +46,7 @@ package enum SavedLabFile {
     return start.prefix(count).elementsEqual(signature)
   }
 
-  /// The bytes of the saved lab at a path.
+  /// Reads the file at a path, after checking that it is a saved lab within the size limit.
   static func read(_ path: String) throws(LabError) -> [UInt8] {
     guard try isSavedLab(at: path) else { throw notSaved(path) }
     if Files.size(of: path) > byteLimit {

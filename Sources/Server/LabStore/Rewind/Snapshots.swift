@@ -6,7 +6,7 @@ import World
 /// A lab at one point of its history. Unchanged data is shared with the current world (copy-on-write).
 package struct Snapshot {
   var simulation: Simulation
-  /// The journal's length at that point.
+  /// The journal's length when the snapshot was taken.
   var journalEnd: Int
   /// The requests that were in progress.
   package var openRequests: [RequestID]
@@ -17,9 +17,9 @@ package struct Snapshot {
   var events: UInt64 { simulation.world.handledEvents }
 }
 
-/// The snapshots from which a replay reaches any instant: many recent ones, ever fewer old ones, and always the first.
+/// The snapshots from which rewinds replay the journal. Older ones are thinned out, but the first is always kept.
 struct Snapshots {
-  /// Oldest first; never empty.
+  /// The snapshots, oldest first. The list is never empty.
   private(set) var all: [Snapshot]
 
   static let countLimit: Int = 24

@@ -9,7 +9,7 @@ package struct LabMachine: Sendable, Equatable {
   /// The machine's IP address on the simulated network.
   package var address: String
   package var isLaptop = false
-  /// False once the machine has been removed.
+  /// Whether the machine is still part of the lab. It is false once the machine has been removed.
   package var exists = true
 }
 

@@ -2,7 +2,7 @@ import Simulation
 import Timeline
 import World
 
-/// Timeline recording for the dashboard. Nothing is recorded until `scene` is first called.
+/// Timeline recording for the dashboard. Nothing is recorded until `fullTimelineFrame` is first called.
 extension ServedWorld {
   /// Returns the full state as of the last frame that was taken, and starts recording if necessary.
   package func scene() -> TimelineFrame {

@@ -22,9 +22,9 @@ package enum FaultVerdict: Equatable {
   case possible(FaultOutcome)
 }
 
-/// Lets the owner of a `ServedWorld` do work between the server and the simulation.
+/// Hooks that let the owner of a `ServedSimulation` delay its inputs and observe its events and outputs.
 package protocol ServedWorldDelegate: AnyObject {
-  /// Decides when an input reaches the simulation: by calling `accept` at once, later or never.
+  /// Intercepts an input before it reaches the simulation. The delegate may call `accept` at once, later or never.
   func intercept(_ input: JournalInput, accept: @escaping () -> Void)
   func didHandleEvent()
   /// Called before the server sends these outputs to its clients.
@@ -193,7 +193,7 @@ package class ServedWorld {
 
   // MARK: Persistent state
 
-  /// Encodes the persistent state that has changed since the last call of this method or of `wholeState`.
+  /// Encodes the persistent state that has changed since the last call of this method or of `encodeFullState`.
   func stateChanges() -> [[UInt8]] { persisted.encodeChanges(in: &simulation.world) }
 
   /// Encodes all persistent state.

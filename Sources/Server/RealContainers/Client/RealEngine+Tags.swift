@@ -11,13 +11,13 @@ extension RealEngine {
   private static let tagPrefix: String = "swarmlab-held-"
   private var ownRepository: String { Self.tagPrefix + SHA256.hex(owner).prefix(12) }
 
-  /// The names of an image in the engine's list, without any lab's holds and aliases.
+  /// Returns the tags of an image on the real engine, without the tags that any lab added for its own use.
   static func userNames(of image: JSON) -> [String] {
     let all = tags(of: image)
     return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + marker(of: name)) } }
   }
 
-  /// Pins an image with a hold tag. Does nothing if the engine has no such image.
+  /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
   func hold(_ image: String) async throws {
     guard let id = try await callIgnoringNotFound("GET", "/images/\(image)/json")?["Id"].string else { return }
     try await tag(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")

@@ -7,13 +7,13 @@ import SimBase
   import Glibc
 #endif
 
-/// The kinds of `StreamFrames` that the lab and a network sidecar exchange.
+/// The kinds of `StreamFrameCodec` that the lab and a network sidecar exchange.
 enum SidecarFrame: UInt8 {
   /// An IP packet.
   case packet
   /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
   case name
-  /// To the sidecar: the container's addresses and files. From it: an error message, or no bytes on success.
+  /// A request with the container's addresses and files, or the sidecar's reply: an error message, empty on success.
   case setUp
 
   static let askerSize = 16

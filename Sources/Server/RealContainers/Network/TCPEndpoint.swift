@@ -16,13 +16,13 @@ struct TCPEndpoint {
     case over
   }
 
-  /// The outboxes for the container and the world, which `PacketRouter` drains.
+  /// The segments to send to the container, which `PacketRouter` drains.
   var segments: [Segment] = []
   var actions: [NetAction] = []
 
   private let socket: SocketNumber
   private var phase: Phase
-  /// The unacknowledged data, the sequence number of its first byte, and how much has been sent, counting a FIN.
+  /// The data for the container that it has not yet acknowledged.
   private var waiting: ArraySlice<UInt8> = []
   private var first: UInt32 = 1
   private var sent = 0
@@ -31,7 +31,7 @@ struct TCPEndpoint {
   private var (isFinishing, hasFinished, hasHeardFinish) = (false, false, false)
   private var hasMoved = true
 
-  /// The world has no flow control, so unread data is buffered here. Beyond this many bytes the connection is reset.
+  /// The maximum bytes buffered for the container before the connection is reset. The simulation has no flow control.
   private static let bufferLimit = 256 << 20
 
   var isOver: Bool { phase == .over }
