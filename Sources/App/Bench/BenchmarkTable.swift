@@ -3,7 +3,7 @@ import SimBase
 
 /// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
 enum BenchmarkTable {
-  /// One benchmark.
+  /// A benchmark: its command-line name, its row in the result table, and the closure that measures it.
   struct Row {
     /// The name that selects the benchmark on the command line.
     let key: String
@@ -17,7 +17,7 @@ enum BenchmarkTable {
 
   enum Counting {
     case none
-    /// The mean instructions per `Clock.time` section, divided by the operations in a section.
+    /// The mean instructions per `BenchmarkClock.time` section, divided by the operations in a section.
     case timedSections(per: Double)
     /// The instructions of `swarmlab` run with these arguments, divided by `per`.
     case command(String, per: Double)

@@ -10,7 +10,7 @@
 enum Clock {
   /// Monotonic time in seconds.
   static var wall: Double { read(CLOCK_MONOTONIC) }
-  /// Seconds of processor time.
+  /// The CPU time that this process has used, in seconds.
   static var cpu: Double { read(CLOCK_PROCESS_CPUTIME_ID) }
 
   private static func read(_ clock: clockid_t) -> Double {

@@ -6,7 +6,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// Runs the commands that measure from outside this process.
+/// Runs shell commands for the benchmarks that measure a separate process.
 enum ShellCommand {
   /// The first line that a command prints; nil if it fails.
   static func firstLine(of command: String) throws -> String? {

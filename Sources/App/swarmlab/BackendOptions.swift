@@ -19,7 +19,7 @@ struct BackendOptions: ParsableArguments {
     if yes, backend == nil { throw ValidationError("--yes is for a real swarm: add --backend FILE.") }
   }
 
-  /// Nil without `--backend`.
+  /// Reads the `--backend` file and returns a runner for its engines. Returns nil if the option is not given.
   func realSwarm() throws -> RealSwarmRunner? {
     guard let backend else { return nil }
     do {

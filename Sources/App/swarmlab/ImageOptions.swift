@@ -3,7 +3,7 @@ import OSSupport
 import Personas
 import YAML
 
-/// The options that add personas to the built-in images, and declare servers outside the lab.
+/// The options that add personas (YAML descriptions of simulated images), and declare servers outside the lab.
 struct ImageOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
@@ -30,10 +30,10 @@ struct ImageOptions: ParsableArguments {
   /// Whether any of these options is on the command line.
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
-  /// Returns the personas of a new lab.
+  /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
   func catalog() throws -> PersonaCatalog { try catalog(strict: strictImages, besides: nil) }
 
-  /// Returns the personas of these options, plus those at the path that a lab file names.
+  /// Loads the simulated image descriptions that these options name, plus those at `own`, a path from a lab file.
   func catalog(strict: Bool, besides own: String?) throws -> PersonaCatalog {
     let paths = [own, personas ?? Terminal.environment("SWARMLAB_PERSONAS")].compactMap { $0 }.filter { !$0.isEmpty }
     var files: [PersonaFile] = []

@@ -13,7 +13,7 @@ struct LabGrowth {
   private let status: JSON
   /// The words of the `freeze` rows of `chaos ls`. They name the frozen nodes, which would never answer.
   private let frozen: [Substring]
-  /// Makes all requests one command for `clock rewind`.
+  /// A header that groups all these requests as one command, so that `clock rewind` undoes them together.
   private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(CurrentProcess.pid)")
 
   init(_ folder: LabFolder) throws {

@@ -13,10 +13,10 @@ struct OutputFile {
   /// Whether the path leads to a pipe, a device or a socket.
   var isSpecial: Bool { FileIdentity(at: path) != nil && !Files.isRegularFile(path) && !Files.isFolder(path) }
 
-  /// Whether the bytes go to a reader and not into a file of their own.
+  /// Whether the path is a pipe, a device, a socket or a standard stream, and not a separate regular file.
   var isStream: Bool { isSpecial || standardStream != nil }
 
-  /// The standard output or error, if the path leads there.
+  /// The file descriptor of standard output or standard error, if the path refers to that stream; otherwise nil.
   private var standardStream: Int32? {
     guard let identity = FileIdentity(at: path) else { return nil }
     return [STDOUT_FILENO, STDERR_FILENO].first { FileIdentity(of: $0) == identity }
@@ -32,7 +32,7 @@ struct OutputFile {
     try writeAndClose(openFile(O_TRUNC), bytes)
   }
 
-  /// Writes a file that must not exist yet, and leaves none if that fails.
+  /// Creates a file that must not exist yet. If writing fails, the partial file is removed.
   func create(with bytes: [UInt8]) throws(OutputFileError) {
     let file = try openFile(O_EXCL)
     do { try writeAndClose(file, bytes) } catch {
@@ -75,7 +75,7 @@ struct OutputFile {
   private var lastError: OutputFileError { OutputFileError(code: errno, path: path) }
 }
 
-/// Why a file of the user's could not be written.
+/// An error in writing a command's output file, with the path and the `errno` value.
 struct OutputFileError: Error, CustomStringConvertible {
   let code: Int32
   let path: String

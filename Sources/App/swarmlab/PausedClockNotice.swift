@@ -18,17 +18,18 @@ final class PausedClockNotice {
   private static let printed: Atomic<Bool> = Atomic(false)
 
   private let findLab: () -> LabFolder?
-  /// The outer optional is nil until the first wait. Two threads may wait on one stream, hence the lock.
+  /// The observed lab's folder, looked up at the first wait. It is locked because two threads may wait on one stream.
   private let lab: Mutex<LabFolder??> = Mutex(nil)
 
   private init(findLab: @escaping () -> LabFolder?) { self.findLab = findLab }
 
   static var isPrinted: Bool { printed.load(ordering: .relaxed) }
 
-  /// An observer for the clients of a lab.
+  /// Returns a callback that prints the notice when a client of this lab is blocked by the paused clock.
   static func observer(of folder: LabFolder) -> WaitObserver { PausedClockNotice { folder }.observe }
 
-  /// An observer for a client of a `DOCKER_HOST`. It prints nothing if that host is not a lab's node.
+  /// Returns a callback that prints the notice when a client of this `DOCKER_HOST` is blocked by a paused clock. The
+  /// callback prints nothing if the host is not a lab's node.
   static func observer(ofHost host: String) -> WaitObserver {
     PausedClockNotice { try? LabFolders.current().lab(serving: host) }.observe
   }
@@ -47,7 +48,7 @@ final class PausedClockNotice {
 
   private static func isPaused(_ folder: LabFolder) -> Bool { clock(of: folder)["paused"].bool == true }
 
-  /// The command that resumes this lab, also from another lab's shell.
+  /// Returns the `clock resume` command line for a lab, with `--name` unless that lab is the default.
   private static func resumeCommand(for folder: LabFolder) -> String {
     let isImplied = folder.name == LabName.standard && Terminal.environment("SWARMLAB_LAB") == nil
     return "\(Terminal.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")

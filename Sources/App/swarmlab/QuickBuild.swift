@@ -6,7 +6,7 @@ enum QuickBuild {
     static let isThisBuild: Bool = false
   #endif
 
-  /// Suggests the optimised build on standard error. Each command that computes for long calls it once.
+  /// In a debug build, prints a hint to use the optimised build. Long-running commands call this once.
   static func suggestOptimising() {
     guard isThisBuild else { return }
     Terminal.writeError(

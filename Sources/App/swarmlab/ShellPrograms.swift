@@ -7,7 +7,7 @@ import OSSupport
   import Glibc
 #endif
 
-/// The programs that `swarmlab shell` adds to the PATH.
+/// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
 enum ShellPrograms {
   /// The folder of this binary. It comes last in the PATH, so that `swarmlab` is found after `down` has removed the lab's links.
   static let ownFolder: String = Files.folder(of: Terminal.executable)

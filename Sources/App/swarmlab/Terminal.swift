@@ -73,7 +73,7 @@ enum Terminal {
     }
   }
 
-  /// Whether the user's docker has a plugin.
+  /// Returns whether a Docker CLI plugin of this name, such as `compose`, is installed on the user's machine.
   static func hasDockerPlugin(_ name: String) -> Bool {
     let own = environment("DOCKER_CONFIG") ?? (environment("HOME") ?? "") + "/.docker"
     let folders = [

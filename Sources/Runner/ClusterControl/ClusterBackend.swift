@@ -11,7 +11,7 @@ import SimBase
 /// Only tasks of the backend's `scheduler` may call its methods.
 package protocol ClusterBackend: SchedulerClock {
   var scheduler: CooperativeScheduler { get }
-  /// The date by the cluster's clock.
+  /// The current date and time on the cluster's clock.
   var date: Timestamp { get }
   /// The current nodes, in a stable order. `docker compose up` may add nodes.
   var nodes: [ClusterNode] { get }
@@ -25,16 +25,16 @@ package protocol ClusterBackend: SchedulerClock {
   func open(_ request: EngineRequest, at place: LabLocation) throws(EngineUnreachableError) -> any EngineExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & Waiter) throws(LabError) -> ControlReply
-  /// Returns whether the command runs inside the cluster, through `ControlCommand.tool`.
+  /// Returns whether a command line is a network tool, such as `ping`, that runs inside the simulated network.
   func runsInCluster(_ words: [String]) -> Bool
 
   /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
   func apply(_ changes: FileChanges, to node: String) throws(LabError)
 
-  /// Runs a closure. After `delay` of wall time, a paced clock skips ahead whenever the closure waits.
+  /// Runs `body`. After `delay` of wall time, a clock that follows wall time skips ahead whenever `body` waits.
   func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
-  /// Cleans up whatever must not outlive the run.
+  /// Releases the backend's resources, and removes anything that the run must not leave behind.
   func close()
 }
 

@@ -19,7 +19,7 @@ package final class InProcessBackend: ClusterBackend {
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   package let firstNodeNames: [String]
 
-  /// While paused, commands wait until they time out, as in a running lab. `speed` is only displayed.
+  /// Whether virtual time is paused. Commands then wait until they time out, as in a running lab.
   var isPaused: Bool = false
   var speed: Double = 1
   /// The target time of a `clock advance` in progress, which also works while paused.

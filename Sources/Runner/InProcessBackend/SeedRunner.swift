@@ -7,6 +7,7 @@ import SimBase
 
 /// Simulates an experiment's seeds on several threads. A seed's result depends on nothing but the seed.
 package enum SeedRunner {
+  /// Simulates the plans for every seed on up to `jobs` threads, and returns the results in the order of `seeds`.
   /// `progress` is called after each run, on any of the threads.
   package static func run(
     _ plans: [ExperimentPlan], seeds: [UInt64], jobs: Int?, progress: @escaping @Sendable () -> Void = {}

@@ -27,7 +27,8 @@ extension OutputMatcher {
     return lines + (status == 0 ? [] : ["[exit \(status)]"])
   }
 
-  /// Returns whether a line is `swarmlab clock` status or a `load` outage. These count only if the lab shows one.
+  /// Returns whether a line is `swarmlab clock` status or a `load` outage. Such lines are compared only if the
+  /// expected output contains a line of this kind.
   fileprivate static func isOptionalLine(_ line: String) -> Bool {
     ClockVerb.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")

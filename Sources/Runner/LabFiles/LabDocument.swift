@@ -31,7 +31,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The presenter's notes, in file order.
   public var notes: [LabNote] = []
 
-  /// The checks, in the order of the file.
+  /// The exercise checks of the lab file, in file order.
   public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
 
   /// Returns the solution of a check, or nil if the lab file has none.
@@ -45,7 +45,7 @@ public struct LabDocument: Sendable, Equatable {
     items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
   }
 
-  /// The commands, in the order of the file.
+  /// The lab file's commands outside checks and solutions, in file order.
   public var commands: [LabCommand] {
     items.compactMap { if case .command(let command) = $0 { command } else { nil } }
   }

@@ -5,9 +5,9 @@ import SimBase
 
 /// Persists a lab file's progress on a running lab, which outlives the runner.
 package protocol ProgressStore: AnyObject {
-  /// Returns a unifier that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
+  /// Returns a matcher that maps the lab file's IDs and tokens to this lab's, including those that `text` needs.
   func unifier(for text: String) -> OutputMatcher
-  /// Records that an item was run. `step` is nil for a file.
+  /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
   func record(_ item: LabItem, _ step: LabStep?)
 }
 

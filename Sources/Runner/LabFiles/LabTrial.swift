@@ -71,8 +71,8 @@ public struct LabTrial: Sendable, Equatable {
       && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
   }
 
-  /// Tests a lab on the given seeds, of which the first is the transcript's own. Each run gets a new backend, after
-  /// the previous one is closed.
+  /// Tests a lab file on the given seeds; the expected output was written for the first seed. Each run gets a new
+  /// backend, after the previous backend is closed.
   package static func run(
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend

@@ -5,7 +5,7 @@ import SimBase
 /// Each ID, token, digest or random suffix in the expected text is a variable. Its first match binds it, later matches
 /// must agree, and two variables cannot have the same value. A short ID and its long form are bound together.
 /// Any age or timestamp matches any other, and so do runs of spaces. Progress lines, empty lines and random network
-/// details (`OutputNoise`) are ignored.
+/// details (`RandomOutputNormalizer`) are ignored.
 /// `...` matches any text within a line, or any number of lines if it stands alone.
 public struct OutputMatcher: Sendable {
   /// Maps each ID in the expected text to the actual ID in this run.

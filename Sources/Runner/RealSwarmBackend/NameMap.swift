@@ -44,7 +44,7 @@ struct NameMap {
   }
 }
 
-/// An exchange whose JSON is translated, line by line as engines write it.
+/// An Engine API exchange that translates real host names and addresses in the JSON response, line by line.
 final class TranslatedExchange: EngineExchange {
   private let inner: any EngineExchange
   private let map: NameMap

@@ -5,7 +5,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// A real engine that a backend file names.
+/// A client for one real Docker engine that is listed in the `--backend` file.
 final class RemoteEngine {
   let settings: BackendFile.Node
   /// The engine's `/info` response from before the run.
@@ -74,7 +74,8 @@ final class RemoteEngine {
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
   var swarm: JSON { (try? call("GET", "/info", limit: .seconds(5)))?["Swarm"] ?? .null }
 
-  /// Returns the address that the engine would advertise. The API reports it only in a swarm, so it creates one.
+  /// Returns the address that the engine would advertise. The API reports that address only in a swarm, so this
+  /// creates a temporary swarm.
   func findAddress() throws(EngineUnreachableError) -> String? {
     try call("POST", "/swarm/init", ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string

@@ -31,7 +31,7 @@ final class SocketProbe: RunningProbe {
 
   func stop() { task.cancel() }
 
-  /// Sends one request. The future holds the way in which it was lost, or nil if it succeeded.
+  /// Sends one probe request. The future holds the kind of failure, or nil if the request succeeded.
   private static func send(_ probe: Probe, to address: String, on loop: any EventLoop) -> EventLoopFuture<ProbeOutcome?>
   {
     let outcome = loop.makePromise(of: ProbeOutcome?.self)

@@ -40,7 +40,8 @@ struct FuzzCases {
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Returns a case. Even numbers step through `sweep`; the others combine its values or are random mutations.
+  /// Returns the fuzz input with this number. Even numbers step through the boundary values in `sweep`; the others
+  /// combine those values or are random mutations.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]

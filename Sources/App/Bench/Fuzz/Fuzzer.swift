@@ -36,7 +36,7 @@ struct Fuzzer {
     if !refusals.isEmpty { throw LabError.refused("samples are refused:\n" + refusals.joined(separator: "\n")) }
   }
 
-  /// Runs cases, and writes each one's number and input into a file first.
+  /// Runs the numbered fuzz cases. Each case is first written to `path`, so that a crash leaves its input behind.
   func run(_ numbers: Range<Int>, notingIn path: String) throws {
     for number in numbers {
       let input = cases[number]

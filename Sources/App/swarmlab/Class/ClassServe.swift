@@ -26,7 +26,7 @@ struct ClassServe: ParsableCommand {
 }
 
 extension ClassProcess {
-  /// Reads the lessons and the certificate that a class's record names.
+  /// Creates a classroom server, loading the lessons and the TLS certificate that its stored settings name.
   init(_ folder: ClassFolder, _ record: ClassRecord) throws {
     if let lost = record.lessonPaths.first(where: { $0.hasPrefix("/") && !Files.exists($0) }) {
       throw LabError.refused("the class's lesson \(lost) is gone. Put it back, or name the lessons anew with --lab.")
@@ -38,7 +38,7 @@ extension ClassProcess {
         "\(lesson.path) and \(other.path) have the same file name, and results are stored by that name. Rename one.")
     }
     let chosen = Set(lessons.map(\.id))
-    // `LabSources` is not used here, because it would prefer a file in the working directory.
+    // `LabFileLoader` is not used here, because it would prefer a file in the working directory.
     lessons += BuiltInLabs.lessons.filter { !chosen.contains($0) }.compactMap(Lesson.init(builtIn:))
     let credentials = try record.tls.map {
       DockerCredentials(

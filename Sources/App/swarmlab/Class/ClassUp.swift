@@ -5,7 +5,7 @@ import LabClient
 import LabStore
 import OSSupport
 
-/// Creates a class, or resumes a stopped one.
+/// The `swarmlab class up` command, which starts a classroom server or resumes a stopped one.
 struct ClassUp: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "up", abstract: "Start a class, and print its join link and the teacher's link.",

@@ -5,7 +5,7 @@ import EngineTypes
 import LabStore
 import OSSupport
 
-/// The `class` commands, which give each student a lab through one link.
+/// The `swarmlab class` command group, which runs a classroom where each student gets a lab through one join link.
 struct ClassVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",

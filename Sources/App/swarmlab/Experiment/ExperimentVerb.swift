@@ -9,7 +9,7 @@ import RealSwarmBackend
 import LabFiles
 import SimBase
 
-/// Injects failures into a user's stack, and reports the outages.
+/// The `swarmlab experiment` command, which injects failures into a user's stack and reports the outages.
 struct ExperimentVerb: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment",

@@ -25,7 +25,8 @@ struct ShardVerb: ParsableCommand {
     }
   }
 
-  /// Identifies the build, since a seed repeats only within one. Unlike `Build.identity`, it is equal for all copies of a binary.
+  /// Identifies the swarmlab build, because a seed is reproducible only within one build. Unlike `Build.identity`, the
+  /// value is equal for all copies of a binary.
   private static let build: String = "\(Build.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 

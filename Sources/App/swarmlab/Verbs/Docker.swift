@@ -35,7 +35,7 @@ struct Docker: ParsableCommand {
     return (Array(rest), lab)
   }
 
-  /// Called only if `splitCommandLine` did not recognise the command line.
+  /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
   func run() throws { throw BuiltInDocker.run(arguments, at: try Docker.host(of: lab.name, for: arguments)) }
 
   /// Chooses the engine: `$DOCKER_HOST` if it points into a lab and no lab is named; else the laptop, inside `swarmlab shell`;

@@ -6,7 +6,7 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Creates a second lab with the same history.
+/// The `swarmlab fork` command, which copies a running lab into a second lab with the same history.
 struct Fork: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "fork", abstract: "Copy a running lab into a second running lab.",

@@ -3,7 +3,7 @@ import ClusterControl
 import LabServer
 import LabStore
 
-/// Replays a lab's journal.
+/// The `swarmlab replay` command, which reruns a lab's recorded inputs and verifies that the history is the same.
 struct ReplayVerb: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay",

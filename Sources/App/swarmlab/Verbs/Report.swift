@@ -11,7 +11,7 @@ import SimBase
   import Glibc
 #endif
 
-/// Writes a lab's history into one file.
+/// The `swarmlab report` command, which writes a lab's history as an HTML timeline or as JSON.
 struct Report: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report", abstract: "Write a lab's history as one HTML file with a timeline.",

@@ -5,7 +5,7 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Writes a lab into one file.
+/// The `swarmlab save` command, which writes a running lab to a file that `up --from` can open.
 struct Save: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "save", abstract: "Write a running lab into one file, for `up --from` on any machine.",

@@ -36,7 +36,7 @@ struct Serve: ParsableCommand {
     }
   }
 
-  /// Runs a server as the child process of a `ServerLauncher`, and reports to that whether it has started.
+  /// Runs a server as a detached child process, and reports success or failure of its start to the `ServerLauncher`.
   static func detached(_ serve: (_ ready: () -> Void) throws -> Void) throws {
     ServerLauncher.detach()
     var isReady = false

@@ -5,7 +5,7 @@ import LabClient
 import LabStore
 import SimBase
 
-/// Shows a lab's state.
+/// The `swarmlab status` command, which prints a lab's clock, its nodes and the settings that are not modelled.
 struct Status: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status", abstract: "Show a lab's clock and nodes, and the settings in use that are not modelled.",

@@ -161,7 +161,7 @@ struct Up: ParsableCommand {
 
   private func companions(in file: String) throws -> [String] { try ComposeNodes(at: file).others }
 
-  /// Adds the requested nodes that the lab lacks. Returns false if it lacks none.
+  /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
   private func grow(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.plan()
     if plan.isBare || managers == nil && workers == nil { return false }
@@ -226,7 +226,7 @@ struct Up: ParsableCommand {
       && !real.areGiven && lesson == nil && asksForMore
   }
 
-  /// Whether the start was interrupted, or ended by another command. The lab is then not this process's to remove.
+  /// Returns whether Ctrl+C or another command ended the start. In that case this process must not remove the lab.
   private func isInterruption(_ error: any Error) -> Bool {
     switch error as? LabError {
     case .interrupted, .endedWhileStarting: true

@@ -18,7 +18,7 @@ package struct ChaosVerb: ParsableCommand {
       defaultSubcommand: Inject.self)
   }
 
-  /// The faults with their arguments, and the syntax of targets. No line is longer than 80 columns.
+  /// The help text that lists the faults, their arguments and the syntax of targets. No line exceeds 80 columns.
   static let faultTable: String = {
     let rows = FaultParser.verbs.map { ("  \($0.word) \($0.usage)", $0.message) }
     let width = rows.map(\.0.count).max() ?? 0

@@ -13,7 +13,7 @@ package struct ClockVerb: ParsableCommand {
 
   package init() {}
 
-  /// The labels with which the lines of `text(of:)` begin.
+  /// The labels with which the lines of `statusText(of:)` begin.
   package static let lineLabels: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
   package static func text(of clock: ClockStatus) -> String {

@@ -1,7 +1,7 @@
 import SimBase
 import World
 
-/// An experiment as flags or a file describe it, before any stack is read. A file with variants has one for each.
+/// The settings of an experiment from flags or a YAML file, before any stack is read. Each variant has its own spec.
 package struct ExperimentSpec: Sendable {
   package struct Stack: Sendable {
     package var name: String

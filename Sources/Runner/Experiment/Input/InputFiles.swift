@@ -26,7 +26,8 @@ package final class InputReader {
   private let machine: (any CLIHost)?
   private var size: (String) -> Int? = { _ in 0 }
 
-  /// `size` gives the size of a plain file without reading it, and nil for anything else.
+  /// Creates a reader that records what it reads from the user's machine. `size` returns the size of a regular file
+  /// without reading the file, and nil for any other path.
   package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
     self.machine = machine
     self.size = size

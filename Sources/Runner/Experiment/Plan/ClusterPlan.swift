@@ -14,7 +14,7 @@ package struct ClusterPlan: Sendable {
     var genericResources: SortedMap<String, Int64> = [:]
   }
 
-  /// A constraint of a service: `node.labels.zone == a`.
+  /// A service's placement constraint, such as `node.labels.zone == a`.
   private struct Rule {
     let subject: String
     let value: String

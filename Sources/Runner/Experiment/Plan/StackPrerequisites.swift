@@ -10,14 +10,14 @@ struct StackPrerequisites: Sendable {
   private(set) var networks: [String] = []
   private(set) var secrets: [String] = []
   private(set) var configs: [String] = []
-  /// The sources of bind mounts, for every node.
+  /// The files and folders to create on every node as the sources of bind mounts.
   private(set) var files: FileChanges = FileChanges()
   /// The external file servers and log collectors that the stacks use.
   private(set) var servers: [String] = []
   /// One line for the report about each prerequisite that the experiment provides.
   private(set) var assumptions: [String] = []
 
-  /// How much of the user's files a bind source may bring to the nodes.
+  /// The maximum number of files and bytes that are copied from the user's machine for one bind mount source.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.

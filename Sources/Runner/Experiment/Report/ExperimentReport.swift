@@ -41,7 +41,7 @@ package struct ExperimentReport {
     let services: [Row]
     /// The reason why some or all runs gave no result.
     let undecided: String?
-    /// A description of the worst threshold violation of each row.
+    /// For each port or service that exceeded a threshold, a description of its worst run.
     let breaches: [String]
 
     var verdict: Verdict {
@@ -87,7 +87,8 @@ package struct ExperimentReport {
   let sections: [Section]
   let weaknesses: [Weakness]
 
-  /// `command` maps a scenario's title and a seed to the command that opens that run as a lab.
+  /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
+  /// line that opens that run as a lab.
   package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
     let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
     let unsorted = scenarios.enumerated().map { index, pair in

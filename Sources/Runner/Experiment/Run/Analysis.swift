@@ -41,10 +41,10 @@ struct Finding: Sendable, Archivable {
   }
 }
 
-/// The effects of a run's steps that `Analysis` needs to derive findings.
+/// What a scenario's steps did to the cluster: the lost nodes, the hung services, and whether an update ran.
 struct StepEffects {
   var lostNodes: Set<String> = []
-  /// The label by which nodes were chosen: `zone=a`.
+  /// The node label, such as `zone=a`, by which a fault selected its nodes; nil if no fault used a label.
   var zone: String?
   var hungServices: Set<String> = []
   var isUpdate: Bool = false
@@ -60,7 +60,7 @@ struct StepEffects {
   }
 }
 
-/// Derives the findings of a run. Every finding rests on measured harm, never on the stack file alone.
+/// Derives an experiment run's findings from its measured outages. No finding rests on the stack file alone.
 struct Analysis {
   let plan: ExperimentPlan
   let steady: SteadyState

@@ -1,7 +1,8 @@
 import SimBase
 
 extension ExperimentPlan {
-  /// Runs every scenario on one seed. The stacks are deployed once if the testbed has checkpoints, otherwise each time.
+  /// Runs every scenario on one seed. The stacks are deployed once if the backend can restore its state, and
+  /// otherwise once for each scenario.
   ///
   /// `prepare` returns a formed swarm of the plan's nodes. `done` is called after each scenario.
   package func run(seed: UInt64, prepare: () throws -> any Testbed, done: () -> Void) rethrows -> [RunResult] {
@@ -23,7 +24,7 @@ extension ExperimentPlan {
     return results
   }
 
-  /// Runs one scenario as `run(seed:)` does, and calls `beforeFirstFault` just before the first fault is injected.
+  /// Deploys the stacks and runs one scenario, calling `beforeFirstFault` just before the first fault is injected.
   package func run(
     _ scenario: FaultScenario, seed: UInt64, on testbed: any Testbed, beforeFirstFault: @escaping () -> Void
   ) throws(ExperimentError) -> RunResult {

@@ -21,14 +21,14 @@ final class ScenarioRun {
   private var skippedSteps: [String] = []
   private var causes: StepEffects = StepEffects()
   private var drained: Set<HostID> = []
-  /// The nodes that the probes keep away from.
+  /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
   private var firstLeader: HostID?
   /// The time at which the last step ended, or at which its fault's `--for` duration will end.
   private var busyUntil: Duration = .zero
   /// Whether no step so far can have a delayed effect, so that the run may end once the swarm is stable.
   private var hasOnlyImmediateEffects: Bool = true
-  /// Whether a step has had an effect that `Testbed.haveFaultsHadEffect` does not count, such as a drain or an update.
+  /// Whether a step has had an effect that `haveFaultsHadEffect` does not count, such as a drain or an update.
   private var hadEffect: Bool = false
 
   /// How long a scenario is watched after its last step, unless it has settled before or is still recovering.

@@ -12,7 +12,7 @@ struct SteadyState {
   private(set) var replicas: SortedMap<String, Int> = [:]
   /// The usable probes, each with `onlyConnects` determined by a trial.
   private(set) var probes: [Probe] = []
-  /// The ports and routes that turned out not to be measurable, a line each.
+  /// One report line for each port or route that turned out not to be measurable.
   private(set) var gaps: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmView
@@ -81,7 +81,7 @@ struct SteadyState {
     for stack in plan.design.stacks { try plan.host(on: testbed.client(at: manager)).deploy(stack) }
   }
 
-  /// Waits until every service has had all its replicas for a while.
+  /// Waits until every service has had all its replicas for `stablePeriod`. Returns each service's replica count.
   private static func awaitReplicas(
     of services: [String], on testbed: any Testbed, nodeNames: SortedMap<String, String>
   ) throws(ExperimentError) -> SortedMap<String, Int> {

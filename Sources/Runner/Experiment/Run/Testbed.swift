@@ -55,7 +55,7 @@ package struct Census: Equatable {
   package init(services count: Int) { services = Array(repeating: Service(), count: count) }
 }
 
-/// Lets the experiment's own docker commands wait on the testbed's clock.
+/// Lets the experiment's own docker commands wait on the backend's clock.
 final class TestbedWaiter: Waiter {
   private let testbed: any Testbed
 

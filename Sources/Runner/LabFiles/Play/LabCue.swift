@@ -1,7 +1,7 @@
 import OSSupport
 import SimBase
 
-/// One event in `lab play`: showing prose, running a command, writing a file, or starting or checking an exercise.
+/// One step of `lab play`: showing prose, running a command, writing a file, or starting or checking an exercise.
 struct LabCue {
   enum Kind {
     /// Prose, up to the next item or section.
@@ -10,7 +10,7 @@ struct LabCue {
     case command(LabCommand)
     /// Writes a file, whose contents the preceding passage has shown.
     case file(LabFile)
-    /// Starts an exercise. The cues of its solution follow, and then its verdict.
+    /// Starts an exercise. The steps of its solution follow, and then its verdict.
     case exercise(LabCheck)
     /// A command of a solution.
     case solution(LabCommand)
@@ -19,10 +19,10 @@ struct LabCue {
   }
 
   var kind: Kind
-  /// The cue's line in the lab file. All cues of an exercise have the line of its check.
+  /// The step's line in the lab file. All steps of an exercise have the line of its check.
   var line: Int
 
-  /// Whether the presenter acts at this cue, which makes it a target for stepping back.
+  /// Whether the presenter acts at this step, which makes it a target for stepping back.
   var isStop: Bool {
     switch kind {
     case .command, .exercise, .solution: true
@@ -32,7 +32,7 @@ struct LabCue {
 }
 
 extension LabDocument {
-  /// The lab's cues in playing order, with each solution placed at its check.
+  /// The lab's steps in playing order, with each solution placed at its check.
   var cues: [LabCue] {
     var cues: [LabCue] = []
     var unread = prose[...]

@@ -2,25 +2,25 @@ import ClusterControl
 import OSSupport
 import SimBase
 
-/// The state of `lab play`: the position among a lab's cues, and the means to step back or undo ad hoc commands.
+/// The state of `lab play`: the position among a lab's steps, and the means to step back or undo ad hoc commands.
 ///
-/// The same cues on the same seed give the same history. So stepping back replays a fresh cluster up to an earlier cue,
+/// The same steps on the same seed give the same history. So going back replays a fresh cluster up to an earlier step,
 /// and so does recovering from ad hoc commands that changed a later result. A running lab is rewound instead.
 public final class LabPlayback {
-  /// The result of playing a cue.
+  /// The result of playing a step.
   struct Outcome {
     /// The output to show.
     var lines: [String] = []
     /// A description of how the output differs from the lab file; nil if it matches.
     var difference: String?
-    /// Whether the presenter's ad hoc commands had to be undone to play the cue as rehearsed.
+    /// Whether the presenter's ad hoc commands had to be undone to get the same output as in the trial run.
     var isRecovered = false
   }
 
   private let cues: [LabCue]
-  /// The index of the cue that comes next.
+  /// The index of the step that comes next.
   private(set) var position = 0
-  /// Whether the cues are played on a running lab.
+  /// Whether the steps are played on a running lab.
   var isLive: Bool { live != nil }
   /// Called with the presenter notes of each section when the section begins.
   public var showNotes: ([String]) -> Void = { _ in }
@@ -30,12 +30,12 @@ public final class LabPlayback {
   /// The runner of the simulated cluster. It does not advance when a running lab is used.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
-  /// The outcome of each cue in the rehearsal; empty if there was none.
+  /// The outcome of each playback step in the silent trial run of `rehearse`; empty before that run.
   private var rehearsed: [Outcome] = []
   private var hasStrayed = false
   private var prompted: [String] = []
 
-  /// Creates a playback at the first cue, on the running lab `live` if given. `fresh` must create an identical
+  /// Creates a playback at the first step, on the running lab `live` if given. `fresh` must create an identical
   /// simulated cluster on every call.
   package init(live: LabRunner? = nil, fresh: @escaping () throws -> LabRunner) throws {
     self.live = live
@@ -44,17 +44,17 @@ public final class LabPlayback {
     cues = runner.document.cues
   }
 
-  /// Plays all cues silently on a separate cluster, and returns the differences from the lab file.
+  /// Plays all steps silently on a separate cluster, and returns the differences from the lab file.
   public func rehearse() throws -> [String] {
     let rehearsal = try fresh()
     rehearsed = cues.map { Self.play($0, on: rehearsal) }
     return rehearsed.compactMap(\.difference?.printable)
   }
 
-  /// Silently plays all cues before a section. A running lab must already have been advanced to that section.
+  /// Silently plays all steps before a section. A running lab must already have been advanced to that section.
   public func skip(to step: LabSection) { skip(to: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
-  /// Returns the next cue, or nil at the end. Calls `showNotes` if the cue begins a new section.
+  /// Returns the next step, or nil at the end. Calls `showNotes` if the step begins a new section.
   func nextCue() -> LabCue? {
     guard position < cues.count else { return nil }
     if notes != prompted { showNotes(notes) }
@@ -70,7 +70,7 @@ public final class LabPlayback {
     (live ?? runner).script(of: command).printable
   }
 
-  /// Plays the next cue.
+  /// Plays the next step.
   func advance() throws -> Outcome {
     let cue = cues[position]
     var outcome = Self.play(cue, on: live ?? runner, isLive: isLive)
@@ -84,7 +84,7 @@ public final class LabPlayback {
     return outcome
   }
 
-  /// Steps back to the last command or exercise before the cue at `index`. Returns false if there is none.
+  /// Steps back to the last command or exercise before the step at `index`. Returns false if there is none.
   func goBack(before index: Int) throws -> Bool {
     guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
     guard isLive else {

@@ -32,7 +32,7 @@ public struct LabPresenter {
   private var place = LabLocation.laptop
   private var ownLines: [String] = []
 
-  /// Creates a presenter that starts at the playback's current cue.
+  /// Creates a presenter that starts at the playback's current step.
   public init(_ performance: LabPlayback, on stage: PresenterTerminal) {
     self.performance = performance
     self.stage = stage
@@ -134,7 +134,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Handles the keys that work at every cue. Returns true if the key leaves the current cue.
+  /// Handles the keys that work at every step. Returns true if the key leaves the current step.
   private mutating func handleGlobalKey(by key: PresenterKey, from cue: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit

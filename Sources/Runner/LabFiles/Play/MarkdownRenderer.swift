@@ -6,7 +6,7 @@ struct MarkdownRenderer {
   private typealias Letter = (character: Character, style: PresenterTerminal.Style)
 
   let stage: PresenterTerminal
-  /// Longer lines are hard to read, however wide the screen.
+  /// The wrapping width in columns. It is at most 100, because longer lines are hard to read.
   private var width: Int { min(stage.columns, 100) }
 
   /// Renders a passage as terminal lines, without leading or trailing empty lines.

@@ -3,7 +3,7 @@ import EngineTypes
 
 /// The terminal of a shell session: it collects the output, and tells programs whether the session is interactive.
 package final class Console {
-  /// Called with all bytes that are written.
+  /// A callback that receives all output written to the console, as it is written.
   package var show: ([UInt8]) -> Void = { _ in }
   /// The terminal's size; nil if the session is not interactive.
   package var size: (columns: Int, rows: Int)?
@@ -11,7 +11,7 @@ package final class Console {
   package var isScripted: Bool = false
   /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
   package internal(set) var attachedStream: (any EngineStream)?
-  /// The file that `vi` or `nano` has open. The program waits until this is nil again.
+  /// The file that `vi` or `nano` has open in the dashboard's editor. The program waits until this is nil again.
   package var editedFile: (place: LabLocation, path: String)? { didSet { show([]) } }
   /// Whether the session runs a check's commands, which must not inject faults or change the clock.
   var isReadOnly: Bool = false

@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …` on the laptop, where NODE is a node of the lab.
+/// A parsed `docker exec [-it] NODE CMD …` or `docker-machine ssh NODE CMD …`, typed on the laptop for a lab node.
 struct NodeExec {
   var node: String
   var command: [String]

@@ -8,7 +8,7 @@ package struct PromptState: Equatable {
   /// The laptop's files. Nil for a node, which stores its own files.
   package var files: FileTree?
   package var directory: String?
-  /// A script that sets the variables.
+  /// A shell script that restores the session's variables.
   package var variables: String = ""
   /// The commands that have defined functions.
   package var functions: [String] = []

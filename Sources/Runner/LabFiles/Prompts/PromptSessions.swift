@@ -11,7 +11,7 @@ package final class PromptSessions {
   /// The maximum total size of one machine's files, in bytes.
   package var fileSpace: Int = 256 << 20
   package private(set) var sessions: [LabLocation: PromptSession] = [:]
-  /// The number of programs that are running, and the number that the current command has started.
+  /// The number of built-in programs that are running in all sessions.
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
 

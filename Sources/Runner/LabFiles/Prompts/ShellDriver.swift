@@ -165,7 +165,7 @@ package final class ShellDriver {
   /// Returns whether a program's standard input is the keyboard.
   func isKeyboard(of id: ExternalID) -> Bool { actions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
 
-  /// A script that gives another shell this session's variables.
+  /// A shell script that sets this session's variables in another shell.
   var variables: String {
     var copy = process
     var tree = FileTree()

@@ -17,7 +17,7 @@ import SimBase
 /// | `click` | `line` | a block, a file or a check of the lesson |
 /// | `open` | `name`, `bytes` in base 64 | another lesson |
 /// | `translate` | | the same lesson in the other language |
-/// | `read`, `write` | `id`, `place`, `path` | the editor's requests (`LiveSession.readFile`), answered by a `reply` with that `id` |
+/// | `read`, `write` | `id`, `place`, `path` | the editor's requests (`LiveLabSession.readFile`), answered by a `reply` with that `id` |
 /// | `close` | `place` | the editor that a terminal waits for is closed |
 /// | `more` | | the page has drawn the last `terminals` message; no other is sent before this (flow control) |
 ///

@@ -79,8 +79,8 @@ extension LiveSession {
     return nil
   }
 
-  /// The index of the next item. Students skip blocks and try later ones, so this is the position with the most
-  /// completed items before it and the fewest after it.
+  /// The index of the lesson item that the student should do next. Students skip blocks and try later ones, so this
+  /// is the index with the most completed items before it and the fewest after it.
   var position: Int {
     var best = (place: 0, lead: 0)
     var lead = 0

@@ -138,7 +138,7 @@ package struct StudentResults: Equatable, Sendable {
   /// Returns the path at which an unreadable results file is preserved for the teacher.
   private static func damagedPath(of folder: LabFolder) -> String { file(of: folder).path + ".damaged" }
 
-  /// Adds a notice, which stays until the lab is recreated.
+  /// Adds a message about a crash or data loss in the student's lab. The message stays until the lab is recreated.
   package mutating func add(notice: String) {
     if !notices.contains(notice) { notices = (notices + [notice]).suffix(Self.mostNotices) }
   }
