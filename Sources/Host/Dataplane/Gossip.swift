@@ -5,8 +5,9 @@ import SimKernel
 ///
 /// Between connected nodes an update takes at most 200 ms. An unreachable node is dropped, with all its records, after
 /// some seconds: a probe must fail first (one member is probed per second), and then the node is suspected for the time
-/// that `suspicion` returns, which is shorter if other nodes confirm. So the majority drops a partitioned node in five
-/// to eight seconds, while that node keeps their records for half a minute. The managers' node status plays no part.
+/// that `suspicionTimeout` returns, which is shorter if other nodes confirm. So the majority drops a partitioned node
+/// in five to eight seconds, while that node keeps their records for half a minute. The managers' node status plays no
+/// part.
 ///
 /// **Differs from Docker:** no messages are sent. After a partition heals, the isolated nodes do not accuse others, so
 /// no healthy node is dropped then.

@@ -40,7 +40,7 @@ public struct ContainerConfig: Equatable, Sendable {
   public var labels: SortedMap<String, String> = [:]
   /// The signal that stops the container; nil for the image's, or SIGTERM.
   public var stopSignal: String?
-  /// Seconds to wait for the container to stop before killing it; negative for no limit, nil for the default.
+  /// Seconds to wait for the container to stop before killing it; negative for no limit, nil for 10 seconds.
   public var stopTimeoutSeconds: Int?
 
   public init() {}

@@ -34,7 +34,6 @@ public struct ContainerLog: Sendable {
   /// The number of the first line that is not packed.
   private var openNumber: Int { (dropped + packed.count) * ContainerLog.chunk }
 
-  /// Adds a line.
   public mutating func append(_ line: LogLine) {
     open.append(line)
     size += PackedLines.size(of: line)

@@ -30,7 +30,7 @@ struct BuiltinCommandResult {
 }
 
 extension Engine {
-  /// Returns a container's persona without updating the cache, for non-mutating callers.
+  /// Returns the persona (simulated image behaviour) of a container without updating the persona cache.
   func knownPersona(of number: ContainerNumber) -> Persona {
     let image = disk.containers[existing: number].image
     return memory.personas[image]?.value ?? computePersona(ofImage: image)

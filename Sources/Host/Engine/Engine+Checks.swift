@@ -7,7 +7,7 @@ import Workloads
 /// **Differs from Docker:** user names and passwords are ignored, and only the queries that health checks typically
 /// send are understood.
 extension Engine {
-  /// Runs a known health check command. Returns nil if the command is not one, or targets another host.
+  /// Simulates a known health check command, such as `pg_isready`. Returns nil for other commands and remote hosts.
   func runServerCheck(_ words: [String], of number: ContainerNumber) -> BuiltinCommandResult? {
     let isUp = isAnswering(number)
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""

@@ -63,6 +63,8 @@ extension Engine {
     if memory.isShuttingDown && memory.running.isEmpty { out.post(.shutDown) }
   }
 
+  /// Returns whether the restart policy restarts a container that has just exited.
+  ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go` (`ShouldRestart`).
   private func shouldRestart(
     _ number: ContainerNumber, code: Int32, run: RunningContainer, ranFor duration: Duration

@@ -40,7 +40,7 @@ extension Engine {
     memory.running[existing: number].nextProbe = now + wait
   }
 
-  /// Begins, continues or ends a probe, whichever is due.
+  /// Begins, continues or ends a container's health probe, whichever is due.
   mutating func continueHealth(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let run = memory.running[number], case .running = run.phase else { return }
     if let due = run.nextProbe, due <= now { beginProbe(number, at: now, into: &out) }
@@ -121,6 +121,8 @@ extension Engine {
     scheduleProbe(number, after: now)
   }
 
+  /// Adds a probe result to a container's health log and updates the health status.
+  ///
   /// Source: moby/moby `daemon/health.go` (`handleProbeResult`).
   private mutating func recordProbeResult(
     _ result: Health.Result, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>

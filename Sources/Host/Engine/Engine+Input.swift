@@ -30,7 +30,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Handles an attached client closing stdin. The process sees end of file only if `StdinOnce` is set.
+  /// Closes an attached client's side of a container's stdin. The process sees end of file only if `StdinOnce` is set.
   public mutating func closeInput(
     of key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {

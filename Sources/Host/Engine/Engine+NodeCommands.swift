@@ -23,7 +23,7 @@ struct NodeCommandCaller: Sendable, Equatable {
 
 /// Administration commands such as `systemctl` and `ufw` in a node container. They reach `World` as a `MachineEvent`.
 extension Engine {
-  /// Forwards a node administration command to `World`. Returns false if the command is not one.
+  /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
   mutating func startNodeCommand(
     _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, in number: ContainerNumber
   ) -> Bool {

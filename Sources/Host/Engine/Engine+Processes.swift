@@ -230,6 +230,8 @@ extension Engine {
     return setting
   }
 
+  /// Returns the environment variables of a process in a container, as `NAME=value`.
+  ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`CreateDaemonEnvironment`).
   private func environment(of container: Container, tty: Bool, extra: [String], home: String) -> [String] {
     var variables = [

@@ -69,7 +69,7 @@ public struct RegistryCatalog: Equatable, Sendable {
     }.joined()
   }
 
-  /// Handles a registry call: stores an image, looks one up, or lists tags.
+  /// Stores an image, looks one up, or lists tags, as the registry call requests.
   public mutating func handle(_ call: RegistryCall) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
     if call.reference.tag == nil, call.reference.digest == nil {
@@ -111,7 +111,7 @@ extension Engine {
     return memory.registryCalls
   }
 
-  /// Queues a request to fetch an image from a registry or to store one. The reply arrives through `registryReplied`.
+  /// Queues a request to fetch an image from a registry or to store one. `handleRegistryReply` receives the reply.
   public mutating func callRegistry(
     _ reference: ImageReference, storing image: Image? = nil, login: String = ""
   ) -> RegistryCallID {

@@ -178,7 +178,7 @@ extension Engine {
     reschedule(number)
   }
 
-  /// Handles a container's expired deadline: a restart, start, exit, kill, process wake-up or health probe.
+  /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
   mutating func continueContainer(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     if let timer = memory.restarts[number], let due = timer.due, due <= now {
       memory.restarts[existing: number].due = nil

@@ -8,7 +8,7 @@ import Workloads
 /// A call either changes the state immediately or throws an `EngineError`. Operations that take time (a pull, start,
 /// stop or health probe) complete in a later call to `advance`, which is due at `nextDeadline` and posts
 /// `EngineNotice`s. Persistent state is in `EngineDisk` and survives a crash; processes, execs, pulls and events are
-/// in `EngineMemory` and do not.
+/// in `EngineVolatileState` and do not.
 ///
 /// A container's lifecycle:
 ///

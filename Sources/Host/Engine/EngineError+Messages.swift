@@ -155,6 +155,8 @@ extension EngineError.ImageUse {
 }
 
 extension EngineError.ConfigError {
+  /// Docker's exact error message for the invalid setting.
+  ///
   /// Source: moby/moby `daemon/container.go` (`validateContainerConfig`, `validateHostConfig`),
   /// `api/types/container/hostconfig.go`.
   var message: String {

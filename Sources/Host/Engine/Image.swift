@@ -110,7 +110,7 @@ public struct Image: Sendable, Equatable {
 
   /// Returns a child image with one more history entry and, unless `layer` is empty, one more layer.
   ///
-  /// Call `seal(with:)` on the result to give it its own ID.
+  /// Call `setConfigDocument(with:)` on the result to give it its own ID.
   public func child(
     _ layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
     by dockerVersion: String, at now: Instant

@@ -20,7 +20,7 @@ struct KernelView: Sendable {
   let isDiskFull: Bool
   let now: Instant
 
-  /// `/proc` and `/sys`.
+  /// The generated files of the container's `/proc` and `/sys`.
   var files: KernelFiles {
     KernelFiles(isWritable: host.value.isPrivileged) {
       var tree = FileTree()
@@ -96,7 +96,7 @@ struct KernelView: Sendable {
 }
 
 extension Engine {
-  /// Returns a container's view of the kernel.
+  /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
   func kernel(of number: ContainerNumber, at now: Instant) -> KernelView {
     let container = disk.containers[existing: number]
     return KernelView(

@@ -115,6 +115,8 @@ extension Mount {
   /// The bind propagation modes. Source: Linux `Documentation/filesystems/sharedsubtree.rst`.
   private static let propagations = ["private", "rprivate", "rshared", "rslave", "shared", "slave"]
 
+  /// The options that `-v` accepts after its second colon, besides propagation modes.
+  ///
   /// Source: moby/moby `daemon/volume/mounts/linux_parser.go`.
   private static let modes = ["ro", "rw", "z", "Z", "nocopy", "cached", "consistent", "delegated"]
 

@@ -156,6 +156,8 @@ extension NetworkRecord: Archivable {
   }
 }
 
+/// The network's MTU and encapsulation overhead.
+///
 /// Source: moby/moby `libnetwork/drivers/overlay/ov_network.go` (`maxMTU`).
 extension NetworkRecord {
   /// The MTU of the node's link that carries this network's traffic.

@@ -4,7 +4,7 @@ import SimSockets
 /// The persistence settings of a Redis server: when and where it saves its data. Source: redis `redis.conf`.
 struct RedisPersistence: Sendable {
   var appendsOnly: Bool
-  /// Pairs of seconds and changes, as `save` has them.
+  /// The `save` rules, as a flat list of pairs: a number of seconds, then a number of changes.
   var saveRules: [Int64]
   let folder: String
   let dumpName: String

@@ -96,7 +96,7 @@ extension RedisServer {
     return reply
   }
 
-  /// Source: redis `src/server.c` (`processCommand`).
+  /// Returns Redis's error for an unknown command. Source: redis `src/server.c` (`processCommand`).
   private static func unknownCommandError(_ words: [[UInt8]]) -> RedisError {
     let texts = words.map { String(decoding: $0.prefix(128), as: UTF8.self) }
     let rest = texts.dropFirst().map { "'\($0)' " }.joined()

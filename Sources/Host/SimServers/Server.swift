@@ -47,7 +47,7 @@ public struct Server: NetProgram {
     }
   }
 
-  /// Handles an event and posts the resulting actions.
+  /// Passes a network or timer event to the simulated server, and posts the server's actions to `out`.
   public mutating func step(
     _ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {

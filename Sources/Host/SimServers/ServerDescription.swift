@@ -59,7 +59,7 @@ public enum ServerDescription: Hashable, Sendable {
     return .site(site)
   }()
 
-  /// Simulates an image registry. See `ImageCatalog`.
+  /// Simulates an image registry. See `RegistryCatalogEndpoint`.
   public static let registry: ServerDescription = {
     var site = WebSite(.go)
     site.isRegistry = true

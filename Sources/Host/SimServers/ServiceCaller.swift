@@ -85,7 +85,7 @@ struct ServiceCaller: Sendable {
     if let left = calls.removeValue(call), left.host == nil { out.post(.close(.own(call))) }
   }
 
-  /// Handles an event and returns the calls that it finished, in order.
+  /// Advances the calls in flight with a network or timer event, and returns those that finished, in order.
   mutating func step(_ event: NetEvent, at now: Instant, into out: inout Outbox<NetAction>) -> [Outcome] {
     switch event {
     case .resolved(let question, let answer):

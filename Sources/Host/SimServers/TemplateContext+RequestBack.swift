@@ -63,6 +63,8 @@ extension TemplateContext {
     return named.enumerated().sorted { ($0.element.name, $0.offset) < ($1.element.name, $1.offset) }.map(\.element)
   }
 
+  /// Returns a header name as Go capitalizes it, such as `X-Real-Ip`.
+  ///
   /// Source: Go `net/textproto` (`CanonicalMIMEHeaderKey`).
   private static func canonicalHeaderName(_ name: String) -> String {
     name.split(separator: "-", omittingEmptySubsequences: false)

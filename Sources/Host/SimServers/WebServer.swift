@@ -4,8 +4,8 @@ import SimSockets
 /// A simulated HTTP server that serves a `WebSite`.
 ///
 /// Each connection handles one request at a time, so responses keep the order of pipelined requests (RFC 9112, 9.3.2).
-/// A request with no delay and no service calls is answered in the step in which it arrives. Any other becomes an
-/// `Exchange`, which waits for the route's delay, makes its calls in order and then responds. If the client
+/// A request with no delay and no service calls is answered in the step in which it arrives. Any other becomes a
+/// `PendingHTTPExchange`, which waits for the route's delay, makes its calls in order and then responds. If the client
 /// disconnects, its exchange and the call in flight are dropped.
 ///
 /// **Differs from Docker**: there is no limit on workers, and a file's modification time is derived from its contents,
@@ -116,7 +116,7 @@ struct WebServer: Sendable {
 
   // MARK: Requests
 
-  /// Handles a connection's pending requests until one has to wait.
+  /// Answers a connection's queued requests in order, until one needs a delay or a service call.
   mutating func serve(
     _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {

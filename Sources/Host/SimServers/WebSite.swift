@@ -18,7 +18,7 @@ public struct WebSite: Hashable, Sendable {
   public var log: WebLog?
   /// When the server crashes by itself; nil if it never does.
   public var crash: Crash?
-  /// Whether the site is an image registry. See `ImageCatalog`.
+  /// Whether the site is an image registry. See `RegistryCatalogEndpoint`.
   public var isRegistry = false
   /// The name of the command-line option that overrides the port, such as `listen` for `-listen=:8080`.
   public var portOption: String?

@@ -41,7 +41,7 @@ public struct CommandServer: Sendable {
     }
   }
 
-  /// Recognizes `python -m http.server`. It has no signal handlers, so as PID 1 only SIGKILL stops it.
+  /// Recognizes `python -m http.server`. That server has no signal handlers, so as PID 1 only SIGKILL stops it.
   private static func python(_ name: String, _ words: [String], _ path: (String?) -> String) -> CommandServer? {
     guard let flag = words.firstIndex(of: "-m"), flag + 1 < words.count,
       ["http.server", "SimpleHTTPServer"].contains(words[flag + 1])

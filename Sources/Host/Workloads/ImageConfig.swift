@@ -45,7 +45,7 @@ extension ContainerPort: Archivable {
   }
 }
 
-/// A container's health check configuration. A zero value means the default.
+/// A container's health check configuration. A field that is zero takes Docker's default value.
 public struct HealthCheck: Hashable, Sendable {
   /// `CMD` and its arguments, `CMD-SHELL` and a command line, `NONE`, or empty to inherit the image's check.
   public var test: [String]

@@ -33,7 +33,7 @@ struct LineEditor: Sendable {
     return line.flatMap { $0 }
   }
 
-  /// Handles a key at a shell prompt and returns the bytes to echo.
+  /// Applies a key press to the line at a shell prompt and returns the bytes to echo.
   mutating func edit(_ byte: UInt8) -> [UInt8] {
     if byte == 27 || !escape.isEmpty { return continueEscape(byte) }
     switch byte {

@@ -71,7 +71,7 @@ public struct Persona: Equatable, Sendable {
   public var config = ImageConfig()
   /// Entrypoint scripts that execute their arguments, such as `/docker-entrypoint.sh`.
   public var wrappers: [String] = []
-  /// The rule by which the wrappers prepend the image's main program; nil if they never do.
+  /// The rule by which entrypoint scripts prepend the image's main program; nil if they never do.
   public var entryPoint: EntryPoint?
   /// The version in the image's tag, if any.
   public var release: String?

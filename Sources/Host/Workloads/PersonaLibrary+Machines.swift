@@ -8,6 +8,8 @@ extension PersonaLibrary {
   /// The programs on a node that are neither shell builtins nor applets.
   public static let nodePrograms: [String] = Persona.Toolbox.hosted.filter(docker(tags: []).has(tool:))
 
+  /// Creates the persona of the `docker` image: with a daemon if `tags` is empty, otherwise with only the CLI.
+  ///
   /// Source: docker-library/docker `28/dind/Dockerfile`, `28/cli/Dockerfile`, `dockerd-entrypoint.sh`.
   private static func docker(tags: [String]) -> Persona {
     let hasEngine = tags.isEmpty

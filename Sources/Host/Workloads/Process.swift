@@ -102,7 +102,7 @@ public struct ProcessStartOptions: Sendable {
 ///
 /// The process is a state machine. Its owner starts it, wakes it at `nextDeadline`, delivers input and signals, and
 /// performs its actions. It does nothing after `.exit`. The owner does not wake a frozen process; on resuming, it calls
-/// `freeze(for:)` with the elapsed time, so that the process's clock continues where it stopped.
+/// `delayDeadlines(for:)` with the elapsed time, so that the process's clock continues where it stopped.
 public struct Process: Sendable {
   /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
   private struct EmbeddedShell: Sendable {
@@ -196,7 +196,7 @@ public struct Process: Sendable {
   /// Accounts for time during which the process was frozen, by delaying all its deadlines.
   public mutating func freeze(for duration: Duration) { frozenFor += duration }
 
-  /// Handles an input and posts the resulting actions to `out`.
+  /// Advances the process with one input, such as a timer, a signal or stdin data, and posts its actions to `out`.
   public mutating func step(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
     into out: inout Outbox<ProcessAction>

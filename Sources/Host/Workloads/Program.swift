@@ -88,7 +88,7 @@ extension Program {
   }
 }
 
-/// The execution state of a running `Program`.
+/// The execution state of a running `SimulatedProgram`.
 ///
 /// A run is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or finished.
 /// A round without a pause takes one millisecond, because simulated time could not advance otherwise.
@@ -147,7 +147,7 @@ public struct ProgramRun: Sendable {
     }
   }
 
-  /// Handles a signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
+  /// Stops the program, or ignores the signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
   mutating func handleSignal(
     _ signal: Signal, isInit: Bool, asksToStop: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
   ) {

@@ -21,7 +21,8 @@ public struct Terminal: Sendable {
 
   public init() {}
 
-  /// Handles keyboard input and returns its effects. At a shell prompt, arrow and control keys edit the line.
+  /// Processes keyboard input and returns the echo, lines and signals that result. At a shell prompt, arrow and
+  /// control keys edit the line.
   public mutating func type(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
     var effects: [Effect] = []
     var shown: [UInt8] = []

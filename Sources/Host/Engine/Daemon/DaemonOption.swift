@@ -1,6 +1,8 @@
 import SimBase
 
-/// An option of `dockerd`. Source: moby/moby `cmd/dockerd/config.go`, `config_unix.go`, `options.go`.
+/// The definition of a `dockerd` option: its name, value type and help text.
+///
+/// Source: moby/moby `cmd/dockerd/config.go`, `config_unix.go`, `options.go`.
 package struct DaemonOption: Sendable {
   /// The type of value that an option takes.
   enum Kind {

@@ -14,7 +14,7 @@ package struct DaemonSettings: Sendable, Equatable {
 
   /// All values of an option.
   package func list(_ name: String) -> [String] { values[name] ?? [] }
-  /// Whether a flag is on.
+  /// Returns whether the boolean `dockerd` flag with this name is set to true.
   package func has(_ name: String) -> Bool { self[name] == "true" }
   /// The last value given for an option; nil if it is unset or empty.
   package subscript(name: String) -> String? {

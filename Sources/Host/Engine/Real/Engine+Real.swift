@@ -14,8 +14,9 @@ struct RealProcessState: Sendable {
 /// Containers whose processes run on a real Docker engine.
 ///
 /// This engine still owns their names, states, logs, events, restart policies, grace periods and health status. An idle
-/// placeholder represents each real process: its input is forwarded as a `RealAction`, and each `RealReport` is handled
-/// as if it came from the placeholder. SIGKILL needs no report, so a hung real engine cannot block a node.
+/// placeholder represents each real process: its input is forwarded as a `RealEngineAction`, and each
+/// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL needs no report, so a hung real engine
+/// cannot block a node.
 extension Engine {
   /// The idle placeholder program that represents a real process.
   static let standIn = ResolvedCommand.program(Shared(Program(onStop: .none)))
@@ -107,7 +108,8 @@ extension Engine {
 
   // MARK: Reports
 
-  /// Handles a report from the real engine. Reports about processes that have already ended here are ignored.
+  /// Applies a start, output, exit or image report from the real Docker engine. Reports about ended processes are
+  /// ignored.
   public mutating func handleRealReport(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
     switch report {
     case .image(let image, let name):

@@ -6,7 +6,8 @@ import Workloads
 /// Identifies a real process: the exec ID of an exec or probe, or a random ID for each run of a container.
 public typealias RealProcessID = ExecID
 
-/// A one-time request from a simulated engine to the real one. Lasting state (pause, limits, removal) is in `RealPlan`.
+/// A one-time request from a simulated engine to the real Docker engine. Lasting state (pause, limits, removal) is in
+/// `RealContainerPlan`.
 public enum RealAction: Sendable {
   /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// Reads a Caddyfile, or the flags of `caddy reverse-proxy`.
+/// Parses a Caddyfile, or the flags of `caddy reverse-proxy`, into a `ProxyConfig`.
 ///
 /// Source: caddyserver.com/docs/caddyfile/concepts.
 struct CaddyReader {
@@ -28,7 +28,7 @@ struct CaddyReader {
   static func configuration(in context: ProgramContext) -> ProxyConfig {
     var context = context
     context.arguments = context.arguments(of: "caddy")
-    // `CommandServer` handles `caddy file-server`.
+    // `RecognizedServerCommand` handles `caddy file-server`.
     if context.arguments.contains("file-server") { return ProxyConfig(.caddy) }
     if let command = context.arguments.first, command.first?.isLetter == true,
       !["run", "start", "reverse-proxy"].contains(command)

@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// Reads HAProxy's configuration.
+/// Parses `haproxy.cfg` into a `ProxyConfig`.
 ///
 /// Source: HAProxy's `doc/configuration.txt`.
 struct HAProxyReader {

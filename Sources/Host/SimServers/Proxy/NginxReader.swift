@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// Reads nginx's configuration, including the templates that its image expands at startup.
+/// Parses nginx's configuration, including the templates that the nginx image expands at startup.
 ///
 /// Source: nginx.org/en/docs/http/request_processing.html.
 struct NginxReader {

@@ -46,7 +46,7 @@ struct TraefikDiscovery: Hashable, Sendable {
     out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
   }
 
-  /// Handles a Docker API response. Returns the new configuration once both services and tasks have arrived.
+  /// Processes the Docker API's list of services or tasks. Returns the new configuration once both have arrived.
   fileprivate mutating func handleResponse(
     _ response: EngineResponse?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) -> ProxyConfig? {

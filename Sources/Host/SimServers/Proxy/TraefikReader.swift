@@ -58,7 +58,8 @@ struct TraefikSettings: Hashable, Sendable {
   static func + (a: Self, b: Self) -> Self { Self((a.entries + b.entries).map { ($0.key, $0.value) }) }
 }
 
-/// Reads Traefik 2 and 3: entry points from its static configuration, routes from labels and the file provider.
+/// Parses the configuration of Traefik 2 and 3: entry points from the static configuration, routes from labels and
+/// the file provider.
 ///
 /// Source: doc.traefik.io/traefik/routing.
 struct TraefikReader {

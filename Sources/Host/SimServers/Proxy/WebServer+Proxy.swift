@@ -32,7 +32,7 @@ struct ProxyState: Sendable {
 }
 
 extension WebServer {
-  /// Handles DNS, upstream and timer events. Returns false if the web server must also handle the event.
+  /// Advances the reverse proxy on a DNS, upstream or timer event. Returns false if the web server needs the event too.
   mutating func stepProxy(
     _ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   )
