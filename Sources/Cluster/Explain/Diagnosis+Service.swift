@@ -67,7 +67,8 @@ extension Diagnosis {
     suggestRollback(of: service)
   }
 
-  /// Diagnoses the current spec's tasks that ended by themselves; only recent ones if the service has all its tasks.
+  /// Diagnoses tasks of the current spec that failed or exited. If the service has all its tasks, only those from the
+  /// last minute count.
   private mutating func examineFailures(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in

@@ -33,7 +33,7 @@ public struct Explanation {
     }
   }
 
-  /// Returns only the causes, without trying any remedy.
+  /// Returns the causes of the named service's, task's or node's state, without testing any remedy.
   public static func causes(of name: String, in world: World) -> [String] {
     (try? ExplanationSubject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
   }

@@ -50,7 +50,8 @@ enum ExplanationSubject {
     self = found
   }
 
-  /// Returns nil if the subject is unhealthy, and otherwise its running tasks, so that a restart can be detected.
+  /// Returns the IDs of the service's running tasks (none for a node), or nil if the service or node is unhealthy.
+  /// Comparing two results detects a restart.
   func health(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {

@@ -3,7 +3,7 @@ import SimBase
 import Simulation
 import World
 
-/// One command of a remedy.
+/// One command in a fix that `swarmlab explain` suggests.
 enum RemedyStep: Equatable {
   case chaos([String])
   case command(on: String, [String])

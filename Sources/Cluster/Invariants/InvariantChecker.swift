@@ -33,7 +33,7 @@ import World
 public struct InvariantChecker: Sendable {
   /// The violations found so far, in order, up to `limit`.
   public private(set) var violations: [Violation] = []
-  /// How many violations are kept.
+  /// The maximum number of violations that are recorded.
   public static let limit = 50
   /// Statistics about the checks performed.
   public private(set) var counts = CheckCounts()

@@ -103,6 +103,5 @@ struct ResourceClaims: Sendable {
     }
   }
 
-  /// Returns an address without its prefix length.
   private func withoutPrefixLength(_ address: String) -> String { String(address.prefix { $0 != "/" }) }
 }

@@ -32,7 +32,7 @@ struct ServiceSlot: Comparable, Sendable {
   }
 }
 
-/// The tasks of one slot.
+/// The tasks that occupy one slot of a service.
 struct SlotOccupancy: Sendable {
   /// The number of tasks, including those that have ended.
   var count = 0

@@ -17,7 +17,7 @@ struct CommittedEntry: Sendable {
     payload = entry.payload
   }
 
-  /// Whether another manager has the same entry: the same box, or the same bytes read from a disk.
+  /// Returns whether another manager's log entry has the same term, kind and payload.
   func isSame(as other: RaftEntry<ManagerEntry>) -> Bool {
     if term != other.term || kind != other.kind { return false }
     guard let mine = payload, let theirs = other.payload else { return (payload == nil) == (other.payload == nil) }
@@ -39,9 +39,9 @@ struct SwarmCheckerState: Sendable {
   private(set) var log = SortedMap<UInt64, CommittedEntry>()
   /// The index of the last committed entry.
   private(set) var committed: UInt64
-  /// The first index that is still compared.
+  /// The oldest log index that the checker still retains for comparison.
   private(set) var firstKept: UInt64
-  /// The state at `committed`.
+  /// The store's contents as of the last committed entry.
   private(set) var store: Store
   var claims = ResourceClaims()
   /// Tasks by slot of a replicated service or node of a global one.
@@ -58,7 +58,7 @@ struct SwarmCheckerState: Sendable {
   var overlong = SortedMap<ServiceSlot, HistoryOverflow>()
   private(set) var commits = 0
 
-  /// Entries that are kept for comparison: more than a manager can be behind without being sent a snapshot.
+  /// The number of log entries retained for comparison: more than a manager can lag before it is sent a snapshot.
   static let kept: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
@@ -107,7 +107,7 @@ struct SwarmCheckerState: Sendable {
   /// Whether the object was ever committed.
   func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
 
-  /// Applies an entry and checks what it changed.
+  /// Applies a committed Raft entry to the checker's store, and checks the invariants on the changed objects.
   mutating func commit(_ entry: RaftEntry<ManagerEntry>, at now: Instant) -> Findings {
     committed = entry.index
     commits += 1

@@ -2,7 +2,7 @@ import EngineAPI
 import EngineTypes
 import SimBase
 
-/// The parts of one response that have been received so far.
+/// The parts of an Engine API response that have been received so far.
 public struct ResponseBuffer: Sendable {
   public internal(set) var head: EngineResponse?
   public internal(set) var body: [UInt8] = []

@@ -35,7 +35,7 @@ extension Simulation {
     return finish(id, by: limit ?? now + Simulation.timeout)
   }
 
-  /// Starts a network command in the background. Use `hasEnded` to poll it, and `close` to release it.
+  /// Starts a network command in the background. Use `hasEnded` to poll it, and `closeRequest` to release it.
   public mutating func start(_ words: [String], at origin: Origin) -> RequestID {
     let id = begin(.run(nextRequest(), at: origin, words))
     closeWriting(id)

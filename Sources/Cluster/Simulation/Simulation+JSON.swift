@@ -4,7 +4,7 @@ import SimKernel
 import SwarmNode
 import World
 
-/// Requests in JSON, as scripts and storms send them.
+/// Sends Engine API requests with JSON bodies, for scripts and randomized tests.
 extension Simulation {
   /// An API response: its status, and its body parsed as JSON (`null` if it is not JSON).
   public struct JSONResponse: Sendable {

@@ -2,7 +2,7 @@ import SimBase
 import World
 
 extension Simulation {
-  /// Returns the encoded changes of the machines' disks since `kept`, for a server to persist, and updates `kept`.
+  /// Encodes the changes to the machines' disks since `persisted`, for a server to save, and updates `persisted`.
   public mutating func changes(since persisted: inout PersistedWorld) -> [[UInt8]] {
     persisted.encodeChanges(in: &world)
   }
@@ -10,7 +10,7 @@ extension Simulation {
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
   /// `inGoodOrder`, containers shut down first. Open client connections are lost.
   ///
-  /// `kept` is the previously persisted state, and is updated with the changes since then. Returns their size in bytes.
+  /// `persisted` is the previously saved state, and is updated with the later changes. Returns their size in bytes.
   @discardableResult
   public mutating func restart(from persisted: inout PersistedWorld, inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }

@@ -19,7 +19,7 @@ public struct RaftConfig: Sendable {
   public var maxInflightMessages = 256
   /// How many applied entries stay in the log behind a snapshot, for followers that are a little slow.
   public var keptEntries: UInt64 = 500
-  /// A deliberate bug, so that a test can show that storms find it.
+  /// A deliberate Raft bug, so that a test can verify that randomized fault testing detects it.
   package var plantedBug: RaftPlantedBug?
 
   /// Creates a configuration with swarmkit's defaults.

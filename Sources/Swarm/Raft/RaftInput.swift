@@ -20,7 +20,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
   case snapshotSent(to: RaftID, succeeded: Bool)
 }
 
-/// The immediate result of a `RaftInput`.
+/// The immediate result of passing a `RaftInput` to `RaftNode.step`.
 public enum RaftOutcome: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
   case noted

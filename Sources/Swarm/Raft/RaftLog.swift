@@ -27,7 +27,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   private(set) var committed: UInt64
   /// The highest index that the driver has applied.
   private(set) var applied: UInt64
-  /// The first entry that has not been handed to the driver to persist.
+  /// The index of the first entry that has not been returned in a `RaftReady` for persisting.
   private(set) var firstUnsaved: UInt64
 
   private static var chunkSize: Int { 256 }
@@ -49,7 +49,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   // MARK: Reading
 
-  /// The entry at `index`, which must be there.
+  /// The log entry at `index`. Traps if the index is out of range.
   subscript(index: UInt64) -> RaftEntry<Payload> {
     precondition(index >= firstIndex && index <= lastIndex, "entry \(index) is not in \(firstIndex)...\(lastIndex)")
     let offset = Int(index - base)

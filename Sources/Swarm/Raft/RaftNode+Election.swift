@@ -56,8 +56,8 @@ extension RaftNode {
 
   // MARK: Campaigning
 
-  /// Campaigns, unless this member leads, cannot lead, or has to apply a membership change first: it would count the
-  /// votes of the wrong voters.
+  /// Starts an election, unless this member is the leader, is not eligible, or has an unapplied membership change,
+  /// which would make it count the votes of the wrong voters.
   mutating func campaignIfAllowed(isTransfer: Bool, _ rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
     becomeCandidate(&rng)
@@ -103,7 +103,7 @@ extension RaftNode {
 
   // MARK: Keeping and handing over leadership
 
-  /// Steps down if no majority has answered since the last check.
+  /// Makes the leader step down if no majority of voters has responded since the last check.
   mutating func checkQuorum(_ rng: inout SeededRNG) {
     let active = peers.count { $0.progress.isRecentlyActive }
     if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, of: nil, &rng) }

@@ -81,7 +81,7 @@ extension RaftNode {
     campaignIfAlone(&rng)
   }
 
-  /// Campaigns at once at the first start and after a restart as the only member.
+  /// Starts an election immediately if this is the only member, at the first start or after a restart.
   ///
   /// As in swarmkit, that is decided once, after the first batch that names any member. If a membership change is still
   /// to be applied then, the campaign is refused and the timeout decides.

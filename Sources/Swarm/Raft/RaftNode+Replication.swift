@@ -7,7 +7,7 @@ import SimBase
 extension RaftNode {
   // MARK: Proposing
 
-  /// Appends to the leader's own log. It acknowledges its own entry when that is durable.
+  /// Appends an entry to the leader's log and returns its index. It counts towards the quorum once it is persisted.
   @discardableResult
   mutating func append(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)

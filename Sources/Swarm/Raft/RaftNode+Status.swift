@@ -1,6 +1,6 @@
 import SimBase
 
-/// Read-only queries for the driver.
+/// Read-only queries of a Raft member's state.
 extension RaftNode {
   /// The term, role and leader, in one value.
   public var status: RaftStatus {

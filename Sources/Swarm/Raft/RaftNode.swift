@@ -1,9 +1,9 @@
 import SimBase
 
-/// One member of a Raft cluster: agrees with the others on one log of entries, and decides nothing else.
+/// One member of a Raft cluster, which agrees with the other members on a replicated log.
 ///
-/// It does no input or output. The driver feeds it inputs and, while `hasReady`, takes a `RaftReady`, does what it says
-/// in the order of its fields, and calls `advance`. At most one is outstanding; messages may come in meanwhile.
+/// It does no I/O. Its caller, the *driver*, feeds it inputs and, while `hasReady`, takes a `RaftReady`, processes its
+/// fields in order, and calls `advance`. At most one `RaftReady` is outstanding; messages may arrive meanwhile.
 ///
 /// **Roles.** A *follower* answers. One that has not heard from a leader for its election timeout (10 to 19 ticks,
 /// drawn anew at every change of role or term) becomes a *candidate* of the next term; one that a majority votes for
@@ -40,7 +40,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var leader: RaftID?
   /// The voters, ascending by ID, and what the leader knows of each.
   var peers: [Peer] = []
-  /// The answers to this candidate's request, by voter. Only the first counts.
+  /// The responses to this candidate's vote request. Only each voter's first response counts.
   var votes: [(voter: RaftID, isGranted: Bool)] = []
   /// The ticks since the last leader message or granted vote; for a leader, since its last quorum check.
   var electionElapsedTicks = 0
@@ -53,7 +53,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var membership: RaftMembership<Payload>
   var ticksWithoutLeader = 0
   var nextTick: Instant
-  /// Whether to campaign as soon as it turns out that there is no other member.
+  /// Whether to start an election immediately if this turns out to be the only member.
   var campaignsIfAlone = false
 
   // What the next `RaftReady` is made of.

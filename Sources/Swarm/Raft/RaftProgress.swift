@@ -45,7 +45,7 @@ public struct RaftProgress: Hashable, Sendable {
     inflight.removeAll(keepingCapacity: true)
   }
 
-  /// Starts to probe: after the snapshot if one was sent, else after what is known to match.
+  /// Switches to the probe state, starting after the snapshot if one was sent, and otherwise after the match index.
   mutating func becomeProbe() {
     let sent = state == .snapshot ? pendingSnapshot : 0
     enter(.probe)
@@ -59,7 +59,7 @@ public struct RaftProgress: Hashable, Sendable {
     next = match + 1
   }
 
-  /// Waits for the snapshot at this index.
+  /// Switches to the snapshot state, which pauses appends until the snapshot at this index has been delivered.
   mutating func becomeSnapshot(at index: UInt64) {
     enter(.snapshot)
     pendingSnapshot = index

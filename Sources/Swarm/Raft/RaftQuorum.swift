@@ -21,7 +21,7 @@ enum RaftQuorum {
     return granted + (voters - granted - refused) >= majority(of: voters) ? .pending : .lost
   }
 
-  /// The highest index that a majority of the matches has reached; nil if there are none.
+  /// Returns the highest log index that a majority of voters has replicated; nil if there are no voters.
   static func committedIndex(_ matches: some Collection<UInt64>) -> UInt64? {
     // Voters are few: to count for each of them is quicker than to sort a list of them.
     let needed = majority(of: matches.count)

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A batch of work for the driver, to be done in the order of the fields.
+/// A batch of work for a Raft node's caller: state to persist, messages to send and entries to apply, in that order.
 ///
 /// First `records` are persisted (`mustSync` says whether they have to be on the disk before going on). When they are
 /// durable, `messages` are sent, so that a crash cannot undo a vote or acknowledgement. Then the state machine follows:

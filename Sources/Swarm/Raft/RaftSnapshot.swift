@@ -12,7 +12,7 @@ public struct RaftMember<Payload: Sendable>: Sendable {
   }
 }
 
-/// The cluster's list of members and of those it has removed.
+/// The Raft cluster's current members and the IDs of its removed members.
 ///
 /// This is the driver's address list, not Raft's set of voters: a joining manager receives it in the join response,
 /// before its log names any voters. Removed IDs are kept forever, so that a removed member can be notified.
@@ -36,7 +36,7 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   /// Returns whether the ID belongs to a removed member.
   public func isRemoved(_ id: RaftID) -> Bool { removed.contains(id) }
 
-  /// Adds the member or replaces what is known about it; a removed one stays removed.
+  /// Adds a member or replaces its metadata. A member that was removed is not added again.
   mutating func set(_ member: RaftMember<Payload>) {
     if isRemoved(member.id) { return }
     let place = members.firstIndex { $0.id >= member.id } ?? members.count

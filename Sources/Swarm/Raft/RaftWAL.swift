@@ -12,13 +12,13 @@ import SimBase
 /// Source: etcd-io/etcd `server/storage/wal/wal.go`, `repair.go`; moby/swarmkit
 /// `manager/state/raft/storage/storage.go`.
 public enum RaftWAL {
-  /// The version that this code writes and the only one it reads.
+  /// The WAL format version, which is the only one that can be read.
   public static let version: UInt8 = 1
 
   private static let magic = Array("RAFT".utf8) + [version]
   private static let headSize = 12
 
-  /// Why a file cannot be read.
+  /// An error in reading a write-ahead log file.
   public enum ReadError: Error, Hashable, Sendable {
     /// The file is empty or was torn before its owner record, and counts as missing.
     case noOwner

@@ -6,13 +6,13 @@ import SwarmStore
 ///
 /// On a swarm that exists already it writes nothing. Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
 public struct Bootstrap: Sendable {
-  /// The cluster as `swarm init` asked for it; nil on a manager that joined.
+  /// The cluster object that `swarm init` requested; nil on a manager that joined an existing swarm.
   public var cluster: Cluster?
   /// The first node's own certificate.
   public var certificate: Certificate?
-  /// Whether the first node takes tasks.
+  /// The availability of the first node: active, paused or drained.
   public var availability = Availability.active
-  /// Whether `swarm init` gave a list of address pools with nothing in it.
+  /// Whether `swarm init` passed an empty list of address pools.
   public var hasEmptyPools = false
 
   public init() {}

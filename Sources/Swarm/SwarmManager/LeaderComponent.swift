@@ -5,10 +5,11 @@ import SwarmStore
 /// A control plane component that runs only on the leader: a state machine that observes commits, keeps deadlines and
 /// writes to the store.
 ///
-/// The manager's driver calls `observe` for each change of a commit in order, then `commit` once. A component that
-/// wants to write sets `wantsToWrite`; when no proposal is in flight the driver calls `transact`, proposes the changes,
-/// and calls `didCommitWrite` or, if leadership is lost, drops the component. A component sees its own write only when
-/// the commit's events arrive. `tx.isFull` ends a batch: the component stops and leaves `wantsToWrite` set.
+/// The manager calls `handleStoreEvent` for each change of a commit in order, then `didObserveCommit` once. A component
+/// that wants to write sets `wantsToWrite`; when no proposal is in flight the manager calls `writeChanges`, proposes
+/// the changes, and calls `didCommitWrite` or, if leadership is lost, drops the component. A component sees its own
+/// write only when the commit's events arrive. `tx.isFull` ends a batch: the component stops and leaves `wantsToWrite`
+/// set.
 ///
 /// Source: moby/swarmkit `manager/manager.go` (`becomeLeader`), `manager/state/store/memory.go` (`Batch`).
 public protocol LeaderComponent: Sendable {
@@ -20,13 +21,13 @@ public protocol LeaderComponent: Sendable {
   mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called when `nextDeadline` has passed.
   mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG)
-  /// The time at which `wake` must be called, or nil if there is none.
+  /// The time at which `handleDeadline` must be called, or nil if there is none.
   var nextDeadline: Instant? { get }
-  /// Whether `transact` should be called as soon as the store is free.
+  /// Whether `writeChanges` should be called as soon as no other store write is in flight.
   var wantsToWrite: Bool { get }
   /// Reads the store and writes the component's changes in one transaction.
   mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG)
-  /// Called when the changes from `transact` have been committed, before the commit's events.
+  /// Called when the changes from `writeChanges` have been committed, before the commit's events.
   mutating func didCommitWrite(in store: Store, at now: Instant)
 }
 

@@ -13,7 +13,7 @@ public struct JoinTokens: Sendable, Equatable, Archivable {
   }
 }
 
-/// A certificate authority: its root, and the key that signs.
+/// A swarm's root certificate authority: its certificate and signing key.
 public struct RootCA: Sendable, Equatable, Archivable {
   /// The root certificate's PEM.
   public var certificate = ""
@@ -65,7 +65,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   public var externalCAs = ""
   /// The PEM root certificate of each external CA; an empty string means the current root.
   public var externalCACerts: [String] = []
-  /// The certificate that the user wants as the root, PEM; empty for one of the swarm's own. Never shown.
+  /// The user-supplied root certificate in PEM format; empty if the swarm generates its own. Never shown to clients.
   public var signingCACert = ""
   /// The PEM key for `signingCACert`. Never shown to clients.
   public var signingCAKey = ""
@@ -97,7 +97,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   }
 }
 
-/// A removed node's certificate, refused until it has long expired.
+/// The certificate of a removed node, which managers reject until a week after its expiry.
 public struct BlacklistedCertificate: Sendable, Equatable, Archivable {
   public var node = NodeID(raw: 0)
   /// The certificate's expiry time; nil keeps the entry forever.

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A volume of the whole swarm, which a storage plugin (CSI) is to provide.
+/// A cluster-wide volume that a CSI storage plugin provides.
 ///
 /// The volume manager asks the driver's plugin to create the volume. Without such a plugin it stays pending: it can be
 /// inspected, paused and force-removed, and tasks that mount it stay pending.

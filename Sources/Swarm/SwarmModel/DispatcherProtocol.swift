@@ -147,7 +147,7 @@ public struct LogSelector: Sendable {
   /// Creates a selector that matches no tasks.
   public init() {}
 
-  /// Whether a task's logs are wanted.
+  /// Returns whether the selector includes this task, directly or through its service.
   public func matches(_ task: SwarmTask) -> Bool {
     tasks.contains(task.id) || task.serviceID.map(services.contains) == true
   }

@@ -1,4 +1,4 @@
-/// A line that a part of the swarm writes to its engine's log at `level=error`.
+/// An error that a swarm component writes to the Docker daemon's log at `level=error`.
 public struct LoggedError: Sendable, Equatable {
   public let message: String
   public let cause: String

@@ -29,7 +29,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   public var consistency = ""
   /// The propagation mode of a bind mount, such as `rprivate`; empty if absent.
   public var bindPropagation = ""
-  /// The bind's mount is not recursive.
+  /// Whether a bind mount excludes the source's submounts.
   public var bindNonRecursive = false
   /// Whether to create a bind mount's source if it is missing.
   public var bindCreateMountpoint = false
@@ -44,7 +44,7 @@ public struct Mount: Sendable, Equatable, Archivable {
 
   /// A volume's options.
   public struct VolumeOptions: Sendable, Equatable, Archivable {
-    /// Do not copy the image's files into a fresh volume.
+    /// Whether to skip copying the image's files into a new volume.
     public var noCopy = false
     /// Labels for a fresh volume.
     public var labels = Labels()

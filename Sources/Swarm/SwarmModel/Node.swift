@@ -11,7 +11,7 @@ public enum NodeRole: UInt8, Sendable {
   public var word: String { self == .manager ? "manager" : "worker" }
 }
 
-/// Whether a node takes tasks.
+/// A node's availability for scheduling: active, paused or drained.
 public enum Availability: UInt8, Sendable {
   /// Takes new tasks.
   case active = 0
@@ -115,7 +115,7 @@ public struct NodeDescription: Sendable, Equatable, Archivable {
   public var engineLabels = Labels()
   /// The engine's plugins, sorted by type and name.
   public var plugins: [EnginePlugin] = []
-  /// The root certificate that the node trusts and its issuer: which CA signed it.
+  /// The root certificate that the node trusts, and the issuer of the node's own certificate.
   public var trust = TrustInfo()
 
   public init() {}

@@ -1,6 +1,6 @@
 import SimBase
 
-/// Which certificate authority a node's certificate comes from.
+/// The root certificate that a node trusts, and the CA that issued the node's own certificate.
 public struct TrustInfo: Sendable, Equatable, Archivable {
   /// The root certificate's PEM.
   public var trustRoot = ""
@@ -79,7 +79,7 @@ public struct Certificate: Sendable, Equatable, Archivable {
   public var role = NodeRole.worker
   /// The cluster, the organisation.
   public var cluster = ClusterID(raw: 0)
-  /// The digest of the root that signed it, hexadecimal.
+  /// The hexadecimal digest of the root CA that signed this certificate.
   public var issuer = ""
   /// The start of the validity period.
   public var notBefore = Instant.zero

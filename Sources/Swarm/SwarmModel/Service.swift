@@ -115,7 +115,9 @@ public struct JobStatus: Sendable, Equatable, Archivable {
   }
 }
 
-/// A service. Source: moby/swarmkit `api/objects.proto` (`Service`).
+/// A swarm service: its current and previous spec, allocated endpoint and update status.
+///
+/// Source: moby/swarmkit `api/objects.proto` (`Service`).
 public struct Service: StoreObject {
   public var id = ServiceID(raw: 0)
   public var meta = Meta()

@@ -59,7 +59,9 @@ public struct ContainerStatus: Sendable, Equatable, Archivable {
   }
 }
 
-/// A task: one container's life on one node. Source: moby/swarmkit `api/objects.proto` (`Task`).
+/// A swarm task: one run of a service's container on one node.
+///
+/// Source: moby/swarmkit `api/objects.proto` (`Task`).
 public struct SwarmTask: StoreObject {
   public var id = TaskID(raw: 0)
   public var meta = Meta()
@@ -104,7 +106,7 @@ public struct SwarmTask: StoreObject {
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`TaskTimestamp`).
   public var timestamp: Instant { status.appliedAt ?? status.timestamp }
 
-  /// The name lists show: `web.1.<id>`, or with the node's ID where there is no slot.
+  /// The task's display name: `web.1.<id>`, with the node's ID instead of the slot number for a global service.
   ///
   /// Source: moby/swarmkit `api/naming/naming.go`.
   public var name: String {

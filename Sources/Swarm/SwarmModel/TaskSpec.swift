@@ -29,7 +29,7 @@ public struct RestartPolicy: Sendable, Equatable, Archivable {
   /// The period within which attempts are counted; nil or zero counts all attempts.
   public var window: Duration?
 
-  /// The default policy.
+  /// Creates Docker's default restart policy: always restart, after 5 s, without an attempt limit.
   public init() {}
 
   public mutating func archive(_ a: inout Archive) {
@@ -59,7 +59,7 @@ public struct Platform: Sendable, Equatable, Archivable {
   }
 }
 
-/// Where tasks may and should run.
+/// A service's placement rules: constraints, spread preferences, a per-node replica limit and platforms.
 public struct Placement: Sendable, Equatable, Archivable {
   /// Constraint expressions such as `node.labels.disk==ssd`, all of which must match.
   public var constraints: [String] = []
@@ -84,7 +84,7 @@ public struct Placement: Sendable, Equatable, Archivable {
 public struct ResourceRequirements: Sendable, Equatable, Archivable {
   /// Upper limits; nil if absent.
   public var limits: Resources?
-  /// What the scheduler sets aside; nil if absent.
+  /// The resources that the scheduler reserves for the task on its node; nil if absent.
   public var reservations: Resources?
   /// Memory plus swap, bytes; nil if absent.
   public var swapBytes: Int64?
@@ -122,7 +122,7 @@ public struct NetworkAttachmentConfig: Sendable, Equatable, Archivable {
   }
 }
 
-/// What a task runs.
+/// The kind of workload that a task represents: a container or a network attachment.
 public enum TaskRuntime: Sendable, Equatable, Archivable {
   /// A container.
   case container(ContainerSpec)
@@ -153,7 +153,7 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   public var runtime = TaskRuntime()
   /// Limits and reservations; nil if absent.
   public var resources: ResourceRequirements?
-  /// Restart policy; nil means the default.
+  /// The restart policy; nil means always restarting after 5 s.
   public var restart: RestartPolicy?
   /// Placement; nil means anywhere.
   public var placement: Placement?
@@ -169,7 +169,7 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   /// The container spec, or nil if the task is a network attachment.
   public var container: ContainerSpec? { if case .container(let spec) = runtime { spec } else { nil } }
 
-  /// The delay before a replacement starts, the default of 5 s included.
+  /// The delay before a replacement task starts; 5 s if the restart policy sets none.
   public var restartDelay: Duration { restart?.delay ?? .seconds(5) }
 
   public mutating func archive(_ a: inout Archive) {

@@ -33,7 +33,7 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   /// The task's node was removed or has been down for too long.
   case orphaned = 832
 
-  /// Lower states come first.
+  /// Orders task states by their position in a task's lifecycle.
   public static func < (a: TaskState, b: TaskState) -> Bool { a.rawValue < b.rawValue }
 
   /// The state's name in the Engine API.

@@ -120,7 +120,7 @@ public struct TaskTemplate: Sendable {
     return Array(try template.run(on: dot, missingKeyIsError: true).utf8)
   }
 
-  /// The value that a template sees as `.`.
+  /// Builds the Go value that a template sees as `.`, with the service, node and task fields.
   private func context(_ type: GoStruct) -> GoValue {
     let platform = GoValue.record(Self.platform, [.string(architecture), .string(os)])
     return .record(

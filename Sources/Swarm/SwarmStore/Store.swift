@@ -9,7 +9,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/state/store`.
 public struct Store: Sendable {
-  /// The cluster object; nil until the first leader made it.
+  /// The cluster object; nil until the first leader has created it.
   public private(set) var cluster: Shared<Cluster>?
   /// Nodes by ID.
   public private(set) var nodes = SortedMap<NodeID, Shared<Node>>()
@@ -193,7 +193,7 @@ struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Com
 }
 
 extension SortedMap {
-  /// Puts a value and returns the one it replaces.
+  /// Sets the value for a key, and returns the previous value, if any.
   mutating func exchange(_ key: Key, _ value: Value) -> Value? {
     let old = self[key]
     self[key] = value

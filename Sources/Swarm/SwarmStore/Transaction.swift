@@ -30,7 +30,7 @@ public struct Transaction: Sendable {
     self.now = now
   }
 
-  /// Whether a batch must end here: the component is called again for the rest.
+  /// Whether the transaction has reached its change limit, so that further writes need a new transaction.
   public var isFull: Bool { changes.count >= Transaction.changeLimit }
 
   /// Writes the cluster object.

@@ -10,7 +10,7 @@ import Workloads
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/container.go`, `validate.go`.
 extension Agent {
-  /// A task's container spec with its templates filled in.
+  /// Returns a task's container spec with its Go templates expanded.
   func expandedSpec(of task: SwarmTask) throws(TemplateError) -> TaskContainer {
     try TaskTemplate(task, on: nodeObject?.value.description).expand(task.spec.container ?? TaskContainer())
   }

@@ -8,7 +8,7 @@ import Workloads
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `adapter.go`.
 extension Agent {
-  /// Takes the task's next steps until one of them takes time or none is left.
+  /// Advances a task through its lifecycle until a step has to wait or no step is left.
   mutating func advance(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
@@ -112,7 +112,7 @@ extension Agent {
     dispatchNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
-  /// The container runs; with a health check the task stays STARTING until the first good probe.
+  /// Marks a task as RUNNING once its container runs. With a health check, it stays STARTING until the first success.
   mutating func becameRunning(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {

@@ -2,8 +2,8 @@ import Engine
 import SimBase
 import SwarmModel
 
-/// A node's agent: keeps a session with the swarm's dispatcher, runs what it is assigned on the node's engine, and
-/// reports.
+/// A node's swarm agent: keeps a session with the dispatcher, runs the assigned tasks on the node's engine, and reports
+/// their statuses.
 ///
 /// The agent never stops a task because no manager is reachable. Its task state is persisted on the node's disk, so a
 /// restarted agent resumes its tasks, and reports any container that died meanwhile.
@@ -99,18 +99,18 @@ public struct Agent: Sendable {
     withSession(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
-  /// Handles an established connection to a manager.
+  /// Registers with the dispatcher once the connection to a manager is established.
   public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentAction>) {
     withSession(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
-  /// Handles a connection to a manager that failed or broke.
+  /// Backs off and reconnects after the connection to a manager failed or broke.
   public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
     withSession(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
-  /// Handles a dispatcher's reply. Pass the resulting actions to `perform`; most replies produce none, and then the
-  /// caller does not need to borrow the engine.
+  /// Passes a dispatcher's reply to the session. Pass the resulting actions to `performSessionActions`; most replies
+  /// produce none, and then the caller does not need to borrow the engine.
   public mutating func handleReply(
     _ activity: AgentSession.CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into actions: inout Outbox<AgentSession.Action>
@@ -142,7 +142,7 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Handles a notification from the engine.
+  /// Advances the affected task after an engine notification, such as a finished pull or an exited container.
   public mutating func handleEngineNotice(
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
     into out: inout Outbox<AgentAction>
@@ -190,7 +190,7 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Wakes the session if its deadline has passed.
+  /// Runs the session's backoff, timeout or heartbeat if its deadline has passed.
   public mutating func wakeSession(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
     if let due = session.nextDeadline, due <= now {
       withSession(into: &out) { $0.wake(at: now, rng: &rng, into: &$1) }

@@ -124,7 +124,7 @@ public struct AgentSession: Sendable {
     fail(at: now, rng: &rng, into: &out)
   }
 
-  /// Handles the reply to one of the session's calls.
+  /// Processes a dispatcher's reply: a session message, heartbeat, assignments, log subscription or error.
   public mutating func handleReply(
     _ activity: CallKind, _ reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<Action>
@@ -236,7 +236,7 @@ public struct AgentSession: Sendable {
     out.post(.call(.status, .updateStatus(session, [TaskStatusReport(task: task, status: status)])))
   }
 
-  /// Closes the session and waits before the next one.
+  /// Disconnects from the manager and schedules a reconnection after a random backoff.
   private mutating func fail(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     reset()
     phase = .waiting

@@ -54,7 +54,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
     return candidates.last?.peer
   }
 
-  /// The new weight is the mean of the old one and the observation, rounded up, within ±256.
+  /// Sets a manager's weight to the mean of its old weight and `weight`, rounded up and limited to ±256.
   private mutating func observe(_ peer: ManagerPeer, _ weight: Int64) {
     let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
     if index < entries.count && entries[index].peer.addr == peer.addr {

@@ -43,7 +43,7 @@ struct TaskRunner: Sendable {
   var status: TaskStatus
   var work = Work.idle
   var container: ContainerID?
-  /// Whether the assignment is gone: the container is to stop and go, and nothing more is reported.
+  /// Whether the task is no longer assigned, so that its container must be removed and no more statuses are reported.
   var isRemoved = false
 
   init(_ task: Shared<SwarmTask>, status: TaskStatus) {

@@ -7,7 +7,7 @@ import SwarmModel
 /// `explain` may show it. Source: moby/swarmkit `manager/allocator/network.go`, moby/moby
 /// `daemon/libnetwork/cnmallocator/networkallocator.go`.
 public enum AllocationError: Error, Sendable, Equatable {
-  /// The service publishes ports by the routing mesh, and there is no ingress network.
+  /// The service publishes ports through the routing mesh, but there is no ingress network.
   case ingressMissing
   /// The task's service is gone.
   case serviceNotFound(ServiceID, task: TaskID)

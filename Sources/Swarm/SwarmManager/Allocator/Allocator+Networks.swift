@@ -38,7 +38,7 @@ extension Allocator {
     tx.put(node)
   }
 
-  /// Frees a network's subnets and ids.
+  /// Frees a network's subnets and VXLAN IDs.
   mutating func freeNetwork(_ network: Network) {
     if networks.deallocate(network) { somethingWasFreed = true }
     unallocatedNetworks[network.id] = nil

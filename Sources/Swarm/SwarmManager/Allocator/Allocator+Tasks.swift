@@ -167,8 +167,8 @@ extension Allocator {
 }
 
 extension SwarmTask {
-  /// Whether another version of the task has the same addresses, endpoint and status. That a network's object has been
-  /// written again does not count.
+  /// Returns whether another version of the task has the same addresses, endpoint and status. Changes to the network
+  /// objects themselves are ignored.
   fileprivate func isAllocated(like other: SwarmTask) -> Bool {
     status == other.status && endpoint == other.endpoint && networks.count == other.networks.count
       && zip(networks, other.networks).allSatisfy {

@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Gives networks their subnets, services their virtual addresses and published ports, tasks their addresses, and nodes
-/// their load balancers' addresses; a task that has all it needs goes from NEW to PENDING.
+/// Allocates subnets to networks, virtual IPs and published ports to services, and IP addresses to tasks and nodes.
+/// A fully allocated task moves from NEW to PENDING.
 ///
 /// **What it decides, and when.** Each change that concerns it becomes a piece of work, done in order when the
 /// allocator may write, on the store as it is then:
@@ -72,16 +72,16 @@ public struct Allocator: LeaderComponent {
     case settle(retried: Bool)
   }
 
-  /// The first failures since the manager last took them, for its log.
+  /// The first allocation failures since the last `takeFailures()`, for the manager's log.
   var failures: [LoggedError] = []
   var networks = NetworkAllocator(pools: PredefinedPool.swarm)
   var ports = PortAllocator()
   var ingress: NetworkID?
   /// The tasks to allocate at the end of this commit, in order of arrival.
   var pendingTasks = PendingTaskQueue()
-  /// Tasks that failed at the end of this commit.
+  /// The tasks whose allocation failed at the end of this commit.
   var failedNow = PendingTaskQueue()
-  /// Tasks that failed earlier and are tried again.
+  /// The tasks whose allocation failed earlier and will be retried.
   var unallocated = PendingTaskQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
   /// Services whose allocation failed, as the attempt left them: it may have released their earlier allocations.

@@ -33,7 +33,7 @@ struct PortAllocator: Sendable {
     return true
   }
 
-  /// Whether a host-mode port with a number changed, so that the endpoint must show the new one.
+  /// Returns whether the spec has a host-mode published port that the service's endpoint does not list yet.
   func hostPortsNeedUpdate(_ service: Service) -> Bool {
     var held = HeldPorts(service.endpoint?.ports ?? [], mode: .host)
     for port in service.spec.value.endpoint?.ports ?? [] where port.mode == .host && port.publishedPort != 0 {
@@ -42,7 +42,7 @@ struct PortAllocator: Sendable {
     return false
   }
 
-  /// Puts the spec's host-mode ports in place of the endpoint's, and leaves the others.
+  /// Replaces the endpoint's host-mode ports with those of the spec, and keeps its ingress ports.
   func updateHostPorts(_ service: inout Service) {
     var endpoint = service.endpoint ?? Endpoint()
     let wanted = service.spec.value.endpoint
@@ -110,7 +110,7 @@ struct PortAllocator: Sendable {
 private struct HeldPorts {
   private var portsByTarget: [UInt32: [PortConfig]] = [:]
 
-  /// The ports of one mode. Of two with the same key and number the later one counts.
+  /// Collects the ports of one publish mode. If two ports are duplicates, the later port wins.
   init(_ all: [PortConfig], mode: PublishMode) {
     for port in all where port.mode == mode {
       portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasKey(of: port) }

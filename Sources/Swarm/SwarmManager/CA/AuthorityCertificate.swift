@@ -30,7 +30,7 @@ struct AuthorityCertificate {
     mayIssue = constraints?.parts.last.flatMap { DERValue(Array($0.content)) }?.parts.first?.tag == 0x01
   }
 
-  /// The certificates of a PEM bundle; nil if one of them cannot be read.
+  /// Parses all certificates in a PEM bundle; nil if any of them is invalid.
   static func all(in pem: String) -> [AuthorityCertificate]? {
     var found: [AuthorityCertificate] = []
     for block in PEM.blocks(in: pem) {
@@ -70,7 +70,7 @@ struct AuthorityCertificate {
     return CertificateDraft.signed("CERTIFICATE", DER.sequence(pieces.flatMap { $0 }), by: key)
   }
 
-  /// A self-signed certificate named `swarm-ca`, good for 20 years.
+  /// Creates a self-signed root certificate named `swarm-ca` that is valid for 20 years, and returns it as PEM.
   ///
   /// Source: cloudflare/cfssl `initca/initca.go`; moby/swarmkit `ca/certificates.go` (`CreateRootCA`).
   static func root(key: P256.PrivateKey, serial: [UInt8], at now: Instant) -> String {

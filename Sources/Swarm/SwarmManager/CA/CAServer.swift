@@ -78,7 +78,7 @@ public struct CAServer: LeaderComponent {
     return replies
   }
 
-  /// Serves a node's call.
+  /// Handles a node's request for the root certificate, for a new certificate, or for a certificate request's status.
   public mutating func serve(_ call: CACall, ref: CallRef, in store: Store) {
     guard let cluster = store.cluster?.value else {
       replies.append((ref, .refused(ControlError(.aborted, "CA signer is still starting"))))
@@ -120,7 +120,7 @@ public struct CAServer: LeaderComponent {
     return token == cluster.joinTokens.worker ? .worker : nil
   }
 
-  /// Finds requests that an earlier leader left unsigned, and a rotation that it left unfinished.
+  /// Resumes the certificate signing and root rotation that an earlier leader left unfinished.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     readExpiry(store)
     rotation.rootChanged(in: store, at: now)

@@ -99,7 +99,7 @@ extension ControlError {
   static let severalRoots = invalid("the desired CA certificate cannot contain multiple certificates")
   /// The root certificate expires in less than a year.
   static let rootExpiresTooSoon = invalid("CA certificate expires too soon")
-  /// The current root cannot certify the next one.
+  /// The current root CA cannot cross-sign the new root certificate.
   static let notCrossSigned = ControlError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
   /// A certificate without a key needs an external authority, and none can be reached.

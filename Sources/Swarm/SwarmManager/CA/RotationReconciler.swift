@@ -12,7 +12,7 @@ struct RotationReconciler: Sendable {
   static let interval = Duration.seconds(3)
   static let batchSize = 30
 
-  /// The authority that nodes should have their certificates from.
+  /// The CA that must have issued every node's certificate for the rotation to finish.
   private var issuer: RootCA?
   private var unconverged = SortedMap<NodeID, Bool>()
   private var nextCheck: Instant?

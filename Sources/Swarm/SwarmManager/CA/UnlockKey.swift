@@ -1,6 +1,8 @@
 import SimBase
 
-/// The key that opens a manager's data when autolock is on. Source: moby/swarmkit `manager/encryption/encryption.go`.
+/// The key that decrypts a manager's data when autolock is on.
+///
+/// Source: moby/swarmkit `manager/encryption/encryption.go`.
 public struct UnlockKey: Sendable, Equatable {
   /// The key's 32 bytes.
   public let bytes: [UInt8]

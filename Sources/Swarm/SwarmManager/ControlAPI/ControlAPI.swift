@@ -27,7 +27,7 @@ public struct ControlAPI: LeaderComponent {
 
   /// The queued writes, oldest first.
   private var queue: [QueuedCall] = []
-  /// The call whose changes are being committed. Invariant: at most one, as the store takes one proposal at a time.
+  /// The response to the write that is being committed. The store accepts only one proposal at a time.
   private var written: ControlAnswer?
   private var answers: [ControlAnswer] = []
   /// Whether a cluster without configured address pools is shown with the default pool. A leader that initialized the
@@ -35,7 +35,7 @@ public struct ControlAPI: LeaderComponent {
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
   public var showsDefaultPool = true
-  /// How many replicas all services may have together.
+  /// The maximum total number of replicas across all services.
   public var taskLimit: Int = InputLimits.tasks
 
   public init() {}

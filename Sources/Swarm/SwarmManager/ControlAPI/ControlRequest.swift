@@ -170,7 +170,7 @@ public struct SecretOrConfigSpec: Sendable, Equatable {
 ///
 /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
 public struct ClusterSettings: Sendable, Equatable {
-  /// Labels; empty keeps what there is.
+  /// The cluster's labels; if empty, the existing labels are kept.
   public var labels = Labels()
   /// Tasks kept per slot; nil if absent.
   public var taskHistoryRetentionLimit: Int64?
@@ -243,11 +243,11 @@ public struct ClusterSettings: Sendable, Equatable {
 
 /// The join tokens and unlock key that a cluster update rotates.
 public struct KeyRotation: Sendable, Equatable {
-  /// The workers' join token.
+  /// Whether to rotate the worker join token.
   public var workerToken = false
-  /// The managers' join token.
+  /// Whether to rotate the manager join token.
   public var managerToken = false
-  /// The managers' unlock key.
+  /// Whether to rotate the managers' unlock key.
   public var unlockKey = false
 
   /// Creates a value that rotates nothing.

@@ -29,7 +29,7 @@ enum ControlWrite: Sendable {
   case createAttachment(SwarmTask)
   case removeAttachment(TaskID, node: NodeID)
 
-  /// Checks a request as far as that needs no transaction. Traps for a request that only reads.
+  /// Validates a write request and resolves its object names, before any transaction. Traps for a read request.
   init(_ request: ControlRequest, in store: Store, taskLimit: Int, rng: inout SeededRNG) throws(APIError) {
     let lookup = ObjectResolver(store: store)
     switch request {

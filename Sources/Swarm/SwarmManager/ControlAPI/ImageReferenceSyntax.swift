@@ -55,7 +55,7 @@ enum ImageReferenceSyntax {
     part.isEmpty || part.first == UInt8(ascii: ":") && part.count > 1 && part.dropFirst().allSatisfy(isDigit)
   }
 
-  /// Lower-case letters and digits, with one `.`, one or two `_` or any number of `-` between them.
+  /// Returns whether the part is lowercase letters and digits, separated by `.`, `_`, `__` or any number of `-`.
   private static func isPathComponent(_ part: ArraySlice<UInt8>) -> Bool {
     var separator: [UInt8] = []
     guard let first = part.first, let last = part.last, isLowerOrDigit(first), isLowerOrDigit(last) else {

@@ -2,8 +2,7 @@ import SimBase
 import SwarmModel
 
 extension Service {
-  /// The service with every default of its spec filled in, as `docker service inspect` asks for it. Its previous spec
-  /// stays as it was stored.
+  /// The service with all spec defaults filled in, for `docker service inspect`. The previous spec is unchanged.
   ///
   /// Source: moby/swarmkit `api/defaults/service.go` (`InterpolateService`).
   var withDefaults: Service {

@@ -3,7 +3,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Refuses the services that Docker would accept, but that are beyond `InputLimits`.
+/// Rejects service specs that Docker would accept but that exceed the simulator's `InputLimits`.
 enum ServiceLimits {
   /// Throws if the spec exceeds a limit. For an update, `replaced` is the existing service.
   static func check(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)

@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// How many tasks of a service run, are wanted and have finished: the `2/2` of `docker service ls`.
+/// The numbers of a service's running, desired and completed tasks: the `2/2` in `docker service ls`.
 ///
 /// Running tasks count wherever they are, on dead nodes too, whatever is desired of them; so a service may show `3/2`
 /// for a while. Of a job only the current iteration counts.

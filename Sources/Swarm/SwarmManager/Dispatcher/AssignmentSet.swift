@@ -22,7 +22,7 @@ struct AssignmentSet: Sendable {
 
   init(ref: CallRef) { self.ref = ref }
 
-  /// Whether so much has changed that the message should not wait.
+  /// Whether there are enough unsent changes to send a message immediately.
   var isFull: Bool { changed.count >= AssignmentSet.modificationLimit }
 
   /// Whether the agent holds this secret.

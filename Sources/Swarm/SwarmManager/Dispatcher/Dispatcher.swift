@@ -17,7 +17,7 @@ import SwarmStore
 /// **Differs from Docker:** a rate-limited registration is refused, as in swarmkit, but the window is kept per node
 /// only.
 public struct Dispatcher: LeaderComponent {
-  /// Heartbeats are due this often unless the cluster says otherwise.
+  /// The interval between agent heartbeats if the cluster spec sets none.
   public static let defaultPeriod = Duration.seconds(5)
   static let periodJitter = Duration.milliseconds(500)
   static let graceMultiplier: Int64 = 3
@@ -62,7 +62,8 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Calls
 
-  /// Serves an agent's call. Streams stay open until `handleDisconnect` or an error.
+  /// Handles an agent's session, heartbeat, assignments or status call. Streams stay open until `handleDisconnect` or
+  /// an error.
   public mutating func serve(
     _ call: DispatcherCall, from node: NodeID, addr: String, ref: CallRef, in store: Store, at now: Instant,
     rng: inout SeededRNG
@@ -188,7 +189,7 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Watching
 
-  /// Gives every node that is not down six periods to register with this leader.
+  /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     batch.start(at: now)
     readPeriod(store)
@@ -311,7 +312,7 @@ public struct Dispatcher: LeaderComponent {
 
   // MARK: Writing
 
-  /// Whether a batch is due.
+  /// Whether the pending registrations and statuses are due to be written to the store.
   public var wantsToWrite: Bool { batch.wantsToWrite }
 
   /// Writes registrations, node and task statuses, and orphans the tasks of nodes that were down for a day.

@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Rejects tasks whose node has changed so that it may not run them any more.
+/// Rejects tasks whose node no longer meets their placement constraints or resource reservations.
 ///
 /// It checks every active node when a leader starts, and an active node whenever that node is updated, whatever its
 /// status. In ID order, unfinished tasks that are desired to run must meet the placement constraints of their service's

@@ -40,7 +40,7 @@ struct DelayedStarts: Sendable {
   var nextDeadline: Instant? { deadlines.first?.instant }
   /// Whether any replacement task is ready to be started.
   var hasDue: Bool { !due.isEmpty }
-  /// Whether the start of this replacement is still to come.
+  /// Returns whether this replacement task is still waiting to be started.
   func contains(_ replacement: TaskID) -> Bool { starts.contains(replacement) }
 
   /// Delays the start of a replacement task. It also waits for `old`, unless that is nil or has already stopped.
@@ -91,7 +91,7 @@ struct DelayedStarts: Sendable {
     for old in released.sorted() { release(old) }
   }
 
-  /// The next replacement to start, and its service; nil if none is due.
+  /// Removes and returns the next replacement task that is due to start, with its service; nil if none is due.
   mutating func popDue() -> (replacement: TaskID, service: ServiceID?)? {
     while let replacement = due.popFirst() {
       // A start that was cancelled, or cancelled and delayed again, leaves a stale entry in the queue.
@@ -129,6 +129,8 @@ struct DelayedStarts: Sendable {
     due.append(replacement)
   }
 
+  /// Removes a replacement from the list of tasks that wait for `old` to stop.
+  ///
   /// Invariant: `awaiting` lists a replacement exactly while its start has an `old`.
   private mutating func stopAwaiting(_ old: TaskID, by replacement: TaskID) {
     let isEmpty = awaiting.update(old) { replacements in

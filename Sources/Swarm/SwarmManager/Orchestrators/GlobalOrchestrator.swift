@@ -50,10 +50,10 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
 
-  /// When a delay of the restart supervisor or the updater ends.
+  /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
 
-  /// Whether anything is to be started, restarted, reconciled or updated.
+  /// Whether any task needs to be started, restarted, reconciled or updated.
   public var wantsToWrite: Bool {
     restarts.wantsToWrite || !queue.isEmpty || !writes.isEmpty || updates.wantsToWrite
   }

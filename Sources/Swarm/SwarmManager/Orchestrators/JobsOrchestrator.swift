@@ -33,7 +33,7 @@ public struct JobsOrchestrator: LeaderComponent {
 
   public init() {}
 
-  /// When a delay of the restart supervisor ends.
+  /// The time at which the next restart delay expires.
   public var nextDeadline: Instant? { restarts.nextDeadline }
 
   /// Whether there are tasks to start or write, or jobs to reconcile.

@@ -39,10 +39,10 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
 
-  /// When a delay of the restart supervisor or the updater ends.
+  /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
 
-  /// Whether anything is to be started, restarted, reconciled or updated.
+  /// Whether any task needs to be started, restarted, reconciled or updated.
   public var wantsToWrite: Bool {
     restarts.wantsToWrite || !endedTasks.isEmpty || !deletedServices.isEmpty || !changedServices.isEmpty
       || !writes.isEmpty || updates.wantsToWrite
@@ -141,7 +141,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     }
   }
 
-  /// Fills the lowest slot numbers that do not run. A dead slot that is used again keeps its old tasks as history.
+  /// Plans new tasks in the lowest free slot numbers. A dead slot that is reused keeps its old tasks as history.
   private mutating func addTasks(
     _ count: Int, of service: Shared<Service>, besides running: [Slot], dead: inout [Slot]
   ) {

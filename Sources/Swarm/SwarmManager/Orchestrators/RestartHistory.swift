@@ -8,7 +8,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`instanceRestartInfo`).
 struct RestartHistory: Sendable {
-  /// Restarts of this spec version.
+  /// The number of restarts for the current spec version.
   private var total: UInt64 = 0
   /// When the replacements were created, oldest first; kept only for policies with a window.
   private var times: [Instant] = []
@@ -29,7 +29,7 @@ struct RestartHistory: Sendable {
     }
   }
 
-  /// Whether the policy lets this task be replaced once more. Restarts that left the window are forgotten.
+  /// Returns whether the restart policy allows another restart after this task. Drops restarts outside the window.
   mutating func allowsAnother(after task: SwarmTask, limit: UInt64, window: Duration?) -> Bool {
     if let version = task.specVersion, version != specVersion { return true }
     guard let window, window != .zero else { return total < limit }

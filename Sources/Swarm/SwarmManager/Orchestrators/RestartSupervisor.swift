@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Replaces tasks that ended or lost their node, as the restart policy says.
+/// Replaces tasks that ended or lost their node, according to their restart policy.
 ///
 /// A restart, in one transaction: the old task is desired to shut down; if the policy allows, a replacement is created
 /// from the service's current spec in the same slot (slot number, or node for global kinds), desired READY, and its
@@ -30,15 +30,15 @@ struct RestartSupervisor: Sendable {
 
   init() {}
 
-  /// When `wake` is to be called.
+  /// The time at which the next start delay expires and `handleDeadline` must be called.
   var nextDeadline: Instant? { starts.nextDeadline }
   /// Whether any replacement task is ready to be started.
   var wantsToWrite: Bool { starts.hasDue }
 
   // MARK: Restarting
 
-  /// Shuts the task down and, if its policy allows, makes its replacement. Nothing happens if the task is gone or shut
-  /// down already, if its service is gone, or while its own start is held back.
+  /// Shuts a task down and, if its restart policy allows, creates a replacement. Does nothing if the task or its
+  /// service no longer exists, if the task is already shut down, or while its own start is delayed.
   mutating func restart(_ id: TaskID, in tx: inout Transaction, rng: inout SeededRNG) {
     guard !starts.contains(id), var old = tx.store.tasks[id]?.value, old.desiredState <= .complete,
       let serviceID = old.serviceID, let service = tx.store.services[serviceID]?.value
@@ -62,14 +62,15 @@ struct RestartSupervisor: Sendable {
       of: replacement, after: isDrained ? .zero : old.spec.restartDelay, waitingFor: isDown ? nil : old, at: tx.now)
   }
 
-  /// Holds back the start of a task that is desired READY.
+  /// Delays the start of a task whose desired state is READY.
   mutating func delayStart(
     of task: SwarmTask, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
     starts.add(task.id, of: task.serviceID, after: delay, waitingFor: old, at: now)
   }
 
-  /// Starts what is due until the batch is full. Returns the held-back starts that are over, started or not.
+  /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns those tasks,
+  /// including any that no longer needed starting.
   mutating func startDue(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
     var ended: [(replacement: TaskID, service: ServiceID?)] = []
     while !tx.isFull, let (replacement, service) = starts.popDue() {
@@ -108,7 +109,7 @@ struct RestartSupervisor: Sendable {
   /// Clears a service's restart history.
   mutating func clearHistory(_ service: ServiceID) { histories[service] = nil }
 
-  /// Whether the policy lets the task be replaced.
+  /// Returns whether the task's restart policy allows a replacement.
   mutating func mayRestart(_ task: SwarmTask, of service: Service) -> Bool {
     let policy = task.spec.restart ?? RestartPolicy()
     let mode = service.spec.value.mode

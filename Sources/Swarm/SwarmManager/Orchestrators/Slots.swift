@@ -25,12 +25,12 @@ struct SlotKey: Hashable, Comparable, Sendable {
   }
 }
 
-/// The tasks grouped by slot number, ascending by number. Within a slot they keep their order.
+/// Groups tasks by slot number, in ascending order. Tasks keep their order within a slot.
 func slotsByNumber(_ tasks: [Shared<SwarmTask>]) -> [Slot] {
   group(tasks) { $0.slot }.map(\.slot)
 }
 
-/// The tasks grouped by node, ascending by the node's ID; those without a node come first.
+/// Groups tasks by node, in ascending order of node ID. Tasks without a node come first.
 func slotsByNode(_ tasks: [Shared<SwarmTask>]) -> [(node: NodeID?, slot: Slot)] {
   group(tasks) { $0.nodeID?.raw ?? 0 }.map { ($0.slot[0].value.nodeID, $0.slot) }
 }
@@ -52,7 +52,7 @@ private func group<Key: Hashable & Comparable>(
   return groups.sorted { $0.key < $1.key }
 }
 
-/// The slots of a service that is scaled down, those to keep first: the reverse is the order of removal.
+/// Sorts a service's slots for scaling down: the slots to keep come first, and those to remove come last.
 ///
 /// Running slots come before others, then lower numbers before higher. Each slot in that list is then the first,
 /// second, third … of the service on its node, and lower counts are kept before higher ones: the fullest nodes lose

@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Repairs what the last leader left half done, before an orchestrator of a new leader does anything else.
+/// Repairs the task state that the previous leader left unfinished, before a new leader's orchestrator starts.
 ///
 /// Tasks without their service are to be deleted. Tasks that are desired READY were waiting for their start: they wait
 /// again for what is left of the policy's delay, counted from the task's last status, but no longer for the task that
@@ -11,7 +11,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskinit/init.go`.
 enum TaskInit {
-  /// Checks every task, and calls `fix` for each task of a service that `governs` accepts.
+  /// Resumes delayed starts, rebuilds restart histories, and calls `fix` for each task of a service that `governs`
+  /// accepts.
   ///
   /// Returns the tasks to delete, ascending.
   static func check(

@@ -19,7 +19,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskreaper/task_reaper.go`.
 public struct TaskReaper: LeaderComponent {
-  /// How long events are gathered. Source: `reaperBatchingInterval`.
+  /// How long the reaper collects task events before it runs. Source: `reaperBatchingInterval`.
   static let batchingInterval = Duration.milliseconds(250)
   /// The number of queued items above which the reaper runs immediately. Source: `maxDirty`.
   static let gatherLimit = 1000

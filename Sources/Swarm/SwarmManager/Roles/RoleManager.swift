@@ -11,7 +11,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/role_manager.go`.
 public struct RoleManager: LeaderComponent {
-  /// A Raft operation that the driver must perform.
+  /// A Raft membership operation that the role manager asks its node to perform.
   public enum Action: Sendable, Equatable {
     /// Propose the removal of this node's member.
     case removeMember(NodeID)
@@ -21,12 +21,13 @@ public struct RoleManager: LeaderComponent {
 
   static let reconcileInterval = Duration.seconds(5)
 
-  /// Nodes whose roles differ, and whether Raft has been asked since the last tick to remove their members.
+  /// The nodes whose role differs from the desired role, and whether their Raft removal was requested since the last
+  /// retry.
   private var pending = SortedMap<NodeID, Bool>()
   private var removed = SortedMap<NodeID, Bool>()
   private var toWrite = SortedMap<NodeID, NodeRole>()
   private var retryAt: Instant?
-  /// Raft's membership. The driver refreshes it before `start`, `wake` and each node event.
+  /// The Raft membership. The manager refreshes it before `start`, `handleDeadline` and each node event.
   public var view = RaftView()
   /// The pending Raft operations, which the driver drains.
   public private(set) var actions: [Action] = []
@@ -117,7 +118,7 @@ public struct RoleManager: LeaderComponent {
     removeMember(on: node)
   }
 
-  /// Whether a role is to be written.
+  /// Whether any node's role change is waiting to be written to the store.
   public var wantsToWrite: Bool { !toWrite.isEmpty }
 
   /// Writes the pending role changes to the store.

@@ -42,7 +42,7 @@ struct DecisionTree {
 
   /// All subtrees, starting with the root.
   private(set) var subtrees = [Subtree()]
-  /// How many nodes a leaf keeps.
+  /// The maximum number of candidate nodes in a leaf.
   private let limit: Int
 
   init(limit: Int) { self.limit = limit }

@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// The filters set up for one task, and how many nodes failed each since a node last passed them all.
+/// Checks nodes against one task's scheduling filters, and counts the nodes that each filter rejected.
 ///
 /// A node's test stops at the first filter that it fails. **Every node that passes resets all counts**, so an
 /// explanation covers only the nodes tested last.
@@ -96,7 +96,7 @@ private struct NodeRequirements: Sendable {
     if asksNothing { return nil }
   }
 
-  /// The first filter that a node fails.
+  /// Returns the first scheduling filter that a node fails; nil if it meets all requirements.
   func firstMissing(_ node: NodeInfo) -> PlacementFilter? {
     if !generic.allSatisfy(node.generic.hasEnough) { return .resource }
     if !hasPlugins(node.node.value.description) { return .plugin }

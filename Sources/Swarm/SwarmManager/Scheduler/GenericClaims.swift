@@ -71,7 +71,8 @@ extension [GenericResource] {
     sanitize(to: node)
   }
 
-  /// Resets, at the list's end, each kind that the node no longer has in this form or in this amount.
+  /// Replaces each resource kind that no longer matches the node's description with the node's values, at the end of
+  /// the list.
   private mutating func sanitize(to node: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []

@@ -4,7 +4,7 @@ import SwarmModel
 /// The node data that every placement reads, kept separate so that a pass over thousands of nodes touches little
 /// memory.
 struct NodeLoad: Sendable {
-  /// Whether the node takes new tasks at all.
+  /// Whether the node is Ready and active, so that it accepts new tasks.
   var isReady: Bool
   /// Whether tasks have failed on the node recently.
   var hasFailures = false
@@ -40,11 +40,11 @@ struct NodeInfo: Sendable {
   var node: Shared<Node>
   /// The node's tasks, with their assigned generic resources.
   var tasks = SortedMap<TaskID, TaskRecord>()
-  /// Generic resources that are left.
+  /// The node's unclaimed generic resources.
   var generic: [GenericResource]
-  /// Ports in use.
+  /// The host-mode ports that the node's tasks use.
   private(set) var hostPorts: [HostPort] = []
-  /// Failures in the last five minutes, perhaps older ones too.
+  /// The node's recent task failures. Entries older than five minutes may not have been dropped yet.
   var failures = FailureLog()
 
   /// Creates the state of a node without tasks.
@@ -90,7 +90,7 @@ struct FailureLog: Sendable {
     }
   }
 
-  /// How often tasks of this service and spec failed in the last five minutes.
+  /// Returns how many tasks of this service and spec version failed in the last five minutes.
   func count(_ service: ServiceID, specVersion: UInt64, at now: Instant) -> Int {
     let history = histories.first { $0.service == service && $0.specVersion == specVersion }
     return history?.instants.count { now - $0 <= FailureLog.window } ?? 0

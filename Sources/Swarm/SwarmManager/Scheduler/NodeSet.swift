@@ -17,7 +17,7 @@ struct NodeSet: Sendable {
 
   var count: Int { ids.count }
 
-  /// The position of a node, or nil.
+  /// Returns a node's index in this set, or nil if the node is unknown.
   func position(of id: NodeID?) -> Int? {
     guard let id else { return nil }
     let place = insertionIndex(of: id)

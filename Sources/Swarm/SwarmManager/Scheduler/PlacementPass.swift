@@ -35,7 +35,7 @@ struct PlacementPass {
   private var group = Group(service: ServiceID(raw: 0), specVersion: 0)
   private var pipeline = FilterPipeline(for: SwarmTask())
   private var tree = DecisionTree(limit: 0)
-  /// Active tasks of the group's service by position.
+  /// The number of the current service's active tasks on each node, indexed by node position.
   private var held: [Int32] = []
 
   /// Creates a pass over tasks that are sorted by ID.
@@ -250,7 +250,7 @@ private struct SpreadPreference {
     return nil
   }
 
-  /// The label's value on a node; empty where it has none.
+  /// Returns the spread label's value on a node; empty if the node lacks the label.
   func value(of node: Node) -> String {
     (isEngineLabel ? node.description?.engineLabels[label] : node.spec.annotations.labels[label]) ?? ""
   }

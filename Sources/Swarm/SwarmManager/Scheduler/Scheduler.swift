@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Chooses a node for each task: PENDING to ASSIGNED, or an explanation why not.
+/// Assigns each PENDING task to a node, or records in the task's status why no node is suitable.
 ///
 /// **When.** A pass comes 50 ms after the last commit, or with the first commit that is more than a second after the
 /// one that began the wait. It takes the tasks that already have a node (global services, attachments) first, and then,
@@ -26,7 +26,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler.go`.
 public struct Scheduler: LeaderComponent {
-  /// Quiet time after a commit before a pass. Source: `commitDebounceGap`.
+  /// How long the scheduler waits after the last commit before it starts a pass. Source: `commitDebounceGap`.
   public static let debounceGap = Duration.milliseconds(50)
   /// The longest time for which further commits can postpone a pass. Source: `maxLatency`.
   public static let maxLatency = Duration.seconds(1)
@@ -64,7 +64,7 @@ public struct Scheduler: LeaderComponent {
   var queue = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Tasks that have a node and wait for its confirmation.
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
-  /// Tasks that came with a node, confirmed or not: their failures are not the scheduler's choice.
+  /// The tasks that were created with a node. Their failures do not count against that node.
   private var preassigned = SortedMap<TaskID, SetMarker>()
 
   private var stage = Stage.idle
@@ -114,7 +114,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Puts the pass off by 50 ms, unless it has been put off for more than a second.
+  /// Postpones the next scheduling pass by 50 ms, unless it has already been postponed for more than a second.
   public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     if stage != .idle {
       holdsCommit = true
@@ -129,7 +129,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Begins the pass that is due.
+  /// Starts a scheduling pass if the debounce timer has expired.
   public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = timer, due <= now else { return }
     timer = nil
@@ -196,7 +196,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Checks each task that has a node against that node alone.
+  /// Checks each pending task that already has a node against that node's filters, and returns the decisions.
   private mutating func decidePreassigned(at now: Instant) -> [Decision] {
     passTime = now
     var decided: [Decision] = []

@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A scheduler's work without the rest of a swarm, for `make bench`: ready nodes, and services whose tasks all wait.
+/// Runs the scheduler alone on ready nodes and pending tasks, for `make bench`.
 ///
 /// The caller measures the time, because the simulation modules have no real clock.
 ///

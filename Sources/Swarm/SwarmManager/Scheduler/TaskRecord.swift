@@ -1,7 +1,7 @@
 import SimBase
 import SwarmModel
 
-/// A task as the scheduler holds it: the stored object, and what the scheduler decided beyond it.
+/// The scheduler's view of a task: the stored object, plus the node and generic resources chosen for it.
 struct TaskRecord: Sendable {
   /// The task as it was last seen in the store.
   let task: Shared<SwarmTask>

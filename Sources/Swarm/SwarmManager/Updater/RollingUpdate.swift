@@ -72,7 +72,7 @@ struct RollingUpdate: Sendable {
     case tooLate
   }
 
-  /// The service as it was when the update began: the spec that this update works towards.
+  /// The service as it was when the update began, which holds the update's target spec.
   let service: Shared<Service>
 
   private let slots: [Slot]
@@ -88,7 +88,7 @@ struct RollingUpdate: Sendable {
   private var nextSlot = 0
   private var idle = FIFOQueue<Int>()
   private var busyCount = 0
-  /// Workers that have something to write.
+  /// The indexes of the update workers that have a store write pending.
   private var writers = FIFOQueue<Int>()
   private var sleepers = DeadlineHeap<Int>()
   /// The workers, keyed by the task whose start they wait for.
@@ -121,14 +121,14 @@ struct RollingUpdate: Sendable {
   var isOver: Bool { phase == .over && steps.isEmpty }
   /// Whether a worker or the update itself has something to write.
   var wantsToWrite: Bool { !steps.isEmpty || !writers.isEmpty }
-  /// When a worker wakes or the monitoring ends.
+  /// The time at which the next update delay or the monitoring period ends.
   var nextDeadline: Instant? {
     if case .monitoring(let end) = phase { end } else { sleepers.first?.instant }
   }
 
   // MARK: Events
 
-  /// Handles a task of the service that has reached RUNNING or a later state.
+  /// Checks a task that reached RUNNING or a later state for failure, and advances the worker that waits for it.
   mutating func observe(_ task: SwarmTask, at now: Instant) {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
@@ -146,7 +146,7 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Handles the end of a task's delayed start.
+  /// Advances the worker that was waiting for this task's start delay to end.
   mutating func handleDelayedStart(_ task: TaskID, at now: Instant) {
     guard let worker = awaiting[task], case .starting(let slot, let arrival) = workers[worker] else { return }
     switch arrival {
@@ -158,7 +158,7 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Wakes workers and ends the monitoring.
+  /// Frees the workers whose update delay has expired, and completes the update if its monitoring period is over.
   mutating func wake(at now: Instant) {
     while let (_, worker) = sleepers.popFirst(upTo: now) { free(worker, at: now) }
     if case .monitoring(let end) = phase, end <= now { complete() }
@@ -238,7 +238,7 @@ struct RollingUpdate: Sendable {
 
   // MARK: Workers
 
-  /// Handles a worker's new task having started or ended.
+  /// Advances a worker whose new task has started or ended: stops the old tasks (start-first), or begins the delay.
   private mutating func handleNewTaskState(
     _ task: TaskID, as state: TaskState, for worker: Int, slot: Int, at now: Instant
   ) {
@@ -282,7 +282,7 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// The first clean task that is desired RUNNING; else the last that is desired less.
+  /// Returns a slot's first up-to-date task that is desired RUNNING, or else its last one with a lower desired state.
   private func cleanTask(in slot: Slot, store: Store) -> Shared<SwarmTask>? {
     var found: Shared<SwarmTask>?
     for task in slot where task.value.desiredState <= .running {
@@ -345,7 +345,7 @@ struct RollingUpdate: Sendable {
     return last == nil && isTooLate ? .tooLate : .stopping(last)
   }
 
-  /// Returns whether `shutDown` would return something other than `.tooLate`.
+  /// Returns false if another component has already shut down or deleted all of the slot's old running tasks.
   private func mayShutDown(_ tasks: Slot, in store: Store) -> Bool {
     let wanted = tasks.filter { $0.value.desiredState <= .running }
     return wanted.isEmpty

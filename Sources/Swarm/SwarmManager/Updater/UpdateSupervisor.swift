@@ -9,7 +9,7 @@ import SwarmStore
 /// update or rollback is marked complete; otherwise a new update of the dirty slots starts. So the next leader resumes
 /// an unfinished update, and a paused update waits for the next change of the service.
 ///
-/// A slot is dirty if it has more than one task, or one that is dirty (`isDirty`).
+/// A slot is dirty if it has more than one task, or one that is dirty (`isTaskOutdated`).
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`Supervisor`, `Run`).
 struct UpdateSupervisor: Sendable {
@@ -21,7 +21,7 @@ struct UpdateSupervisor: Sendable {
 
   init(_ behavior: UpdateBehavior) { self.behavior = behavior }
 
-  /// When `wake` is to be called.
+  /// The time at which the next update delay or monitoring period ends.
   var nextDeadline: Instant? { deadlines.first?.instant }
   /// Whether an update has something to write.
   var wantsToWrite: Bool { !writers.isEmpty }
@@ -81,7 +81,7 @@ struct UpdateSupervisor: Sendable {
     }
   }
 
-  /// Writes for each update until the batch is full.
+  /// Writes the pending changes of each rolling update until the transaction is full.
   mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let id = writers.popFirst() {
       updates[existing: id].transact(&tx, restarts: &restarts, rng: &rng)
