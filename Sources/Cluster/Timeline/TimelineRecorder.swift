@@ -12,7 +12,7 @@ import World
 ///
 /// After each event it computes the `NodeFingerprint` of the affected node, and rebuilds the node's row if that
 /// changed. When a manager's commit index is the highest so far, its store is compared with the previous one, and the
-/// differences become rows (`Rows/`) and events (`Stories/`). Each tenth of a virtual second becomes one
+/// differences become rows (`Rows/`) and events (`EventBuilders/`). Each tenth of a virtual second becomes one
 /// `TimelineFrame`.
 ///
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.

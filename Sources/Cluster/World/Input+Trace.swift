@@ -11,7 +11,7 @@ extension Input {
   /// Headers that depend on how the request was sent, and that no engine reads.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
-  /// Hashes the part of the input that `World.replayHash` covers. Journals store that hash, so this must not change.
+  /// Hashes the part of the input that `World.replayHash` covers. Journals store the hash, so the algorithm is fixed.
   func mixPayload(into hasher: inout TraceHasher) {
     switch self {
     case .request(_, _, let request):

@@ -34,7 +34,7 @@ public struct PersistedWorld: Sendable {
     return (kept, bytes)
   }
 
-  /// Catches up with the world, and returns the encoded delta for `applyChanges`.
+  /// Updates this persisted state to match the world, and returns the encoded delta for `applyChanges`.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
     let touched = world.drainTouchedHosts().map { ($0, world[$0].kept) }

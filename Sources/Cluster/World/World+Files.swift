@@ -6,8 +6,8 @@ import SimKernel
 import SwarmNode
 
 /// Synchronizes node files. The node owns them; shells, the editor and the node's container on the laptop (used by
-/// `docker exec` and `docker cp`) get a view and send their writes to `apply(_:to:)`. A stale view cannot change the
-/// node.
+/// `docker exec` and `docker cp`) get a view and send their writes to `applyFileChanges(_:to:)`. A stale view cannot
+/// change the node.
 ///
 /// The swarm state and volumes under `/var/lib/docker` are expensive to render, so a container's view includes them
 /// only while a process may read them.
@@ -59,7 +59,7 @@ extension World {
     nodeSlots[laptop].node.changeFiles { $0.showNodeFiles(files, in: container) }
   }
 
-  /// Calls `showDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
+  /// Calls `exposeDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
   mutating func showDataRoot(copiedBy request: EngineRequest) {
     let parts = request.target.prefix { $0 != "?" }.split(separator: "/").suffix(2)
     guard parts.last == "archive" || parts.last == "export", let name = parts.first,

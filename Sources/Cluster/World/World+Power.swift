@@ -41,7 +41,7 @@ extension World {
     closeRequests(at: host)
   }
 
-  /// Starts a graceful stop. The tasks first leave the load balancers, and other nodes get time to learn of that.
+  /// Starts a node's graceful stop. Its tasks first leave the load balancers, and the change is given time to spread.
   mutating func beginStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)

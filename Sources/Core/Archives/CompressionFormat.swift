@@ -29,7 +29,7 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     }
   }
 
-  /// Decompresses all members of a file. Bytes that are not compressed come back as they are.
+  /// Decompresses a file, including concatenated streams. Uncompressed input is returned unchanged.
   public static func decompress(
     _ bytes: [UInt8], limit: Int = InputLimits.archiveBytes
   ) throws(DecompressionError) -> [UInt8] {

@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// Decodes one member with zlib, libbz2, liblzma or libzstd. They are loaded on use, so a build needs no headers.
+/// Decompresses one stream with zlib, libbz2, liblzma or libzstd, loaded at run time so that a build needs no headers.
 final class SystemDecoder {
   enum Status { case more, finished, failed }
 

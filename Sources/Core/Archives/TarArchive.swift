@@ -182,7 +182,7 @@ public struct TarArchive: Sendable {
     var group: UInt32?
     var isSparse: Bool = false
 
-    /// Reads `12 path=some/file` and the like, a line each.
+    /// Parses pax extended header records such as `12 path=some/file`, one per line.
     mutating func read(_ content: [UInt8]) {
       var rest = content[...]
       while let space = rest.firstIndex(of: UInt8(ascii: " ")) {

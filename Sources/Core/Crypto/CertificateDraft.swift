@@ -72,7 +72,7 @@ public struct CertificateDraft {
   /// Returns a key identifier by RFC 7093, method 1, which uses SHA-256 instead of SHA-1.
   public static func keyIdentifier(_ publicKey: [UInt8]) -> [UInt8] { Array(SHA256.digest(publicKey).prefix(20)) }
 
-  /// A serial number that depends on these bytes alone.
+  /// Returns a deterministic certificate serial number, derived from the SHA-256 of the bytes.
   public static func serial(of bytes: [UInt8]) -> [UInt8] {
     var serial = Array(SHA256.digest(bytes).prefix(20))
     serial[0] &= 0x7F

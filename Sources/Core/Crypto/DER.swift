@@ -18,9 +18,9 @@ public enum DER {
   public static let extendedKeyUsage = oid(0x55, 0x1D, 37)
   /// The extended key usage for TLS client authentication.
   public static let clientAuthentication = oid(0x2B, 6, 1, 5, 5, 7, 3, 2)
-  /// A key on an elliptic curve.
+  /// The OID of an elliptic-curve public key.
   public static let ecPublicKey = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1)
-  /// The curve P-256.
+  /// The OID of the curve P-256.
   public static let prime256v1 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 3, 1, 7)
   /// The signature algorithm ECDSA with SHA-256.
   public static let ecdsaWithSHA256 = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 4, 3, 2)

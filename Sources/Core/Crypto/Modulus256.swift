@@ -116,7 +116,7 @@ struct Modulus256: Sendable {
     return borrow ? difference.adding(value).sum : difference
   }
 
-  /// `a · b / 2^256 mod m`.
+  /// Returns the Montgomery product, `a · b / 2^256 mod m`.
   func product(_ a: UInt256, _ b: UInt256) -> UInt256 {
     var t: (UInt64, UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0, 0)
     accumulate(&t, a, b.limbs.0)
@@ -128,7 +128,7 @@ struct Modulus256: Sendable {
     return t.4 != 0 || !borrow ? less : result
   }
 
-  /// `t = (t + a · digit + q · m) / 2^64`, with `q` chosen so that the division is exact.
+  /// Performs one Montgomery multiplication step: `t = (t + a · digit + q · m) / 2^64`, with `q` making it exact.
   @inline(__always)
   private func accumulate(_ t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), _ a: UInt256, _ digit: UInt64) {
     var carry: UInt64 = 0
@@ -160,7 +160,7 @@ struct Modulus256: Sendable {
   }
 }
 
-/// The low limb of `a · b + c + carry`; the high one becomes the carry.
+/// Returns the low 64 bits of `a · b + c + carry`, and stores the high 64 bits in `carry`.
 @inline(__always)
 private func multiplyAdd(_ a: UInt64, _ b: UInt64, _ c: UInt64, _ carry: inout UInt64) -> UInt64 {
   let (high, low) = a.multipliedFullWidth(by: b)

@@ -1,9 +1,9 @@
 import SimBase
 
-/// The elliptic curve P-256 and its signatures, for the certificates that users see.
+/// ECDSA keys and signatures on the elliptic curve P-256, for the lab's certificates.
 ///
 /// Nonces are derived from the key and the message (RFC 6979), so signing is deterministic and uses no RNG.
-/// The code is not constant-time: keys derived from a lab's seed protect nothing.
+/// The code is not constant-time. The keys that guard the engines' TLS port, 2376, come from the lab's TLS secret.
 ///
 /// Source: FIPS 186-4, D.1.2.3; RFC 6979; checked against RFC 6979's vectors (A.2.5) in the tests.
 public enum P256 {

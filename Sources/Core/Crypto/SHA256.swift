@@ -26,7 +26,7 @@ public struct SHA256: Sendable {
     }
   }
 
-  /// The 32 bytes of the digest.
+  /// Pads the input and returns the 32-byte SHA-256 digest.
   public consuming func finalize() -> [UInt8] {
     let bits = length * 8
     var padding: [UInt8] = [0x80]
@@ -117,7 +117,7 @@ public struct SHA256: Sendable {
     state = [s0, s1, s2, s3, s4, s5, s6, s7]
   }
 
-  /// The 64 words of a block, each with its round's constant.
+  /// Computes a block's 64-word message schedule, with the round constants already added.
   @inline(__always)
   private static func schedule(
     _ blocks: UnsafeBufferPointer<UInt8>, _ start: Int, _ constants: UnsafeBufferPointer<UInt32>,

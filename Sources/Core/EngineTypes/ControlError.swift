@@ -47,12 +47,12 @@ public struct ControlError: Error, Sendable, Equatable {
     self.text = text
   }
 
-  /// The error as an engine passes it on.
+  /// The error in gRPC's text form, which the engine returns to clients.
   public var rpcText: String { "rpc error: code = \(code.rawValue) desc = \(text)" }
 }
 
 extension ControlError {
-  /// A plain Go error, which gRPC shows as `UnknownAccountError`.
+  /// Creates an error for a plain Go error, which gRPC reports with the code `Unknown`.
   public static func plain(_ text: String) -> ControlError { ControlError(.unknown, text) }
   /// A required part of the request is missing.
   public static let invalidArgument = ControlError(.invalidArgument, "invalid argument")

@@ -40,7 +40,7 @@ public enum DateRewriting {
     }
   }
 
-  /// The `until` of a prune, inside the filters' JSON; nil where there is none to change.
+  /// Converts the `until` dates in a `filters` query value to virtual time; nil if the value has no such date.
   private static func filters(_ value: String, _ epoch: Epoch) -> String? {
     guard let document = try? JSON.parse(percentDecoded(value)), case .object(var fields) = document else { return nil }
     var changed = false
@@ -84,7 +84,7 @@ public enum DateRewriting {
     return Timestamp(unixNanoseconds: whole * 1_000_000_000 + fraction)
   }
 
-  /// Seconds with nine decimals.
+  /// Formats an instant as seconds with nine decimals.
   private static func text(_ instant: Instant) -> String {
     instant < .zero ? "-\(Instant(nanoseconds: -instant.nanoseconds))" : instant.description
   }

@@ -13,7 +13,7 @@ extension DockerAuthority {
   }
 
   /// Returns the files that `docker:dind` creates under `DOCKER_TLS_CERTDIR`, in creation order.
-  /// Names and addresses are those of `server(names:addresses:)`.
+  /// Names and addresses are those of `serverCredentials(names:addresses:)`.
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
   public func files(names: [String], addresses: [IPv4Address]) -> [File] {

@@ -97,7 +97,7 @@ public struct DockerAuthority: Sendable, Equatable {
     }
   }
 
-  /// A key in the form that openssl writes and Go reads. Source: RFC 5208; RFC 5915.
+  /// Encodes a private key as PKCS #8 PEM, which openssl writes and Go reads. Source: RFC 5208; RFC 5915.
   public static func pem(_ key: P256.PrivateKey) -> String {
     let inner = DER.sequence(
       DER.integer([1]), DER.octets(key.bytes), DER.tagged(0xA1, DER.bitString(key.publicKey)))

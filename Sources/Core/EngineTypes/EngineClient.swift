@@ -78,7 +78,7 @@ public protocol EngineClient: AnyObject {
   func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream
   /// Sends requests that need not wait for each other, and waits for all answers; they come in the requests' order.
   func send(together requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>]
-  /// Sleeps. In process, this advances virtual time.
+  /// Waits for the duration. An in-process client advances virtual time instead of blocking.
   func sleep(_ duration: Duration)
   /// The current time on the engine's clock, used to compute ages.
   var now: Timestamp { get }

@@ -119,7 +119,8 @@ public struct ImageReference: Hashable, Sendable {
     text.utf8.allSatisfy { isWord($0) || [45, 46, 58, 91, 93].contains($0) } && !text.isEmpty
   }
 
-  /// Parts of lower-case letters and digits, joined by one `.`, one or two `_`, or any number of `-`.
+  /// Returns whether the text is a valid repository path: components of lower-case letters and digits, in which one
+  /// `.`, one or two `_`, or any number of `-` may separate words.
   private static func isPath(_ text: String) -> Bool {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     return text.utf8.count <= 255 && parts.allSatisfy { isComponent(Array($0.utf8)) }

@@ -103,7 +103,7 @@ public struct JSONWriter: Sendable {
     if let whole = Int64(exactly: value) { raw(String(whole)) } else { raw(value.description) }
   }
 
-  /// A date, quoted as RFC 3339 unless another form is asked for.
+  /// Writes a date, by default as a quoted RFC 3339 string.
   public mutating func date(_ instant: Instant, as form: DatedBytes.Form = .quoted) {
     separate()
     content.append(instant, as: form)

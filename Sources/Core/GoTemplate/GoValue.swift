@@ -77,7 +77,7 @@ extension GoValue {
     }
   }
 
-  /// Whether `omitempty` leaves it out: as `isTrue`, but a struct is never left out.
+  /// Whether Go's `omitempty` omits the value from JSON: it is zero or empty, and is not a struct.
   public var isEmpty: Bool { !isTrue }
 
   /// The target of a pointer, or the value itself if it is not a pointer.
@@ -180,7 +180,7 @@ extension GoValue {
 public protocol GoObject: Sendable {
   /// The Go type name. Error messages prefix it with `*`.
   var typeName: String { get }
-  /// A field's value or a method's result; nil where it has none of this name.
+  /// Returns the named field's value or the named method's result; nil if the object has no such member.
   func member(_ name: String, _ arguments: [GoValue]) -> GoValue?
 }
 

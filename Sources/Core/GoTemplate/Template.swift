@@ -40,7 +40,7 @@ public struct Template: Sendable {
   }
 }
 
-/// One run of a template.
+/// The state of one execution of a template: its variables, output and position.
 private struct TemplateRun {
   let source: String
   /// The template's name in error messages.
@@ -224,7 +224,7 @@ private struct TemplateRun {
     }
   }
 
-  /// Calls one of Go's functions or of docker's.
+  /// Calls a built-in Go template function or one of Docker's template functions.
   private mutating func call(
     _ name: String, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {
@@ -263,7 +263,7 @@ private struct TemplateRun {
     return final ?? result
   }
 
-  /// An argument's value.
+  /// Evaluates one operand of a template command.
   private mutating func evaluate(_ word: TemplateNode.Operand, dot: GoValue) throws(TemplateError) -> GoValue {
     place = (word.text, word.offset)
     switch word {
@@ -277,7 +277,7 @@ private struct TemplateRun {
     }
   }
 
-  /// Follows a chain of names; the last may be given arguments.
+  /// Evaluates a field chain such as `.Spec.Name`. The last element may be a method with arguments.
   private mutating func evaluateFieldChain(
     _ names: [String], from start: GoValue, _ command: TemplateNode.Command, dot: GoValue, final: GoValue?
   ) throws(TemplateError) -> GoValue {

@@ -31,7 +31,7 @@ public struct Archive: Sendable {
     isReading = true
   }
 
-  /// An archive to read from `exactPieces`. Bytes that were shared when they were written are shared again.
+  /// Creates an archive that reads `exactPieces`. Byte arrays that were shared on writing are shared again.
   public init(readingPieces pieces: [[UInt8]]) {
     self.init(reading: [])
     sealed = pieces.reversed()
@@ -40,7 +40,7 @@ public struct Archive: Sendable {
 
   private var unreadCount: Int { bytes.count - offset + sealedCount }
 
-  /// Moves on to the next piece once this one is read. No field lies across two pieces.
+  /// Advances to the next chunk once the current chunk has been read. No field spans two chunks.
   private mutating func loadPiece() {
     while offset == bytes.count, let next = sealed.popLast() {
       bytes = next
@@ -193,7 +193,7 @@ public struct Archive: Sendable {
 
   public mutating func field<T: Archivable>(_ value: inout T) { value.archive(&self) }
 
-  /// A shared value; reading makes a new box.
+  /// Archives a `Shared` value. Reading creates a new instance.
   public mutating func field<T: Archivable>(_ value: inout Shared<T>) {
     var inner = value.value
     inner.archive(&self)

@@ -25,7 +25,7 @@ public struct ChunkedList<Element: Sendable>: Sendable {
     }
   }
 
-  /// Drops whole chunks from the front while more than `limit` elements remain after it.
+  /// Drops whole chunks from the front, as long as at least `limit` elements would remain.
   public mutating func trim(to limit: Int) {
     while count - Self.chunkLimit >= limit && !sealed.isEmpty {
       sealed.removeFirst()
@@ -41,7 +41,7 @@ public struct ChunkedList<Element: Sendable>: Sendable {
     return chunk < sealed.count ? sealed[chunk].value[index % Self.chunkLimit] : open[index % Self.chunkLimit]
   }
 
-  /// The elements from the one with this number on; from the first kept one if that was dropped.
+  /// Returns the elements whose sequence number is `number` or higher, except those that were dropped.
   public func elements(from number: Int) -> [Element] {
     var found: [Element] = []
     for n in max(number, dropped)..<max(endNumber, number, dropped) {

@@ -33,18 +33,17 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     dropStale()
   }
 
-  /// Takes the deadline of `key` away; nothing happens if it has none.
+  /// Removes the deadline of `key`, if the key has one.
   public mutating func cancel(_ key: Key) {
     if live.removeValue(forKey: key) != nil { dropStale() }
   }
 
-  /// Forgets all deadlines.
   public mutating func removeAll() {
     heap.removeAll()
     live.removeAll()
   }
 
-  /// Takes out the earliest deadline if it is due at `now` or before; nil if none is.
+  /// Removes and returns the earliest deadline if it is at or before `now`; otherwise returns nil.
   public mutating func popFirst(upTo now: Instant) -> (instant: Instant, key: Key)? {
     guard let top = heap.first, top.instant <= now else { return nil }
     live[top.key] = nil

@@ -44,7 +44,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     self.init(words[0], words[1], words[2], words[3])
   }
 
-  /// The least ID whose text begins with these digits, for prefix scans; nil if they are no such digits.
+  /// Creates the smallest ID with this hexadecimal prefix, for prefix scans; nil if the prefix is invalid.
   public init?(lowestWithPrefix digits: String) {
     let count = digits.utf8.count
     if count > 64 { return nil }
@@ -69,7 +69,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
 }
 
 extension HexID: CustomStringConvertible {
-  /// The 64 digits.
+  /// The ID as 64 hexadecimal digits.
   public var description: String {
     String(unsafeUninitializedCapacity: 64) { text in
       for (place, word) in [a, b, c, d].enumerated() {

@@ -48,7 +48,7 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
 }
 
 extension ID: CustomStringConvertible {
-  /// The 25 characters.
+  /// The ID as 25 base-36 characters.
   public var description: String {
     // Two 64-bit halves of twelve digits each: 128-bit division is slow, and lists print many IDs.
     let twelve: UInt128 = 4_738_381_338_321_616_896  // 36^12

@@ -49,31 +49,31 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
 }
 
 extension IPv4Address: CustomStringConvertible {
-  /// The usual form: `10.0.1.4`.
+  /// The address in dotted notation, such as `10.0.1.4`.
   public var description: String { octets.map(String.init).joined(separator: ".") }
 }
 
 extension IPv4Address: Archivable {
-  /// `0.0.0.0`.
+  /// Creates the address `0.0.0.0`.
   public init() { raw = 0 }
   public mutating func archive(_ a: inout Archive) { a.field(&raw) }
 }
 
-/// A block of IPv4 addresses: `10.0.1.0/24`.
+/// An IPv4 subnet in CIDR form, such as `10.0.1.0/24`.
 public struct IPv4Subnet: Hashable, Comparable, Sendable {
   /// The block's first address. Invariant: the bits beyond the prefix are zero.
   public private(set) var base: IPv4Address
   /// How many bits all addresses of the block share, 0 to 32.
   public private(set) var prefixLength: Int
 
-  /// The block of this length that holds the address.
+  /// Creates the subnet with this prefix length that contains the address.
   public init(containing address: IPv4Address, prefixLength: Int) {
     precondition((0...32).contains(prefixLength), "a prefix of \(prefixLength) bits")
     self.prefixLength = prefixLength
     base = IPv4Address(raw: prefixLength == 0 ? 0 : address.raw & (~UInt32(0) << UInt32(32 - prefixLength)))
   }
 
-  /// Reads `address/length` and keeps the address as it was written; nil if it is not of that form.
+  /// Parses `address/length` into the address, with its host bits, and its subnet; nil if the text is invalid.
   public static func parse(_ text: String) -> (address: IPv4Address, subnet: IPv4Subnet)? {
     guard let slash = text.firstIndex(of: "/"), let address = IPv4Address(String(text[..<slash])),
       let length = Int(text[text.index(after: slash)...]), (0...32).contains(length)
@@ -81,29 +81,28 @@ public struct IPv4Subnet: Hashable, Comparable, Sendable {
     return (address, IPv4Subnet(containing: address, prefixLength: length))
   }
 
-  /// The block written as `address/length`; nil if it is not, or if bits beyond the prefix are set.
+  /// Parses a subnet in CIDR notation; nil if the text is invalid or has host bits set.
   public init?(_ text: String) {
     guard let (address, subnet) = IPv4Subnet.parse(text), address == subnet.base else { return nil }
     self = subnet
   }
 
-  /// By base, the larger block first.
+  /// Orders subnets by base address, and then the larger subnet first.
   public static func < (a: IPv4Subnet, b: IPv4Subnet) -> Bool {
     (a.base.raw, a.prefixLength) < (b.base.raw, b.prefixLength)
   }
 
-  /// How many addresses there are.
+  /// The number of addresses in the subnet.
   public var count: UInt64 { 1 << UInt64(32 - prefixLength) }
-  /// The block's last address.
+  /// The subnet's last address.
   public var last: IPv4Address { IPv4Address(raw: base.raw | (prefixLength == 0 ? .max : ~(~UInt32(0) << hostBits))) }
 
   private var hostBits: UInt32 { UInt32(32 - prefixLength) }
 
-  /// Whether the address lies in the block.
   public func contains(_ address: IPv4Address) -> Bool { base <= address && address <= last }
-  /// Whether the whole other block lies in this one.
+  /// Returns whether the other subnet lies entirely within this subnet.
   public func contains(_ other: IPv4Subnet) -> Bool { contains(other.base) && contains(other.last) }
-  /// Whether the blocks share an address.
+  /// Returns whether the two subnets share an address.
   public func overlaps(_ other: IPv4Subnet) -> Bool { contains(other.base) || other.contains(base) }
   /// Returns the address at an offset from the base. Precondition: the address is in the subnet.
   public func address(at offset: UInt32) -> IPv4Address {
@@ -113,12 +112,12 @@ public struct IPv4Subnet: Hashable, Comparable, Sendable {
 }
 
 extension IPv4Subnet: CustomStringConvertible {
-  /// The usual form: `10.0.1.0/24`.
+  /// The subnet in CIDR notation, such as `10.0.1.0/24`.
   public var description: String { "\(base)/\(prefixLength)" }
 }
 
 extension IPv4Subnet: Archivable {
-  /// `0.0.0.0/0`.
+  /// Creates the subnet `0.0.0.0/0`.
   public init() { self.init(containing: .any, prefixLength: 0) }
   public mutating func archive(_ a: inout Archive) {
     a.field(&base)

@@ -82,7 +82,7 @@ public struct NetworkAddress: Equatable, Sendable {
     return nil
   }
 
-  /// 16-bit groups, of which the last two may be written in dots. Empty text is no group.
+  /// Parses an IPv6 address's 16-bit groups. The last two may be in IPv4 notation, and empty text gives no groups.
   private static func groups(_ text: String) -> [UInt32]? {
     if text.isEmpty { return [] }
     var parts = text.split(separator: ":", omittingEmptySubsequences: false)

@@ -13,7 +13,7 @@ public struct PathPattern: Sendable {
 
   private var pieces: [Piece] = []
 
-  /// Reads a pattern.
+  /// Parses a glob pattern.
   public init(_ text: String) {
     var rest = Array(text.unicodeScalars)[...]
     while let next = rest.popFirst() {
@@ -91,7 +91,7 @@ public struct PathPattern: Sendable {
 public struct IgnoreFile: Sendable {
   private var rules: [(pattern: PathPattern, isException: Bool)] = []
 
-  /// Reads a file, whether its lines end as Unix or as Windows ends them, and with or without a byte-order mark.
+  /// Parses a `.dockerignore` file, with Unix or Windows line endings and an optional byte-order mark.
   public init(_ text: String) {
     for line in SavedText.lines(of: text) {
       if line.first == "#" { continue }

@@ -22,7 +22,7 @@ public struct SavedText: Sendable, Equatable {
   public private(set) var firstGuessedLine: Int?
   private let mark: [UInt8]
 
-  /// Reads a file's bytes.
+  /// Detects the encoding of a file's bytes and decodes them into lines.
   public init(_ bytes: [UInt8]) {
     let (form, mark) = TextEncoding.detected(by: bytes)
     self.mark = mark

@@ -85,7 +85,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
-  /// Changes the value of `key` in place and passes on what `body` returns; nil if there is no such entry.
+  /// Mutates the value of `key` in place and returns the result of `body`; nil if the key is missing.
   @discardableResult
   public mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
     let place = find(key)
@@ -95,7 +95,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Whether there is an entry for `key`.
   public func contains(_ key: Key) -> Bool { find(key).found }
 
-  /// Takes the entry of `key` out and returns its value; nil if there was none.
+  /// Removes the entry for `key` and returns its value; nil if the key is missing.
   @discardableResult
   public mutating func removeValue(_ key: Key) -> Value? {
     let place = find(key)
@@ -126,7 +126,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     return values
   }
 
-  /// The entries from `key` on, ascending: for prefix scans.
+  /// Returns the entries whose keys are at least `key`, in ascending order, for prefix scans.
   public func from(_ key: Key) -> Entries {
     let place = find(key)
     return Entries(table: self, chunk: place.chunk, index: place.index)
@@ -257,7 +257,7 @@ extension SortedMap: ExpressibleByDictionaryLiteral {
 }
 
 extension SortedMap: Equatable where Value: Equatable {
-  /// The same keys with the same values.
+  /// Returns whether both maps have the same keys and values.
   public static func == (a: SortedMap, b: SortedMap) -> Bool {
     a.count == b.count && (a.isShared(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
   }

@@ -101,7 +101,7 @@ public func nearest(to word: String, among known: [String], within letters: Int 
   return near.min { $0.distance < $1.distance }.flatMap { $0.distance <= letters ? $0.word : nil }
 }
 
-/// Levenshtein's distance: how many letters must be put in, left out or replaced.
+/// Returns the Levenshtein distance: the number of insertions, deletions and substitutions between two strings.
 private func distance(from a: String, to b: String) -> Int {
   let other = Array(b.utf8)
   var row = Array(0...other.count)

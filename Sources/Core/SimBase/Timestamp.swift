@@ -34,7 +34,7 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     return (year, civilMonth, day, second / 3_600, second / 60 % 60, second % 60, nanosecond)
   }
 
-  /// The date of a calendar's fields in UTC.
+  /// Creates a timestamp from UTC calendar components.
   public init(year: Int, month: Int, day: Int, hour: Int = 0, minute: Int = 0, second: Int = 0, nanosecond: Int = 0) {
     let y = Int64(month <= 2 ? year - 1 : year)
     let era = y.flooredQuotient(400)
@@ -49,13 +49,13 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   /// RFC 3339 in UTC with up to nine decimals, trailing zeros cut: `2026-11-21T03:06:55.18226918Z`.
   public var rfc3339: String { text("T", .shortest) + "Z" }
 
-  /// As Go prints a date in UTC: `2026-11-21 03:06:55.18226918 +0000 UTC`.
+  /// The date as Go prints it in UTC: `2026-11-21 03:06:55.18226918 +0000 UTC`.
   public var goText: String { text(" ", .shortest) + " +0000 UTC" }
 
   /// RFC 3339 in UTC with exactly nine decimals, as log lines and `docker events` show it.
   public var rfc3339Nano: String { text("T", .nine) + "Z" }
 
-  /// `2026-11-21 03:06:55` with the given separator.
+  /// Formats the date like `2026-11-21 03:06:55`, with `separator` between the day and the time.
   public func dateAndTime(_ separator: String) -> String { text(separator, .none) }
 
   /// How many decimals of a second are written.

@@ -24,7 +24,7 @@ public struct Disk: Sendable {
   /// An empty disk.
   public init(syncTime: Duration) { self.syncTime = syncTime }
 
-  /// The records of a file, synced or not; none if there is no such file.
+  /// Returns all records of a file, including unsynced ones; empty if the file does not exist.
   public func records(_ name: String) -> [[UInt8]] { files[name]?.records.elements(from: 0) ?? [] }
 
   /// Adds a record at the end of a file.

@@ -11,7 +11,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     public var instant: Int64
     /// The event's sequence number, starting at 1. Other events refer to it in `cause`.
     public var sequence: UInt64
-    /// The number of the event that caused it; 0 for an input from outside.
+    /// The sequence number of the event that caused this event; 0 for an external input.
     public var cause: UInt64
     public var event: Event
   }
@@ -43,7 +43,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     return lastSequence
   }
 
-  /// Takes the next event out if it happens at `limit` or before.
+  /// Removes and returns the next event if it is due at or before `limit`.
   public mutating func popFirst(upTo limit: Instant) -> Entry? {
     guard let top = heap.first, top.instant <= limit.nanoseconds else { return nil }
     let last = heap.removeLast()

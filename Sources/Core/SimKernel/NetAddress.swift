@@ -18,9 +18,9 @@ public struct ConnectionID: Hashable, Comparable, BitwiseCopyable, Sendable {
 
 /// An IP address and port. Two hosts may share an IP address and differ by port.
 public struct NetAddress: Hashable, Comparable, Sendable, CustomStringConvertible {
-  /// `10.99.0.11`, `[::1]`.
+  /// The IP address as text, such as `10.99.0.11` or `[::1]`.
   public var ip: String
-  /// 1 to 65535.
+  /// The port number, from 1 to 65535.
   public var port: UInt16
 
   /// The wildcard address, meaning all of a host's addresses.
@@ -45,9 +45,9 @@ public struct NetAddress: Hashable, Comparable, Sendable, CustomStringConvertibl
   /// Whether this is a loopback or wildcard address.
   public var isLocal: Bool { ip == NetAddress.anyIP || ip.hasPrefix("127.") || ip == "[::1]" }
 
-  /// `10.99.0.11:2377`.
+  /// The address and port as text, such as `10.99.0.11:2377`.
   public var description: String { "\(ip):\(port)" }
 
-  /// By address as text, then by port.
+  /// Orders by the IP address's text, then by port.
   public static func < (a: NetAddress, b: NetAddress) -> Bool { a.ip != b.ip ? a.ip < b.ip : a.port < b.port }
 }

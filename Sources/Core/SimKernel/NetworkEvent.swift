@@ -12,13 +12,13 @@ public enum DialFailure: Sendable {
 public enum NetworkEvent: BitwiseCopyable, Sendable {
   /// A connection request arrives at its destination.
   case arrive(ConnectionID)
-  /// The other side's answer comes back: the dialler may send.
+  /// The listener's reply reaches the connecting host, which may now send.
   case established(ConnectionID)
   /// A connection attempt fails because nothing listens or the host is unreachable.
   case refused(ConnectionID)
   /// A message arrives at one side.
   case deliver(ConnectionID, message: UInt32, toDialler: Bool)
-  /// One side learns that the other is gone.
+  /// One end of a connection receives a reset, because the peer has closed or died.
   case reset(ConnectionID, toDialler: Bool)
   /// A connection's timer for an unresponsive peer expires.
   case timeout(ConnectionID, generation: UInt32)

@@ -58,7 +58,7 @@ extension SimNetwork {
 
   /// Delivers a message and returns the receiving host; nil if the link is down or the receiver has closed.
   ///
-  /// Static, like `put`, so that the connection is looked up once and passed `inout` with the network's other parts.
+  /// The method is static so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliver(
     _ message: Message, on id: ConnectionID, _ connection: inout Connection, toDialler: Bool,
     _ cables: inout Connectivity, _ wires: inout Transport, _ darkHosts: SortedMap<HostID, Bool>, at now: Instant

@@ -109,7 +109,7 @@ extension SimNetwork {
   /// Returns whether traffic between two hosts is blocked.
   public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { connectivity.blocked.contains(connectivity.pairKey(a, b)) }
 
-  /// Blocks a port of a host: connections to it get nothing through, either way.
+  /// Blocks a host's TCP port, so that connections to that port carry no traffic in either direction.
   public mutating func blockPort(_ port: UInt16, of host: HostID, rejecting: Bool = false) {
     connectivity.rejectingPorts[connectivity.portKey(host, port)] = rejecting ? true : nil
     connectivity.blockedPorts[connectivity.portKey(host, port)] = true

@@ -15,7 +15,8 @@ extension SimNetwork {
     var end: Instant?
   }
 
-  /// Fitted to a real 28.5.2 swarm, whose leader is Ready 46 s after a cut of a minute. Linux allows up to 120 s.
+  /// The cap on TCP's retransmission backoff. Linux allows up to 120 s; this value is fitted to a real 28.5.2 swarm,
+  /// whose leader is Ready 46 s after a one-minute partition.
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
   /// Records a connection that timed out in a partition while its dialler still had data to send.

@@ -46,9 +46,9 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   public var schedule: [Schedule] { _read { yield transport.schedule } }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
-  /// How long a connection lives without progress while something waits.
+  /// How long a connection with undelivered messages may make no progress before it times out.
   public static var timeout: Duration { .seconds(20) }
-  /// How long ARP asks for an address that nobody has.
+  /// How long ARP tries to resolve an unused address before the connection fails.
   static var noRouteDelay: Duration { .milliseconds(3_060) }
   /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.
   static var resendDelay: Duration { .milliseconds(200) }
@@ -79,12 +79,12 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     if isFree { listeners[address] = host }
   }
 
-  /// Closes a port; its connections stay.
+  /// Stops listening on an address. Established connections stay open.
   public mutating func unlisten(_ host: HostID, at address: NetAddress) {
     if listeners[address] == host { listeners[address] = nil }
   }
 
-  /// Dials an address. `connected` or `failed` follows.
+  /// Starts connecting to an address. The host later receives a `connected` or `failed` notice.
   @discardableResult
   public mutating func dial(from: HostID, to address: NetAddress, at now: Instant) -> ConnectionID {
     lastConnection += 1
@@ -149,13 +149,13 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     }
   }
 
-  /// How many messages of a host wait for room on a connection.
+  /// Returns how many of a host's messages are queued on a connection and not yet sent.
   public func backlog(_ id: ConnectionID, from host: HostID) -> Int {
     guard let connection = connections[id] else { return 0 }
     return connection[connection.dialler.host == host].waiting.count
   }
 
-  /// Closes a connection: the other side learns of it after what was sent before.
+  /// Closes a connection. The peer is notified after it has received all earlier messages.
   public mutating func close(_ id: ConnectionID, from host: HostID, at now: Instant) {
     guard let connection = connections[id] else { return }
     let isDialler = connection.dialler.host == host

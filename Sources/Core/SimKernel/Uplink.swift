@@ -21,13 +21,13 @@ public struct Uplink<Message: Sendable>: Sendable {
 
   public init() {}
 
-  /// Opens a port of an address.
+  /// Starts listening on an address.
   public mutating func listen(at address: NetAddress) { actions.append(.listen(address)) }
 
-  /// Closes a port; its connections stay.
+  /// Stops listening on an address. Established connections stay open.
   public mutating func unlisten(at address: NetAddress) { actions.append(.unlisten(address)) }
 
-  /// Dials an address. `connected` or `failed` follows.
+  /// Starts connecting to an address. The host later receives a `connected` or `failed` notice.
   public mutating func dial(to address: NetAddress) -> ConnectionID {
     actions.append(.dial(address))
     lastConnection += 1
@@ -37,13 +37,13 @@ public struct Uplink<Message: Sendable>: Sendable {
   /// Sends a message; it is dropped if the connection is gone.
   public mutating func send(_ message: Message, on id: ConnectionID) { actions.append(.send(message, id)) }
 
-  /// Closes a connection: the other side learns of it after what was sent before.
+  /// Closes a connection. The peer is notified after it has received all earlier messages.
   public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
 
   /// Kills all of the host's processes. With `silently` (a power loss), peers get no reset.
   public mutating func crash(silently: Bool) { actions.append(.crash(silently: silently)) }
 
-  /// The machine has power again.
+  /// Marks the host as powered on again after a power loss.
   public mutating func powerOn() { actions.append(.powerOn) }
 }
 

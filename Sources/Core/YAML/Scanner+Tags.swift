@@ -21,7 +21,7 @@ extension Scanner {
 
   // MARK: Tags
 
-  /// `!suffix`, `!handle!suffix` or `!<whole>`.
+  /// Scans a YAML tag: `!suffix`, `!handle!suffix` or `!<uri>`.
   mutating func tag() throws(YAMLError) -> Token {
     let start = source.mark
     var handle = ""
@@ -76,7 +76,7 @@ extension Scanner {
 
   // MARK: Directives
 
-  /// `%YAML 1.1` or `%TAG handle prefix`.
+  /// Scans a YAML directive: `%YAML 1.1` or `%TAG handle prefix`.
   mutating func directive() throws(YAMLError) -> Token {
     let start = source.mark
     source.skip()

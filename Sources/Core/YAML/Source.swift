@@ -16,7 +16,7 @@ struct Source {
   private var offset = 0
   private(set) var mark = Mark()
 
-  /// Takes UTF-8, and UTF-16 as editors on Windows save it.
+  /// Decodes and validates YAML input in UTF-8, or in UTF-16 as Windows editors save it.
   init(_ raw: [UInt8]) throws(YAMLError) {
     let saved = SavedText(raw)
     if let line = saved.firstGuessedLine {
@@ -72,7 +72,7 @@ struct Source {
     Character(Unicode.Scalar(self[ahead])).hexDigitValue.flatMap { $0 < radix ? $0 : nil }
   }
 
-  /// `---` or `...`, alone at the start of a line.
+  /// Returns whether the current line starts with a document marker: `---` or `...`, depending on `character`.
   func isAtDocumentMark(_ character: Unicode.Scalar) -> Bool {
     let byte = UInt8(ascii: character)
     return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isBlankOrLineEnd(3)

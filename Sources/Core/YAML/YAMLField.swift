@@ -3,11 +3,11 @@ import SimBase
 /// A value in a user's YAML file, with typed accessors whose errors give its file, line and key path.
 package struct YAMLField {
   package let node: YAMLNode
-  /// The keys that lead to it: `health.interval`.
+  /// The key path of this value, such as `health.interval`.
   package let path: String
   package let file: String
 
-  /// The documents of a file that are not empty.
+  /// Parses a YAML file and returns its non-empty documents.
   package static func documents(of text: String, file: String) throws(YAMLFileError) -> [YAMLField] {
     var documents: [YAMLField] = []
     do throws(YAMLError) {
@@ -50,7 +50,7 @@ package struct YAMLField {
     throw validationError("'\(word)' is none of \(choices.map(\.word).joined(separator: ", ")).")
   }
 
-  /// `true` or `false`, in any of YAML's three spellings.
+  /// Parses a Boolean: `true` or `false`, in lower case, capitalized or upper case.
   package func flag() throws(YAMLFileError) -> Bool {
     let word = try text()
     guard case .bool(let value) = YAMLScalar(plain: word) else {
@@ -79,7 +79,7 @@ package struct YAMLField {
     return duration
   }
 
-  /// A number of bytes: `48MB`, `1.5GiB`, `4096`.
+  /// Parses a size in bytes, such as `48MB`, `1.5GiB` or `4096`.
   package func size() throws(YAMLFileError) -> UInt64 {
     let text = try text()
     let digits = text.prefix { $0.isNumber || $0 == "." }
@@ -108,7 +108,7 @@ package struct YAMLField {
     }
   }
 
-  /// The texts of a list.
+  /// Returns the elements of a YAML list as strings.
   package func texts() throws(YAMLFileError) -> [String] {
     var texts: [String] = []
     for element in try elements() { texts.append(try element.text()) }
@@ -135,7 +135,7 @@ package struct YAMLField {
     return pairs
   }
 
-  /// The keys and texts of a mapping, or of a list of `KEY=value`.
+  /// Returns the string keys and values of a mapping, or of a list of `KEY=value` entries.
   package func assignments() throws(YAMLFileError) -> [(key: String, value: String)] {
     var pairs: [(key: String, value: String)] = []
     if case .mapping = node.content {

@@ -11,6 +11,6 @@ public struct YAMLFileError: Error, Equatable, CustomStringConvertible {
     self.message = message
   }
 
-  /// `web.yml:7: …`.
+  /// The message prefixed with its location, such as `web.yml:7: …`.
   public var description: String { line.map { "\(file):\($0): \(message)" } ?? "\(file): \(message)" }
 }

@@ -20,9 +20,9 @@ public struct YAMLNode: Sendable, Equatable {
   }
 
   public var content: Content
-  /// The tag before it, as `!!str`; nil where there is none.
+  /// The node's explicit tag, such as `!!str`; nil if it has none.
   public var tag: String?
-  /// The line where it begins, counted from 1.
+  /// The 1-based line number at which the node begins.
   public var line: Int
   /// The number of nodes in this subtree, which is the cost of expanding an alias to it.
   let weight: Int
@@ -47,7 +47,7 @@ public struct YAMLNode: Sendable, Equatable {
       }
   }
 
-  /// The text, or nil for anything else.
+  /// The scalar's text; nil for a sequence or mapping.
   public var text: String? { if case .scalar(let text, _) = content { text } else { nil } }
 
   /// Resolves a scalar to a typed value; nil for a sequence or mapping. Throws if the value does not match its tag.

@@ -86,7 +86,7 @@ public enum YAMLScalar: Sendable, Equatable {
     return Int64((isNegative ? "-" : "") + digits, radix: radix)
   }
 
-  /// `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`
+  /// Returns whether the text is a YAML float: `[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?`.
   private static func isFraction(_ text: String) -> Bool {
     func digits(_ rest: inout Substring) -> Int {
       let run = rest.prefix { ("0"..."9").contains($0) }.count
@@ -110,7 +110,7 @@ public enum YAMLScalar: Sendable, Equatable {
     return rest.isEmpty
   }
 
-  /// `2026-1-2`, `2026-01-02 3:04:05` or `2026-01-02T03:04:05Z`.
+  /// Parses a YAML timestamp: `2026-1-2`, `2026-01-02 3:04:05` or `2026-01-02T03:04:05Z`.
   private static func date(_ text: String) -> Timestamp? {
     let day = text.prefix { "0123456789-".contains($0) }
     let numbers = day.split(separator: "-", omittingEmptySubsequences: false)

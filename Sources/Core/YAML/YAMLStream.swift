@@ -20,10 +20,10 @@ public struct YAMLStream {
   /// How many values there are, and how many of them an alias repeated.
   private var (weight, repeatedWeight) = (0, 0)
 
-  /// Takes a text's bytes: UTF-8 or UTF-16.
+  /// Creates a parser for YAML text in UTF-8 or UTF-16.
   public init(_ bytes: [UInt8]) throws(YAMLError) { scanner = Scanner(try Source(bytes)) }
 
-  /// The first document, which is all that docker reads; nil where there is none.
+  /// Parses only the first YAML document, as Docker does; nil if the text has no document.
   public static func first(in bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
     var stream = try YAMLStream(bytes)
     return try stream.next()
@@ -31,7 +31,7 @@ public struct YAMLStream {
 
   // MARK: Documents
 
-  /// The next document, its merge keys filled in; nil at the end.
+  /// Parses the next document and resolves its merge keys; nil at the end of the text.
   public mutating func next() throws(YAMLError) -> YAMLNode? {
     var token = try scanner.peek()
     while !isAtStart, token.kind == .documentEnd { token = try advanceAndPeek() }

@@ -62,7 +62,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     decoder = ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes))
   }
 
-  /// Puts a connection's handlers into a new channel.
+  /// Adds the handlers of an HTTP server connection to a new channel's pipeline.
   package static func install(on channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService) throws {
     let gate = EarlyBytesGate()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)

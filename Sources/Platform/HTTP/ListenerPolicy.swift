@@ -27,13 +27,13 @@ package struct ListenerPolicy: Sendable {
     "this system cannot tell who connects to a port: use the node's unix socket, or start it with --allow-other-users"
 }
 
-/// What all listeners of a lab have in common.
+/// The settings shared by a lab's listeners, from which each listener's policy is derived.
 package struct ListenerPolicies: Sendable {
   /// Blocks requests from web pages.
   package let pages: OriginGuard
   /// The directory in which output for slow clients is buffered.
   package let folder: String
-  /// `--allow-other-users`.
+  /// Whether other users of this machine may connect to TCP ports, as set by `--allow-other-users`.
   package var allowsOtherUsers: Bool = false
 
   package init(pages: OriginGuard, folder: String, allowsOtherUsers: Bool = false) {

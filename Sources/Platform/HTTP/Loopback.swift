@@ -19,7 +19,7 @@ package enum Loopback {
     CurrentProcess.environment("SWARMLAB_LOOPBACK") == "single"
     || bindError("127.99.0.1", port: 0) == EADDRNOTAVAIL
 
-  /// The port to ask for in place of a well-known one; 0 lets the system pick.
+  /// Returns the port to bind: the well-known port, or 0 (any free port) if all nodes share one address.
   package static func port(_ usual: Int) -> Int { isSingleAddress ? 0 : usual }
 
   /// Whether no other lab listens in 127.`block`.0.0/16.

@@ -13,7 +13,7 @@ package final class OutputQueue {
   private static let chunkBytes = 256 << 10
 
   private let channel: any Channel
-  /// Where bytes enter the pipeline; at its end if nil. Handlers after it, such as a WebSocket's, may take no bytes.
+  /// The pipeline position to write from; nil for its end. Later handlers, such as a WebSocket's, may not accept bytes.
   var origin: ChannelHandlerContext?
   private let folder: String
   private let limit: Int

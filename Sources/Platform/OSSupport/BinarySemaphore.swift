@@ -17,7 +17,7 @@ package final class BinarySemaphore: Sendable {
     lock.unlock(withValue: false)
   }
 
-  /// Returns false if the time ran out.
+  /// Waits for a signal for at most `duration`. Returns false on timeout.
   @discardableResult
   package func wait(atMost duration: Duration) -> Bool {
     guard lock.lock(whenValue: true, timeoutSeconds: Double(max(0, duration.nanoseconds)) / 1e9) else { return false }

@@ -5,7 +5,7 @@
   import Glibc
 #endif
 
-/// Which build of swarmlab this is.
+/// Version information about this build of swarmlab.
 public enum Build {
   /// The release version.
   public static let version = "0.1.0"

@@ -6,7 +6,6 @@
 
 /// Starts other programs.
 public enum ChildProcess {
-  /// A new pipe.
   public static func makePipe() throws(LabError) -> (reading: Int32, writing: Int32) {
     var ends: [Int32] = [0, 0]
     if pipe(&ends) != 0 { throw .system(doing: "make", "a pipe", errno) }

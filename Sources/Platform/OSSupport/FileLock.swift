@@ -10,7 +10,7 @@ public final class FileLock: Sendable {
   /// The descriptor that holds the lock. A process that inherits it also holds the lock.
   package let descriptor: Int32
 
-  /// Takes the lock on a folder, or on a file that is made if need be. Waits while another process has it.
+  /// Locks a folder or a file, creating the file if necessary. Blocks while another process holds the lock.
   package init(waitingFor path: String) throws(LabError) {
     let flags = Files.isFolder(path) ? O_RDONLY : O_RDWR | O_CREAT
     descriptor = open(path, flags | O_CLOEXEC, 0o600)

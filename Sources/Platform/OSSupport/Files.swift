@@ -20,7 +20,7 @@ public enum Files {
     }
   }
 
-  /// Waits for the next bytes of a descriptor; empty at its end.
+  /// Blocks until the file descriptor has data and returns one chunk; empty at end of file.
   package static func readSome(_ file: Int32, retryOnInterrupt: Bool = true) throws -> [UInt8] {
     try [UInt8](unsafeUninitializedCapacity: 1 << 16) { buffer, count in
       count = try FileDescriptor(rawValue: file)
@@ -69,7 +69,7 @@ public enum Files {
     return path == "." ? String(cString: current) : String(cString: current) + "/" + path
   }
 
-  /// The folder that a path is in.
+  /// Returns the parent directory of a path.
   public static func folder(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])
@@ -83,7 +83,7 @@ public enum Files {
     }
   }
 
-  /// Writes all the bytes; false, with `errno` set, where that fails.
+  /// Writes all the bytes to a file descriptor. On failure, sets `errno` and returns false.
   package static func writeAll(_ file: Int32, _ bytes: [UInt8]) -> Bool {
     do { try FileDescriptor(rawValue: file).writeAll(bytes) } catch {
       errno = (error as? Errno)?.rawValue ?? EIO
@@ -166,7 +166,7 @@ public enum Files {
     throw .system(doing: "remove", folder, failure)
   }
 
-  /// Removes a file or a socket. Nothing at the path is no error, and a folder stays.
+  /// Removes a file or socket. Does nothing if the path does not exist or is a folder.
   package static func removeFile(_ path: String) throws(LabError) {
     var facts = stat()
     if lstat(path, &facts) != 0 || facts.st_mode & S_IFMT == S_IFDIR { return }
@@ -178,7 +178,7 @@ public enum Files {
     isFolder(path) ? allNames(in: path).reduce(0) { $0 + totalSize(of: path + "/" + $1) } : max(0, size(of: path))
   }
 
-  /// Removes a file, or a folder with all that is in it. Nothing at the path is no error.
+  /// Removes a file, or a folder recursively. Does nothing if the path does not exist.
   public static func remove(_ path: String) throws(LabError) {
     var facts = stat()
     if lstat(path, &facts) != 0 { return }
@@ -190,7 +190,7 @@ public enum Files {
     }
   }
 
-  /// All names in a folder, as the system lists them.
+  /// Lists a folder's entries, unsorted and including dot files.
   public static func allNames(in folder: String) -> [String] {
     guard let handle = opendir(folder) else { return [] }
     defer { closedir(handle) }

@@ -3,7 +3,7 @@ public enum LabName {
   /// The default lab name. Inside `swarmlab shell`, it is that shell's lab.
   public static let standard: String = CurrentProcess.environment("SWARMLAB_LAB") ?? "lab"
 
-  /// Checks a lab's or a node's name: it becomes a folder, a socket's name and a host name.
+  /// Throws unless a lab or node name is valid as a folder name, a socket name and a hostname.
   public static func check(_ name: String, _ kind: String) throws(LabError) {
     let bytes = Array(name.utf8)
     let isPlain = bytes.allSatisfy { byte in

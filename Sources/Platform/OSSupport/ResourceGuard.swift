@@ -21,7 +21,7 @@ package enum ResourceGuard {
   /// The monotonic time at which the CPU slices used so far will have been earned.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
-  /// `burstSeconds` of processor time may be used at full speed.
+  /// Starts enforcing the memory and CPU limits. The first `burstSeconds` of CPU time may be used at full speed.
   package static func start(memoryBytes: Int, cpuPercent: Int, burstSeconds: Int, endsWithParent: Bool) {
     parent.store(endsWithParent ? getppid() : 0, ordering: .relaxed)
     // On Linux, a process inherits its parent's peak memory figure.
@@ -48,7 +48,7 @@ package enum ResourceGuard {
     #endif
   }
 
-  /// Runs in a signal handler: it must not allocate or lock.
+  /// Enforces the CPU and memory limits. It runs in a signal handler, so it must not allocate or lock.
   private static func checkUsage() {
     let savedError = errno
     defer { errno = savedError }

@@ -7,7 +7,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Builds the dashboard's rows from a store. It omits secrets, configs, tokens and environments, as rows get shared.
+/// Builds the dashboard's rows from a swarm's store. Secrets, configs, tokens and environment variables are omitted,
+/// because users share recordings.
 package struct SwarmRows {
   package let store: Store
   package let world: World

@@ -29,7 +29,7 @@ public struct Exchange: Sendable {
 }
 
 extension World {
-  /// Records an exchange if this event, delivered to the caller, decides the outcome of its request.
+  /// Records a request's outcome if the network event, which is being delivered to the caller, decides the outcome.
   mutating func observeCallerEvent(_ event: NetEvent, on id: FlowID, _ flow: Flow) {
     switch event {
     case .received(_, let bytes):

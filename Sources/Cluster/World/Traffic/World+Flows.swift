@@ -54,8 +54,8 @@ extension World {
     sendSYN(id)
   }
 
-  /// Sends or retransmits the caller's SYN. A retry goes to the same task for as long as the load balancer lists that
-  /// task, and to another one after that.
+  /// Sends or retransmits the caller's SYN. A retry goes to the same task while the load balancer still lists that
+  /// task, and otherwise to another task.
   mutating func sendSYN(_ id: FlowID) {
     guard let flow = traffic.flows[id], !flow.isOpen else { return }
     traffic.flows.update(id) { $0.synCount += 1 }
@@ -307,7 +307,7 @@ extension World {
   private static let arpTimeout = Duration.milliseconds(3_060)
   /// The round-trip time to the internet.
   static let internetRoundTripTime = Duration.milliseconds(9)
-  /// Source: Linux `ip_vs_proto_tcp.c`, the timeout of an established connection.
+  /// How long the load balancer keeps an idle TCP connection. Source: Linux `ip_vs_proto_tcp.c`.
   private static let idleLimit: Duration = .seconds(900)
   /// The maximum number of retransmissions. Source: Linux `tcp_retries2`.
   private static let maxRetransmissions = 15

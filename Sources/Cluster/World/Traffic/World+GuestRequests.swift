@@ -56,7 +56,7 @@ extension World {
     }
   }
 
-  /// Forwards a program's action on its connection to the engine. Returns false if it concerns another connection.
+  /// Forwards a program's send or close to the Docker engine. Returns false if the socket is not an Engine API socket.
   mutating func forwardToEngine(_ order: NetAction, of speaker: Delivery.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
     func find(_ socket: SocketNumber) -> RequestID? {

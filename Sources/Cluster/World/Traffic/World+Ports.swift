@@ -72,7 +72,7 @@ public struct PortSurvey: Sendable {
   private let isShared: Bool
   private var meshes = SortedMap<EngineNetworkID, [MeshPort]>()
 
-  /// Starts a survey of the world's current state.
+  /// Creates a lister for the world's current state.
   public init(of world: World) {
     // An empty table has no recent updates, so this only checks that all nodes can gossip with each other.
     isShared = world.traffic.gossip.hasConverged(EndpointTable(), by: world.now)
