@@ -46,7 +46,7 @@ struct ComposeInvocation {
   let arguments: [String]
   let form: ComposeCommandLine.InvocationStyle
   let notices: WarningPrinter
-  /// How progress is shown.
+  /// The style of the progress display: plain, terminal or quiet.
   let mode: Progress.Mode
   /// Whether standard output is coloured.
   let hasColours: Bool

@@ -4,9 +4,9 @@ import SimBase
 
 /// The built-in `docker compose`. It prints the same output and sends the same API requests as the real plugin.
 ///
-/// `Model/` loads the files into a `Project`, `Engine/` reconciles containers, networks and volumes with the project,
-/// `Output/` shows progress, and `Commands/` has the subcommands. When invoked as `docker-compose`, some commands print
-/// the output of version 1.29 (`Legacy/`).
+/// `Model/` loads the files into a `ComposeProject`, `Engine/` reconciles containers, networks and volumes with the
+/// project, `Output/` shows progress, and `Commands/` has the subcommands. When invoked as `docker-compose`, some
+/// commands print the output of version 1.29 (`Legacy/`).
 ///
 /// **Differs from Docker:** images are built by the engine's own builder, never by BuildKit; no `watch`, `publish`,
 /// `bridge` or files from git; steps that the plugin runs concurrently are shown in the order of their names.
@@ -15,7 +15,7 @@ public enum ComposeCommandLine {
   /// The Compose version that the command reports.
   public static let version = "2.40.3"
 
-  /// How the command was called.
+  /// Whether Compose was invoked as `docker compose` or as `docker-compose`.
   public enum InvocationStyle: Sendable {
     /// As `docker compose`.
     case plugin

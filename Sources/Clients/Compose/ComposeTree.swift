@@ -34,7 +34,7 @@ enum ComposeTree {
     Option("verbose", nil, .bool, hidden: true, "Show more output"),
   ]
 
-  /// `docker compose --help`.
+  /// Returns the text that `docker compose --help` prints.
   static func help(in session: Session) -> String {
     let children = commands.map { Command(use: $0.use, short: $0.short) }
     let root = Command(

@@ -31,7 +31,7 @@ public protocol CLIHost: AnyObject {
   func isFolder(_ path: String) -> Bool
   /// Removes a file, or a directory recursively. A host that cannot delete truncates the files instead.
   func remove(_ path: String) throws(HostFileError)
-  /// Whether the host has printed a line of its own, which progress bars must not draw over.
+  /// Whether the host has printed a message outside the command's output, which progress bars must not draw over.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
   func list(_ folder: String) -> [String]

@@ -2,8 +2,8 @@ import SimBase
 
 /// The built-in `docker` command. Its output matches the real CLI's byte for byte, against any engine.
 ///
-/// Each command is a `Command` value with a usage line, flags, arity and `run` closure. Subcommands are resolved as in
-/// cobra and flags are parsed as in pflag. The command then calls the engine through the host's client.
+/// Each command is a `CLICommand` value with a usage line, flags, arity and `run` closure. Subcommands are resolved as
+/// in cobra and flags are parsed as in pflag. The command then calls the engine through the host's client.
 ///
 /// **Differs from Docker:** plugins are passed in by the caller, not loaded from disk; no SSH connections; dates are
 /// shown in UTC.
@@ -78,7 +78,7 @@ public enum DockerCommandLine {
     try run(command, path: "docker \(command.name)", Array(rest.dropFirst()), in: session)
   }
 
-  /// Handles `docker --help`, and `docker --help ps`, which prints the help of `ps`.
+  /// Prints the top-level help for `docker --help`, or a subcommand's help for a call such as `docker --help ps`.
   private static func rootHelp(
     _ outcome: CommandParser.Outcome, _ host: any CLIHost, _ plugins: [DockerPlugin]
   ) throws(CLIError) {
@@ -150,7 +150,7 @@ public enum DockerCommandLine {
     throw CLIError(text)
   }
 
-  /// Handles `docker help COMMAND...`.
+  /// Prints the help text that `docker help COMMAND...` asks for.
   private static func help(on words: [String], in session: Session) throws(CLIError) {
     var command = CommandTree.root
     var path = "docker"

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// A blocking `EngineClient` built on non-blocking `EngineExchange`s.
+/// A blocking `EngineClient` built on non-blocking `EngineHTTPExchange`s.
 package final class BlockingClient: EngineClient {
   package typealias Opener = (EngineRequest) throws(EngineUnreachableError) -> any EngineExchange
 

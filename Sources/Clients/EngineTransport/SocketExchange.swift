@@ -5,7 +5,7 @@ import NIOCore
 import OSSupport
 import TLS
 
-/// An `EngineExchange` over a socket. The event loop buffers the response, and any thread may read it.
+/// An `EngineHTTPExchange` over a socket. The event loop buffers the response, and any thread may read it.
 final class SocketExchange: EngineExchange, @unchecked Sendable {
   private struct State {
     var head: EngineResponse?

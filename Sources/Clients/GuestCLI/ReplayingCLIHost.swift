@@ -22,7 +22,7 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: ReceiveBuffer]
-  /// The command's view of its machine, the current time, and the number of replies received before ^C was pressed.
+  /// The command's view of its machine, such as its files.
   var place: ProgramContext
   var date: Timestamp
   var interruption: Int?

@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose build`.
+/// `docker compose build`: builds the images of services that have a `build` section.
 ///
 /// Source: docker/compose `cmd/compose/build.go`.
 enum Build {

@@ -111,7 +111,7 @@ private struct Teardown {
     try remove("Volume \(full)", "/volumes/\(pathEscaped(full))", ["force": "1"])
   }
 
-  /// Handles `--rmi`: `local` removes the images that this project built, `all` every image that it uses.
+  /// Removes images as `--rmi` asks: `local` means those that the project built, `all` every image that it uses.
   private func removeImages(of project: Project) throws(CLIError) {
     let request = call.flags.text("rmi")
     if request.isEmpty { return }

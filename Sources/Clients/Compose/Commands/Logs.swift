@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose logs`.
+/// `docker compose logs`: prints the logs of a project's containers.
 ///
 /// Source: docker/compose `cmd/compose/logs.go`, `pkg/compose/logs.go`.
 enum Logs {

@@ -33,7 +33,7 @@ enum Top {
     })
 }
 
-/// `docker compose port`.
+/// `docker compose port`: prints the host address on which a container port is published.
 enum Port {
   static let command = ComposeCommand(
     use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding", minimum: 2,
@@ -99,7 +99,7 @@ enum Images {
   }
 }
 
-/// `docker compose version`.
+/// `docker compose version`: prints the Compose version.
 enum Version {
   static let command = ComposeCommand(
     use: "version [OPTIONS]", short: "Show the Docker Compose version information",

@@ -58,7 +58,7 @@ enum Push {
   }
 }
 
-/// `docker compose pull`.
+/// `docker compose pull`: pulls the images of services.
 ///
 /// Source: docker/compose `cmd/compose/pull.go`, `pkg/compose/pull.go`.
 enum Pull {

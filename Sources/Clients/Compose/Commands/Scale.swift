@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// `docker compose scale`.
+/// `docker compose scale`: sets the number of containers of services.
 ///
 /// Source: docker/compose `cmd/compose/scale.go`.
 enum Scale {

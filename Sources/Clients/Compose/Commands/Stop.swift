@@ -2,7 +2,7 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// `docker compose stop`.
+/// `docker compose stop`: stops the containers of services without removing them.
 enum Stop {
   static let timeout = Option("timeout", "t", .int, "Specify a shutdown timeout in seconds")
 
@@ -29,7 +29,7 @@ enum Stop {
   }
 }
 
-/// `docker compose start`.
+/// `docker compose start`: starts the existing containers of services.
 enum Start {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
@@ -52,7 +52,7 @@ enum Start {
     })
 }
 
-/// `docker compose restart`.
+/// `docker compose restart`: restarts the containers of services.
 enum Restart {
   static let command = ComposeCommand(
     use: "restart [OPTIONS] [SERVICE...]", short: "Restart service containers",
@@ -84,7 +84,7 @@ enum Restart {
   }
 }
 
-/// `docker compose kill`.
+/// `docker compose kill`: sends a signal to the containers of services.
 enum Kill {
   static let command = ComposeCommand(
     use: "kill [OPTIONS] [SERVICE...]", short: "Force stop service containers",

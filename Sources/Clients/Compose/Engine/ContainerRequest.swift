@@ -18,7 +18,7 @@ struct ContainerRequest {
   var labels: [(String, String)] = []
   /// Mounts inherited from the container that this one replaces.
   var inherited: [JSON] = []
-  /// `container:alias`, for `links`.
+  /// The container's legacy links, each as `container:alias`.
   var links: [String] = []
   /// Whether the container gets the service's name and aliases as network aliases.
   var hasAliases = true

@@ -2,7 +2,8 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-// Commands whose output in docker-compose 1.29 differs from the plugin's. `LegacyProgress` has the progress lines.
+// Commands whose output in docker-compose 1.29 differs from the plugin's. `LegacyComposeProgressDisplay` has the
+// progress lines.
 
 /// `docker-compose up`: warns if the engine is in swarm mode, then runs `up`.
 enum LegacyUp {

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import YAML
 
-/// Loads Compose files into a `Project`.
+/// Loads Compose files into a `ComposeProject`.
 ///
 /// Source: compose-spec/compose-go `loader/loader.go`, `loader/normalize.go`.
 struct ProjectLoader {
@@ -14,7 +14,7 @@ struct ProjectLoader {
   private var environment: ProjectEnvironment
   private let name: String
 
-  /// Finds the files; throws where there are none.
+  /// Finds and reads the project's Compose files. Throws if there are none.
   init(_ options: ProjectOptions, _ session: Session, _ notices: WarningPrinter) throws(CLIError) {
     self.options = options
     self.session = session

@@ -87,7 +87,7 @@ enum BuildOptions {
     Option("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
   ]
 
-  /// The query of `POST /build`.
+  /// Converts the build flags into the query parameters of `POST /build`.
   static func query(_ flags: Flags) -> Query {
     func pairs(_ flag: String) -> String {
       JSON.object(flags.map(flag).map { .init($0.key, .string($0.value)) }).text

@@ -10,7 +10,7 @@ package struct ContainerAttachment {
   package var hasOutput = false
   package var hasErrors = false
   package var isTerminal = false
-  /// Whether Ctrl+C is passed to the container: `--sig-proxy`.
+  /// Whether Ctrl+C is forwarded to the container as SIGINT (`--sig-proxy`).
   package var forwardsInterrupt: Bool = true
 
   package init(
@@ -72,7 +72,7 @@ package struct ContainerAttachment {
     return try session.engine().open("POST", "/containers/\(id)/attach", query, headers: headers)
   }
 
-  /// Sends the input, then copies the output to its end.
+  /// Sends standard input to the container, then copies the container's output until the stream ends.
   package func copy(_ stream: any EngineStream, in session: Session) throws(CLIError) {
     defer { stream.close() }
     if hasInput, isTerminal { return session.host.relayTerminal(with: stream) }

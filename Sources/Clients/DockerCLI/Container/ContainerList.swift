@@ -78,7 +78,7 @@ package enum ContainerList {
     return format.includes(".Size") || format.includes("json .}}")
   }
 
-  /// Returns the table row for a container. `system df -v` uses it too.
+  /// Returns the table row for a container, as shown by `docker ps` and `docker system df -v`.
   package static func row(_ container: JSON, isTruncated: Bool, now: Timestamp) -> TableRow {
     let id = container["Id"].string ?? ""
     let labels = labelTable(container["Labels"])

@@ -1,6 +1,6 @@
 import SimBase
 
-/// The flags of `run` and `create`.
+/// The flags of `docker run` and `docker create`.
 ///
 /// Source: docker/cli `cli/command/container/opts.go` (`addFlags`), `run.go`, `create.go`.
 enum RunOptions {

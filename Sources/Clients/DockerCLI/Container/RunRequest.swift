@@ -13,7 +13,7 @@ struct RunRequest {
   /// Whether the CLI attaches to the container's streams.
   let isAttached: Bool
 
-  /// The body of `POST /containers/create`.
+  /// Returns the body of `POST /containers/create`.
   func body() throws(CLIError) -> JSON {
     var config = GoType.structure(containerStructs["container.CreateRequest"]).zero
     let attached = flags.list("attach").map { $0.lowercased() }

@@ -9,7 +9,7 @@ package enum EngineAddress {
   /// The default engine address when TLS is enabled.
   static let standardTLS = "tcp://localhost:2376"
 
-  /// Returns the complete address. Throws Docker's initialization error if `text` is invalid.
+  /// Parses an engine address and fills in its defaults. Throws Docker's initialization error if `text` is invalid.
   package static func parsed(_ text: String) throws(FlagError) -> String {
     let address = text.trimmed()
     if address.isEmpty { return standard }

@@ -8,7 +8,7 @@ package struct EngineSwarmStatus: Equatable {
   /// The swarm role that a command or flag requires of the engine.
   package enum Requirement: Sendable {
     case manager
-    /// Part of a swarm, in whatever state.
+    /// The engine must belong to a swarm, in any role or state.
     case member
   }
 

@@ -65,7 +65,7 @@ package struct LogStream {
     }
   }
 
-  /// Copies everything to the session's streams.
+  /// Copies the container's output to the session's standard output and error.
   package func copy(to session: Session) throws(CLIError) {
     try forEach { bytes, target in
       session.host.write(bytes, to: target)

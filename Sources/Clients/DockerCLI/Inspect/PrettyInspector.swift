@@ -3,7 +3,7 @@
 /// Source: docker/cli `cli/command/node/inspect.go`, `cli/command/service/inspect.go`.
 enum PrettyInspector {
   /// Prints the named objects. If `format` is `pretty`, prints their human-readable form, or nothing if any is missing.
-  /// Other formats are passed to `Inspector`.
+  /// Other formats are passed to `InspectOutputPrinter`.
   static func run(
     _ call: Invocation, format: String, find: (String) throws(CLIError) -> Inspector.Element,
     pretty: (GoValue) throws(CLIError) -> String

@@ -60,7 +60,8 @@ struct ServiceProgress {
     }
   }
 
-  /// Handles the service's `UpdateStatus`. Returns true if the wait should end.
+  /// Reads the service's `UpdateStatus` and tracks rollbacks. Returns true if the update has completed and the wait
+  /// should end; throws if the update or rollback is paused.
   private mutating func handleUpdateStatus(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {

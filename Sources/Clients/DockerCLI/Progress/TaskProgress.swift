@@ -74,7 +74,7 @@ struct ObservedTask {
     return line.count > 75 ? String(decoding: line[..<74], as: UTF8.self) + "…" : String(decoding: line, as: UTF8.self)
   }
 
-  /// Shows the task on its line, as an error or as a bar up to `end`.
+  /// Shows the task's error, or else a progress bar that is full at the state rank `end`.
   func show(as id: String, upTo end: Int, _ printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.show(id, shortError) }
     printer.show(id, state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)

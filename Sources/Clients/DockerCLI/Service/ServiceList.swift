@@ -28,7 +28,7 @@ enum ServiceList {
     call.session.write(try listing.text(rows, format: call.listFormat(setting: "servicesFormat"), quiet: isQuiet))
   }
 
-  /// Returns the table row for a service. `stack services` uses it too.
+  /// Returns the table row for a service, as shown by `docker service ls` and `docker stack services`.
   static func row(_ service: JSON) -> TableRow {
     let image = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     return TableRow(

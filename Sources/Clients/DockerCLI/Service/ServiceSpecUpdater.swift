@@ -9,7 +9,7 @@ struct ServiceSpecUpdater {
   let flags: Flags
   let session: Session
 
-  /// Applies every flag that was given.
+  /// Applies each `service update` flag that was given to the service spec.
   mutating func apply(to spec: inout GoValue) throws(CLIError) {
     changeMap("label", &spec["Labels"])
     try changeContainer(&spec["TaskTemplate"]["ContainerSpec"])

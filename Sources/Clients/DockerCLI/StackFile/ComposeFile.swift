@@ -3,9 +3,9 @@ import SimBase
 
 /// The Compose files of a stack, merged and in long syntax.
 ///
-/// All files are parsed (`ComposeDocument`). Each is then interpolated (`ComposeInterpolation`), validated
-/// (`StackFileValidator`), decoded (`ComposeDecoder`), resolved (`StackEntryResolver`) and merged over the earlier ones
-/// (`ComposeMerge`). The engine is not contacted, so a file that is rejected here has created nothing.
+/// All files are parsed (`ParsedStackFile`). Each is then interpolated (`StackFileInterpolator`), validated
+/// (`StackFileValidator`), decoded (`StackFileDecoder`), resolved (`StackEntryResolver`) and merged over the earlier
+/// ones (`StackServiceMerger`). The engine is not contacted, so a file that is rejected here has created nothing.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
 struct ComposeFile {

@@ -1,7 +1,7 @@
 import EngineTypes
 
-/// The type of a value in a stack file. `ComposeRule` validates each type, `ComposeDecoder` converts it to long syntax,
-/// `ComposeMerge` merges it, and `StackConfig` prints it.
+/// The type of a value in a stack file. `StackValidationRule` validates each type, `StackFileDecoder` converts it to
+/// long syntax, `StackServiceMerger` merges it, and `StackConfigCommand` prints it.
 indirect enum ComposeValueType: Sendable {
   case text
   case truth
@@ -65,7 +65,7 @@ struct ComposeRecord: Sendable {
   }
 }
 
-/// A field of a `ComposeRecord`.
+/// A field of a `StackSchemaRecord`.
 struct ComposeField: Sendable {
   /// Whether the field's value is kept after decoding.
   enum Retention {

@@ -67,6 +67,8 @@ enum SwarmOptions {
     (try? bindAddress(flags.text("listen-addr"))) ?? "0.0.0.0:2377"
   }
 
+  /// Parses a listen address into `host:port`, defaulting to `0.0.0.0` and port 2377.
+  ///
   /// Source: docker/cli `opts/hosts.go` (`ParseTCPAddr`).
   private static func bindAddress(_ text: String) throws(FlagError) -> String {
     let address = text.hasPrefix("tcp://") ? String(text.dropFirst(6)) : text

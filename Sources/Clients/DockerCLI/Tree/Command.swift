@@ -15,7 +15,7 @@ package struct Command: Sendable {
   /// The usage line, starting with the command's name: `create [OPTIONS] IMAGE [COMMAND] [ARG...]`.
   package var use: String
   package var short: String
-  /// What the help shows instead of `short`.
+  /// The long description, which the help shows instead of `short` if it is set.
   package var long: String?
   /// The full command names that the help lists as aliases, such as `docker container ls`.
   package var aliases: [String] = []

@@ -15,9 +15,9 @@ package struct Option: Sendable {
     case duration
     /// A duration that may not be negative.
     case positiveDuration
-    /// Repeatable, order kept.
+    /// A flag that may be repeated; its values keep their order.
     case list
-    /// Repeatable and split at commas.
+    /// A flag that may be repeated; each value is also split at commas.
     case strings
     /// A value with its own syntax and type name for the help. `check` may read files that the value names.
     case custom(String, Repeats, check: @Sendable (String, any CLIHost) throws(FlagError) -> Void)
@@ -165,7 +165,7 @@ extension Option.Kind {
   }
 }
 
-/// Go's `strconv.ParseBool`.
+/// Parses a boolean as Go's `strconv.ParseBool` does.
 package func goBool(_ text: String) throws(FlagError) -> Bool {
   switch text {
   case "1", "t", "T", "true", "TRUE", "True": return true
@@ -174,14 +174,14 @@ package func goBool(_ text: String) throws(FlagError) -> Bool {
   }
 }
 
-/// Go's `strconv.ParseInt` with base 0.
+/// Parses a signed integer as Go's `strconv.ParseInt` does with base 0.
 package func goInteger(_ text: String) throws(FlagError) -> Int64 {
   if let value = Int64(text), text.first != "+" || text.count > 1 { return value }
   if text.hasPrefix("0x"), let value = Int64(text.dropFirst(2), radix: 16) { return value }
   throw FlagError("strconv.ParseInt: parsing \(text.goQuoted): \(rangeOrSyntax(text, signed: true))")
 }
 
-/// Go's `strconv.ParseUint` with base 0.
+/// Parses an unsigned integer as Go's `strconv.ParseUint` does with base 0.
 package func goUnsigned(_ text: String, bits: Int) throws(FlagError) -> UInt64 {
   let isPlain = text.first != "+" && text.first != "-"
   let value = text.hasPrefix("0x") ? UInt64(text.dropFirst(2), radix: 16) : UInt64(text)
@@ -196,7 +196,7 @@ private func rangeOrSyntax(_ text: String, signed: Bool) -> String {
   return isNumber ? "value out of range" : "invalid syntax"
 }
 
-/// Go's `time.ParseDuration`.
+/// Parses a duration as Go's `time.ParseDuration` does.
 package func goDuration(_ text: String) throws(FlagError) -> Duration {
   if let duration = Duration(go: text) { return duration }
   throw FlagError(Duration.goParseErrorMessage(of: text))

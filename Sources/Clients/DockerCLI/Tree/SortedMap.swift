@@ -44,7 +44,7 @@ package struct TableRow: GoObject {
 package struct Listing {
   /// Headers by field, for `table` layouts.
   package var headers: [(field: String, header: String)]
-  /// The layout of `--format table`, and the default.
+  /// The row template for `--format table`, which is also used when no format is given.
   package var table: String
   /// The template that `-q` uses for each row.
   package var quiet = "{{.ID}}"

@@ -3,7 +3,7 @@ import SimBase
 
 // Parsers for the smaller flag syntaxes of `service create`, `service update` and `run`.
 
-/// `--network`: a name, or `name=N,alias=A,driver-opt=k=v`.
+/// A parsed `--network` value: a name, or `name=N,alias=A,driver-opt=k=v`.
 ///
 /// Source: docker/cli `opts/network.go`.
 struct NetworkValue {
@@ -40,7 +40,7 @@ struct NetworkValue {
   }
 }
 
-/// `--secret` and `--config`: a name, or `source=N,target=T,uid=U,gid=G,mode=0440`.
+/// A parsed `--secret` or `--config` value: a name, or `source=N,target=T,uid=U,gid=G,mode=0440`.
 ///
 /// Source: docker/cli `opts/swarmopts/secret.go`, `config.go`.
 struct FileReferenceValue {
@@ -92,7 +92,7 @@ struct FileReferenceValue {
 }
 
 extension Option.Kind {
-  /// `--placement-pref spread=node.labels.zone`.
+  /// A placement preference, as in `--placement-pref spread=node.labels.zone`.
   static let placementPreference = Option.Kind.custom("pref", .many) { (text, _) throws(FlagError) in
     guard let (strategy, _) = text.cut("=") else {
       throw FlagError("placement preference must be of the format \"<strategy>=<arg>\"")

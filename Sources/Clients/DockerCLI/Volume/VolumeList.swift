@@ -37,7 +37,7 @@ package enum VolumeList {
     call.session.write(try listing.text(rows, format: format, quiet: isQuiet))
   }
 
-  /// Returns the table row for a volume. `system df -v` uses it too.
+  /// Returns the table row for a volume, as shown by `docker volume ls` and `docker system df -v`.
   package static func row(_ volume: JSON) -> TableRow {
     let usage = volume["UsageData"]
     let labels = labelTable(volume["Labels"])

@@ -1,4 +1,4 @@
-/// The flags of `create` that every driver has.
+/// The flags of `docker-machine create` that every driver has.
 ///
 /// Source: docker/machine v0.16.2 `commands/create.go` (`SharedCreateFlags`).
 enum CreateFlags {

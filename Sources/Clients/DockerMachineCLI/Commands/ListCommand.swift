@@ -1,7 +1,7 @@
 import DockerCLI
 import GoTemplate
 
-/// `docker-machine ls`.
+/// `docker-machine ls`: lists the machines with their driver, state, URL and Docker version.
 ///
 /// Source: docker/machine v0.16.2 `commands/ls.go`.
 enum ListCommand {

@@ -1,7 +1,7 @@
 import DockerCLI
 import SimBase
 
-/// `docker-machine rm`.
+/// `docker-machine rm`: removes machines and their stored files.
 ///
 /// Source: docker/machine v0.16.2 `commands/rm.go`.
 enum RemoveCommand {

@@ -12,7 +12,7 @@ struct Driver: Sendable {
   var system = "ubuntu(systemd)"
   /// The messages printed during the pre-create checks.
   var preCreateMessages: [String] = []
-  /// The messages printed while a machine is created. `lines(_:about:flags:store:)` fills in their placeholders.
+  /// The messages printed while a machine is created. `fillPlaceholders` fills in their placeholders.
   var createMessages: [String] = []
   /// The messages printed while a machine starts.
   var startMessages: [String] = []

@@ -4,6 +4,8 @@ import SimBase
 
 /// A docker-machine host: a node of the lab, or an external engine of which only the URL is recorded.
 struct Machine: Sendable {
+  /// The power state of a machine, as `docker-machine ls` shows it.
+  ///
   /// Source: docker/machine v0.16.2 `libmachine/state/state.go`.
   enum State: String, Sendable {
     case none = ""
