@@ -17,8 +17,8 @@ public enum MachineCommandLine {
   ///   - program: The program's name as typed, which hints repeat.
   ///   - engine: The address of the lab's host engine; nil is the host's default one, which in a terminal may be a real
   ///     Docker. `DOCKER_HOST` is not used for this: it only identifies the active machine.
-  ///   - endpoint: Returns the locally reachable URL of the named machine's engine, such as `tcp://127.99.0.1:2376`, or nil
-  ///     to use the machine's own address.
+  ///   - endpoint: Returns the locally reachable URL of the named machine's engine, such as `tcp://127.99.0.1:2376`,
+  ///     or nil to use the machine's own address.
   ///   - host: The terminal, the files and the environment.
   public static func run(
     _ arguments: [String], calledAs program: String = "docker-machine", engine: String?,
