@@ -1,6 +1,6 @@
 import SimBase
 
-/// The `ARG` variables of a build: the values that the client gives, which are declared, and their defaults.
+/// The `ARG` variables of a build: the client's `--build-arg` values, and the Dockerfile's declarations and defaults.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/buildargs.go`.
 public struct BuildArguments: Sendable {
@@ -22,7 +22,7 @@ public struct BuildArguments: Sendable {
   /// Starts a new stage, discarding the previous stage's declarations.
   public mutating func beginStage() { local = [:] }
 
-  /// Declares a variable, with a default if it has one.
+  /// Declares an `ARG` variable, globally or in the current stage. `value` is its default value, if any.
   public mutating func declare(_ name: String, _ value: String?, isGlobal: Bool) {
     used.insert(name)
     if isGlobal { global[name] = .some(value) } else { local[name] = .some(value ?? global[name] ?? nil) }

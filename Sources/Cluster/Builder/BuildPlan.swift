@@ -5,7 +5,7 @@ import SimBase
 /// Source: moby/moby `daemon/builder/dockerfile/builder.go` (`build`); moby/buildkit
 /// `frontend/dockerfile/instructions/parse.go` (`Parse`).
 public struct BuildPlan: Sendable {
-  /// One step of the build.
+  /// One step of a classic build: a Dockerfile instruction and its text in the build output.
   public struct Step: Sendable, Hashable {
     /// The instruction to execute.
     public var instruction: Instruction
@@ -14,7 +14,6 @@ public struct BuildPlan: Sendable {
     /// Whether the instruction's arguments are used without variable expansion.
     public var isLiteral = false
 
-    /// Creates a step.
     public init(instruction: Instruction, text: String, isLiteral: Bool = false) {
       self.instruction = instruction
       self.text = text

@@ -10,7 +10,7 @@ import SimBase
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go`.
 public struct Dockerfile: Sendable {
-  /// One instruction as it is written.
+  /// The text and line numbers of one Dockerfile instruction, before parsing.
   public struct Line: Sendable, Hashable {
     /// The number of the instruction's first line.
     public var number: Int

@@ -11,7 +11,7 @@ struct DockerfileDirectives {
   private var seen: Set<String> = []
   private var isOver = false
 
-  /// Reads one line, given without leading whitespace. The first line that is not a directive ends the directives.
+  /// Parses one Dockerfile line, given without leading whitespace. The first non-directive line ends the directives.
   mutating func read(_ line: String) throws(DockerfileError) {
     if isOver { return }
     guard let (name, value) = DockerfileDirectives.parse(line), ["syntax", "check", "escape"].contains(name) else {

@@ -3,12 +3,11 @@ import SimBase
 
 /// A parse error in a Dockerfile, or in a standalone instruction such as a `--change`.
 public struct DockerfileError: Error, Hashable, Sendable {
-  /// What is wrong, without the file's name or the line.
+  /// The description of the error, without the file name or line number.
   public var reason: String
   /// The line number of the invalid instruction; nil if the file could not even be tokenised.
   public var line: Int?
 
-  /// Creates a parse error.
   init(_ reason: String, line: Int? = nil) {
     self.reason = reason
     self.line = line

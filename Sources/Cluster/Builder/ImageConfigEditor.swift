@@ -14,9 +14,9 @@ public struct ImageConfigEditor: Sendable {
     public var message: String
   }
 
-  /// The image config so far.
+  /// The image config, with all instructions applied so far.
   public var config: ImageConfig
-  /// The author, once one has been named.
+  /// The image's author, from `MAINTAINER` or the base image; empty if there is none.
   public var author = ""
   /// Whether `CMD` has been set since the base image. If so, `ENTRYPOINT` does not clear it.
   public var hasCommand = false

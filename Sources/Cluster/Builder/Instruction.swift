@@ -10,7 +10,7 @@ public struct Instruction: Sendable, Hashable {
   public struct Pair: Sendable, Hashable {
     /// The name of the variable, label or flag.
     public var name: String
-    /// The value; nil where none is given.
+    /// The value after the `=`; nil if only a name is given.
     public var value: String?
   }
 

@@ -7,7 +7,7 @@ import SimBase
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go` (`convertShellPatternToRegex`).
 struct ShellPattern {
-  /// An invalid pattern.
+  /// An invalid glob pattern in a `${…}` substitution.
   struct PatternError: Error, Hashable {
     /// The error message.
     let reason: String

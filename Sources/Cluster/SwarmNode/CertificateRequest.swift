@@ -12,7 +12,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`GetRemoteSignedCertificate`, `DownloadRootCA`), `ca/config.go`.
 struct CertificateRequest: Sendable {
-  /// Why a certificate is wanted.
+  /// The reason for requesting a certificate: joining a swarm, or renewal.
   enum Purpose: Sendable {
     /// Joining a swarm. Without a token, the root CA is accepted unverified and the CA then rejects the request.
     case join(JoinToken?, text: String, availability: Availability)
@@ -22,13 +22,13 @@ struct CertificateRequest: Sendable {
   enum Action: Sendable {
     /// Connect to a manager. A join uses its one address; a renewal picks a known manager.
     case connect
-    /// Send this call to the CA on the connection.
+    /// Send this call to the certificate authority over the open connection.
     case call(CACall)
     /// Close the connection.
     case disconnect
     /// The certificate has been issued.
     case obtained(Certificate, key: [UInt8], TrustInfo)
-    /// The request has failed for good.
+    /// The certificate request has failed and will not be retried.
     case failed(APIError)
   }
 
@@ -85,7 +85,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  /// Handles a connection that failed or broke.
+  /// Reconnects or fails the current attempt after the connection to the manager has failed or closed.
   mutating func disconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     switch phase {
     case .pausing, .done: break

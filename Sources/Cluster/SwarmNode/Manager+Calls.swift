@@ -48,7 +48,7 @@ extension Manager {
     serve(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
   }
 
-  /// Handles a message received from another node.
+  /// Processes a message from another node: a Raft message, a call, a reply or a cancellation.
   public mutating func received(
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

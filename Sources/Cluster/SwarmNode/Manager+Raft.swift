@@ -28,7 +28,7 @@ struct RaftPeer: Sendable {
   var openConnection: ConnectionID? { isConnected ? connection : nil }
 }
 
-/// Driving Raft: the ready loop, the disk, the transport, and membership.
+/// The manager's Raft integration: the ready loop, log persistence, the transport and membership changes.
 ///
 /// Source: moby/swarmkit `manager/state/raft/raft.go`, `manager/state/raft/transport`.
 extension Manager {
@@ -210,7 +210,7 @@ extension Manager {
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  /// Handles a peer connection that failed or broke.
+  /// Marks a Raft peer unreachable after its connection failed or closed, and fails the calls forwarded to it.
   public mutating func peerLost(
     _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
@@ -326,7 +326,7 @@ extension Manager {
     out.post(.probe(ref, addr: addr))
   }
 
-  /// Handles the result of probing a joining node. `refusal` is nil if the node was reachable.
+  /// Proposes a joining node as a Raft member if the probe reached it (`refusal` is nil), or else rejects the join.
   public mutating func handleProbeResult(
     _ ref: CallRef, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {

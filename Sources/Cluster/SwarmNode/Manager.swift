@@ -180,7 +180,7 @@ public struct Manager: Sendable {
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  /// Handles the timers that are due.
+  /// Runs the timers that are due: Raft ticks, call timeouts and the leader components' deadlines.
   public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
@@ -316,13 +316,13 @@ public struct Manager: Sendable {
 public enum ManagerAction: Sendable {
   /// Send a message on a connection.
   case send(ConnectionID, NodeMessage)
-  /// Connect to another manager for Raft traffic and call forwarding; `peerConnected` or `peerLost` follows.
+  /// Connect to a Raft peer, also for call forwarding; `handlePeerConnected` or `handlePeerDisconnected` follows.
   case dialPeer(RaftID, addr: String)
   /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
   case probe(CallRef, addr: String)
   /// Close a connection.
   case close(ConnectionID)
-  /// Append these records to the log on disk, in order, and call `persisted` once they are durable.
+  /// Append these records to the log on disk, in order, and call `resumeAfterPersist` once they are durable.
   case persist([[UInt8]])
   /// Append these records to the log on disk without waiting for a sync.
   case note([[UInt8]])
@@ -330,7 +330,7 @@ public enum ManagerAction: Sendable {
   case rewrite([UInt8])
   /// Deliver a reply to a call from this node.
   indirect case answer(LocalCall, ManagerReply)
-  /// The store has changed: the engine's event stream may show it.
+  /// The cluster store has changed; the node may report the change in its event stream.
   case changed(StoreEvent)
   /// This manager has gained or lost leadership.
   case leadershipChanged(isLeading: Bool)

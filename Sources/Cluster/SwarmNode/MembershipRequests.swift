@@ -12,13 +12,13 @@ public struct InitRequest: Sendable {
   public var advertiseAddr: NetAddress?
   /// The cluster's spec.
   public var spec = ClusterSpec()
-  /// Whether this node takes tasks.
+  /// The node's initial availability for tasks: active, pause or drain.
   public var availability = Availability.active
-  /// Pools for overlay networks; nil or empty for the default.
+  /// The address pools for overlay networks; nil or empty for Docker's default pool.
   public var addressPool: [String]?
-  /// Prefix length of a subnet.
+  /// The prefix length of the subnets allocated from the address pools.
   public var subnetSize: UInt32 = 24
-  /// VXLAN's port; 0 for the default.
+  /// The VXLAN port for overlay network traffic; 0 selects port 4789.
   public var dataPathPort: UInt32 = 0
   /// Whether to keep the existing cluster state, with this node as the only manager.
   public var forceNewCluster = false
@@ -39,7 +39,7 @@ public struct JoinRequest: Sendable {
   public var listenIP: String?
   /// The address advertised to other nodes; nil for the node's own.
   public var advertiseAddr: NetAddress?
-  /// Whether this node takes tasks.
+  /// The node's initial availability for tasks: active, pause or drain.
   public var availability = Availability.active
 
   /// Creates a join request with default addresses.

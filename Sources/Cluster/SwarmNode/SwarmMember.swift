@@ -20,7 +20,7 @@ struct SwarmMember: Sendable {
     case remote(ConnectionID)
   }
 
-  /// The state of a new manager's attempt to join Raft.
+  /// The state of a new manager's attempt to join the Raft cluster.
   struct RaftJoin: Sendable {
     var connection: ConnectionID?
     /// When to retry, or when the current attempt times out.
@@ -71,7 +71,7 @@ struct SwarmMember: Sendable {
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`).
   var demotionDeadline: Instant?
   var hasAskedForDemotion = false
-  /// The role that the node's spec asks for, as the last session message had it.
+  /// The role that the node's spec asks for, according to the dispatcher's last session message.
   var desiredRole: NodeRole?
 
   /// The time until which the engine of a new swarm's first node ignores store events. Docker starts watching the store
@@ -104,7 +104,7 @@ struct SwarmMember: Sendable {
   /// Whether the node accepts connections as a manager.
   var isServing: Bool { manager != nil || raftJoin != nil }
 
-  /// Returns the next time at which a timer is due. It is `mutating` to avoid copies; see `Manager.findDeadline`.
+  /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional manager.
   mutating func findDeadline() -> Instant? {
     var next = earliest(agent?.nextDeadline, manager?.value.findDeadline())
     next = earliest(next, earliest(certificate?.nextDeadline, raftJoin?.deadline))

@@ -2,7 +2,7 @@ import Engine
 import SimBase
 import SimKernel
 
-/// Where a node listens, and what happens when its address changes.
+/// Manages the addresses on which a manager listens, and changes of the machine's IP address.
 extension SwarmNode {
   /// The disk file that stores the address of a machine that has moved or received another machine's swarm directory.
   static let addressFile: String = "address"

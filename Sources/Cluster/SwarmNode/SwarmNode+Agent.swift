@@ -155,7 +155,7 @@ extension SwarmNode {
     perform(&actions, at: now)
   }
 
-  /// Handles a dispatcher session message, which carries the list of managers and the node's desired role.
+  /// Applies a dispatcher session message: updates the known managers and trust root, and reacts to a role change.
   private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
     for peer in message.managers { swarm?.remotes.recordListed(peer) }
     swarm?.remotes.keepOnly(message.managers)

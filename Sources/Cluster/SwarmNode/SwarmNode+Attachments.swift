@@ -14,7 +14,6 @@ public struct StandaloneAttachment: Sendable, Equatable {
   /// The attachment task that holds the container's address.
   public private(set) var attachment = TaskID(raw: 0)
 
-  /// Creates an attachment record.
   public init(container: ContainerID, network: EngineNetworkID, attachment: TaskID) {
     self.container = container
     self.network = network

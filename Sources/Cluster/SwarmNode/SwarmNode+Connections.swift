@@ -56,7 +56,7 @@ extension SwarmNode {
     }
   }
 
-  /// Handles a connection that has closed, or that could not be made for the reason in `failure`.
+  /// Notifies the component that owns a connection that it has closed, or could not be made because of `failure`.
   mutating func connectionLost(
     _ connection: ConnectionID, because failure: DialFailure?, at now: Instant
   ) {

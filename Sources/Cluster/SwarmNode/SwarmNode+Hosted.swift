@@ -50,7 +50,7 @@ extension SwarmNode {
     )
   }
 
-  /// Handles an event from the host machine.
+  /// Applies an event from the host machine: a config reload, a bind failure, a process event or a new plugin.
   public mutating func handleHostEvent(_ word: HostedDaemonEvent, at now: Instant) {
     if !isUp { return }
     switch word {

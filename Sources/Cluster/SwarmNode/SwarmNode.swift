@@ -79,6 +79,8 @@ public struct SwarmNode: Sendable {
   static let secretsFile = "swarm-node.key"
   static let tasksFile = "tasks"
   static let attachmentsFile = "places"
+  /// The preallocated size of a Raft log segment in bytes.
+  ///
   /// Source: etcd-io/etcd `server/storage/wal/wal.go` (`SegmentSizeBytes`).
   static let raftSegmentSize: Int = 64_000_000
   /// The default port on which managers listen.
@@ -178,7 +180,7 @@ public struct SwarmNode: Sendable {
   /// Returns the container of a task that the agent knows; nil if there is none.
   public func container(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
-  /// Returns the next time at which a timer is due. It is `mutating` to avoid copies; see `Manager.findDeadline`.
+  /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional swarm state.
   public mutating func findDeadline() -> Instant? {
     if !isUp { return nil }
     return earliest(engine.nextDeadline, swarm?.findDeadline())
@@ -186,7 +188,7 @@ public struct SwarmNode: Sendable {
 
   // MARK: Inputs
 
-  /// Handles the engine and swarm timers that are due.
+  /// Runs the engine and swarm timers that are due.
   public mutating func wake(at now: Instant) {
     if !isUp { return }
     advanceEngine(at: now)
@@ -194,7 +196,7 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  /// Handles a network event for this node.
+  /// Routes a connection event (accepted, connected, failed, closed or a message) to the connection's owner.
   public mutating func handle(
     _ notice: NetworkNotice<NodeMessage>, at now: Instant, ips: (HostID) -> String
   ) {
@@ -215,7 +217,7 @@ public struct SwarmNode: Sendable {
     advanceEngine(at: now)
   }
 
-  /// Handles the completion of a Raft log sync that covered this many records.
+  /// Marks this many Raft log records as durable after a disk sync, and resumes the manager's Raft processing.
   public mutating func diskSynced(records: Int, at now: Instant) {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)

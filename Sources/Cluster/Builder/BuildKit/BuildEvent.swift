@@ -32,7 +32,7 @@ public enum BuildEvent: Hashable, Sendable {
   /// context.
   case needsWholeContext
 
-  /// The event's wire format.
+  /// The event encoded as a JSON array: the event's name, then its values.
   public var json: JSON {
     switch self {
     case .step(let name): ["step", .string(name)]

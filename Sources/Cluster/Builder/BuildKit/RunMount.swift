@@ -6,7 +6,7 @@ import SimBase
 public struct RunMount: Sendable {
   /// The mount type.
   public enum Kind: String, Sendable, CaseIterable {
-    /// Files of the context, of a stage or of an image.
+    /// A bind mount of files from the build context, a stage or an image.
     case bind
     /// A directory whose contents persist between builds.
     case cache
@@ -22,7 +22,7 @@ public struct RunMount: Sendable {
   public private(set) var kind = Kind.bind
   /// The mount path; empty if nothing is mounted in the file system.
   public private(set) var target = ""
-  /// The stage or image that has the files; nil for the context.
+  /// The stage or image that provides the mounted files; nil for the build context.
   public private(set) var from: String?
   /// The path of the files within `from`.
   public private(set) var source = ""
@@ -34,7 +34,7 @@ public struct RunMount: Sendable {
   public private(set) var isRequired = false
   /// The user and group that own a cache or secret.
   public private(set) var owner: (user: UInt32, group: UInt32) = (0, 0)
-  /// The permission bits; nil for the default.
+  /// The permission bits from the `mode` option; nil if the option is absent.
   public private(set) var mode: UInt16?
 
   /// Parses the value of a `--mount` flag.

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// A Dockerfile as BuildKit sees it: a dependency graph of stages, of which only those that the target needs are built.
+/// The dependency graph of a Dockerfile's stages. As in BuildKit, only the stages that the target needs are built.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
 public struct StageGraph: Sendable {
@@ -27,9 +27,9 @@ public struct StageGraph: Sendable {
   public struct Stage: Sendable {
     /// The stage's name, or a generated one such as `stage-1`.
     public let name: String
-    /// The stage's base.
+    /// The image, earlier stage or build context that the stage's `FROM` names.
     public let base: Source
-    /// The stage's platform; empty for that of the build.
+    /// The stage's `--platform` value; empty to use the build's platform.
     public let platform: String
     /// The line numbers of the `FROM` instruction.
     public let lines: [Int]
@@ -37,7 +37,7 @@ public struct StageGraph: Sendable {
     public fileprivate(set) var steps: [Step] = []
   }
 
-  /// All stages of the file.
+  /// All stages of the Dockerfile, in order.
   public private(set) var stages: [Stage] = []
   /// The indices of the stages to build, in order; the last is the target.
   public private(set) var needed: [Int] = []

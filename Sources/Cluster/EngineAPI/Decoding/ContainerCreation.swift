@@ -89,7 +89,7 @@ extension ContainerCreation {
 }
 
 extension ContainerConfig {
-  /// The `Config` part of a create request.
+  /// Decodes the `Config` part of a container create request.
   init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init()
     hostname = try fields.text("Hostname")

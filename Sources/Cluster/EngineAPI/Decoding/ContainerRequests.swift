@@ -10,7 +10,7 @@ public struct ContainerListOptions: Sendable, Equatable {
   public var withSize: Bool
   /// The number of newest containers to list, including stopped ones; 0 for no limit.
   public var limit: Int
-  /// The filters. Their names and the `status` and `health` values have been validated.
+  /// The container filters. Their names and the `status` and `health` values have been validated.
   public var filters: FilterArguments
 
   private static let states = ["created", "running", "paused", "restarting", "removing", "exited", "dead"]
@@ -63,7 +63,7 @@ public struct LogOptions: Sendable, Equatable {
   public var since: Instant?
   /// The latest time of a line to include; nil for no limit.
   public var until: Instant?
-  /// `all`, empty or the number of last lines, as sent.
+  /// The `tail` parameter as the client sent it: `all`, empty, or the number of last lines to show.
   public var tail: String
 
   init(_ query: Query) throws(APIError) {
@@ -144,7 +144,7 @@ public struct AttachOptions: Sendable, Equatable {
   public var stream: Bool
   /// Whether to replay earlier output.
   public var logs: Bool
-  /// The key sequence that detaches; empty for the default.
+  /// The key sequence that detaches the client; empty for `ctrl-p,ctrl-q`.
   public var detachKeys: String
   /// Whether the client asked for an upgraded connection.
   public var upgrades: Bool
@@ -162,7 +162,7 @@ public struct AttachOptions: Sendable, Equatable {
 
 /// The configuration of a `docker exec` process.
 public struct ExecConfig: Sendable, Equatable {
-  /// User and group; empty for the container's.
+  /// The user and group that the process runs as; empty to use the container's.
   public var user: String
   /// Whether the process runs privileged.
   public var isPrivileged: Bool
@@ -176,13 +176,13 @@ public struct ExecConfig: Sendable, Equatable {
   public var attachesStdout: Bool
   /// Whether to attach to standard error.
   public var attachesStderr: Bool
-  /// The key sequence that detaches; empty for the default.
+  /// The key sequence that detaches the client; empty for `ctrl-p,ctrl-q`.
   public var detachKeys: String
   /// Environment variables, each as `NAME=value`.
   public var env: [String]
   /// The working directory; empty for the container's.
   public var workingDir: String
-  /// Program and arguments.
+  /// The program to run, followed by its arguments.
   public var command: [String]
 
   init(_ json: JSON) throws(JSONDecodingError) {

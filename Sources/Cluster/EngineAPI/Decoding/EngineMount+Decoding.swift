@@ -4,7 +4,7 @@ import Shell
 import SimBase
 
 extension EngineMount {
-  /// A mount as `--mount` sends it.
+  /// Decodes and validates an entry of `HostConfig.Mounts`, which the `--mount` flag produces.
   init(_ fields: JSONFields, for version: APIVersion) throws(JSONDecodingError) {
     let word = try fields.text("Type")
     try EngineMount.checkFields(fields, of: word, for: version)
@@ -39,6 +39,8 @@ extension EngineMount {
     }
   }
 
+  /// The error message for an invalid tmpfs option or subpath; nil if they are valid.
+  ///
   /// Source: moby/moby `volume/mounts/linux_parser.go` (`validateMountConfigImpl`, `validateTmpfsOptions`).
   private var optionsValidationError: String? {
     if let option = details.memoryOptions.first(where: { $0 != "exec" && $0 != "noexec" }) {

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 extension HostConfig {
-  /// The `HostConfig` part of a create request, with what the daemon fills in.
+  /// Decodes the `HostConfig` part of a container create request, and normalises values as the daemon does.
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`; `daemon/daemon_unix.go` (`adaptContainerSettings`).
   init(_ fields: JSONFields, for version: APIVersion = .newest) throws(JSONDecodingError) {

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 extension ImageDocument {
-  /// swarmlab's extension field in an image config, which names the persona. Images from other engines have none.
+  /// swarmlab's extra field in an image config, which names the image's simulated behaviour (its persona).
   struct PersonaMetadata {
     var persona: String
     var tag: String?

@@ -9,9 +9,9 @@ public struct ImagePull: Sendable, Equatable {
   public var name: String
   /// The tag or digest; empty for all tags, unless the name has one.
   public var tag: String
-  /// `os/arch`; empty for the engine's.
+  /// The platform to pull, as `os/arch`; empty for the engine's own platform.
   public var platform: String
-  /// The client's credentials, as sent.
+  /// The client's `X-Registry-Auth` header, still encoded.
   public var registryAuth: String
 
   init(_ query: Query, _ request: EngineRequest) {
@@ -38,7 +38,7 @@ public struct ImageBuild: Sendable, Equatable {
   public var labels: Labels
   /// The target stage; empty for the last.
   public var target: String
-  /// `1` for the classic builder, `2` for BuildKit.
+  /// The builder version: `1` for the classic builder, `2` for BuildKit.
   public var builder: String
   /// The build context: a tar archive, possibly compressed.
   public var context: [UInt8]
@@ -105,13 +105,13 @@ public struct ImageBuild: Sendable, Equatable {
 
 /// The decoded body of `POST /volumes/create`.
 public struct VolumeCreation: Sendable, Equatable {
-  /// The name; empty to generate one.
+  /// The volume's name; empty to generate a random name.
   public var name: String
-  /// The driver; empty for `local`.
+  /// The volume driver; empty for `local`.
   public var driver: String
   /// The driver's options; nil where absent.
   public var options: Labels?
-  /// Labels; nil where absent.
+  /// The volume's labels; nil if the request has no `Labels` field.
   public var labels: Labels?
   /// The cluster volume spec; nil for a local volume.
   public var cluster: ClusterVolumeSpec?
@@ -138,13 +138,9 @@ public struct VolumeCreation: Sendable, Equatable {
 
 /// The object types whose disk usage `GET /system/df` reports.
 public enum DiskUsageKind: String, Sendable, CaseIterable {
-  /// Containers.
   case container
-  /// Images.
   case image
-  /// Volumes.
   case volume
-  /// The build cache.
   case buildCache = "build-cache"
 
   static func kinds(_ query: Query) throws(APIError) -> [DiskUsageKind] {

@@ -8,11 +8,12 @@ enum JSONDecodingError: Error, Equatable {
   case malformed(String)
   /// The value is invalid. Rejected only by a manager, after its own checks.
   case conversion(String)
-  /// Like `conversion`, but Docker gives the error no category, so the status is 500.
+  /// The value is invalid, and Docker gives the error no category, so a manager responds with status 500.
   case unspecific(String)
 }
 
-/// A JSON object as Docker decodes it into a struct: names in any case, unknown names ignored, `null` as if absent.
+/// Decodes the fields of a JSON object as Go does: names match in any case, unknown names are ignored, and `null`
+/// counts as absent.
 struct JSONFields {
   private let json: JSON
   /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.

@@ -22,11 +22,10 @@ public struct NetworkCreation: Sendable, Equatable {
     public init() {}
   }
 
-  /// The network's name.
   public var name = ""
-  /// The driver; empty for `bridge`.
+  /// The network driver; empty for `bridge`.
   public var driver = ""
-  /// `swarm`, `local` or empty.
+  /// The network's scope: `swarm`, `local`, or empty if the request gives none.
   public var scope = ""
   /// Whether IPv4 is on.
   public var hasIPv4 = true
@@ -50,7 +49,6 @@ public struct NetworkCreation: Sendable, Equatable {
   public var configFrom = ""
   /// Driver options.
   public var options = Labels()
-  /// The network's labels.
   public var labels = Labels()
 
   /// Creates a request with default values.
@@ -85,7 +83,7 @@ public struct NetworkCreation: Sendable, Equatable {
   /// Whether the swarm creates the network, not the local engine. A config-only network is always local.
   public var isSwarmScoped: Bool { !isConfigOnly && (driver == "overlay" || scope == "swarm") }
 
-  /// The request to the control API for a network of the swarm.
+  /// The control API request that creates this network as a swarm network.
   public var control: ControlRequest {
     var spec = NetworkSpec()
     spec.annotations = Annotations(name: name, labels: labels)

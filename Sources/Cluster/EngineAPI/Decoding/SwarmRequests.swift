@@ -7,11 +7,11 @@ import SwarmModel
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`), `daemon/cluster/listen_addr.go`.
 public struct SwarmInit: Sendable, Equatable {
-  /// Where managers listen, with a port: `0.0.0.0:2377`. The host may be an interface's name.
+  /// The manager's listen address, with a port: `0.0.0.0:2377`. The host may be an interface's name.
   public var listenAddress: String
   /// The address advertised to other nodes: an IP address or an interface, with an optional port; empty to detect it.
   public var advertiseAddress: String
-  /// Where task traffic goes; empty for the advertised address.
+  /// The address for overlay network traffic; empty to use the advertised address.
   public var dataPathAddress: String
   /// The VXLAN port; 4789 if the request gives none.
   public var dataPathPort: UInt32
@@ -21,9 +21,9 @@ public struct SwarmInit: Sendable, Equatable {
   public var settings: ClusterSettings
   /// Whether autolock is enabled from the start, so that restarted managers need the unlock key.
   public var autoLockManagers: Bool
-  /// Whether this node takes tasks.
+  /// The node's initial availability for tasks: active, pause or drain.
   public var availability: Availability
-  /// The address pools to allocate subnets from; nil or empty for the default.
+  /// The address pools to allocate subnets from; nil or empty for Docker's default pool.
   public var defaultAddressPool: [String]?
   /// The prefix length of allocated subnets; 24 if the request gives none.
   public var subnetSize: UInt32
@@ -33,22 +33,22 @@ public struct SwarmInit: Sendable, Equatable {
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Join`).
 public struct SwarmJoin: Sendable, Equatable {
-  /// Where this node would listen as a manager, with a port.
+  /// The address and port on which this node listens if it is a manager.
   public var listenAddress: String
   /// The address advertised to other nodes; if empty, the leader uses the connection's source address.
   public var advertiseAddress: String
-  /// Where task traffic goes; empty for the advertised address.
+  /// The address for overlay network traffic; empty to use the advertised address.
   public var dataPathAddress: String
   /// The managers to join through, each with a port. Only the first is used.
   public var remoteAddresses: [String]
   /// The join token, which also determines the node's role.
   public var token: String
-  /// Whether this node takes tasks.
+  /// The node's initial availability for tasks: active, pause or drain.
   public var availability: Availability
 }
 
 extension SwarmInit {
-  /// Decodes an init request. Conversion errors apply only outside a swarm: a member first reports that it is one.
+  /// Decodes the body of `POST /swarm/init`. A node already in a swarm reports that instead of a conversion error.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONFields(json, "swarm.InitRequest")
     let listen = try fields.text("ListenAddr")

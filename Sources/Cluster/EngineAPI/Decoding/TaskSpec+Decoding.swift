@@ -61,7 +61,7 @@ extension Resources {
 }
 
 extension Driver {
-  /// A driver by name, with options.
+  /// Decodes a driver's name and options.
   init(_ fields: JSONFields) throws(JSONDecodingError) {
     self.init(name: try fields.text("Name"), options: try fields.map("Options").orNil)
   }

@@ -17,7 +17,7 @@ struct ContainerView {
   /// Whether the container's short ID is listed among its network aliases.
   var hasShortAlias = false
 
-  /// Docker's `Status`: `Up 9 seconds (healthy)`.
+  /// The container's `Status` text as `docker ps` shows it: `Up 9 seconds (healthy)`.
   ///
   /// Source: moby/moby `daemon/container/state.go` (`String`).
   var status: String {
@@ -49,7 +49,7 @@ struct ContainerView {
     return "sha256:\(container.image)"
   }
 
-  /// The command line on one line.
+  /// The container's command and arguments joined by spaces, with quotes around arguments that contain a space.
   var command: String {
     let arguments = container.arguments.map { $0.includes(" ") ? "'\($0)'" : $0 }
     return ([container.path] + arguments).joined(separator: " ")

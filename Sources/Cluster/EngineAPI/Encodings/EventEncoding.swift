@@ -9,18 +9,17 @@ import SwarmStore
 public struct EventView: Sendable, Equatable {
   /// The type of the affected object: `container`, `service`.
   public var type: String
-  /// What happened: `create`, `exec_start: sh`.
+  /// The event's action, such as `create` or `exec_start: sh`.
   public var action: String
   /// The ID of the affected object.
   public var id: String
   /// The attributes of the affected object, such as its name.
   public var attributes: Labels
-  /// `local` or `swarm`.
+  /// The event's scope: `local` or `swarm`.
   public var scope: String
   /// The time of the event.
   public var instant: Instant
 
-  /// Creates an event.
   public init(
     type: String, action: String, id: String, attributes: Labels, scope: String = "local", at instant: Instant
   ) {

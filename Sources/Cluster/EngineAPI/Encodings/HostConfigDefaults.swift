@@ -4,8 +4,9 @@ import SimBase
 import Workloads
 
 extension JSONWriter {
-  /// Writes `HostConfig`. Source: moby/moby `api/types/container/hostconfig.go`; the nulls match measured Docker
-  /// output.
+  /// Writes the fields of a container's `HostConfig`, with `null` wherever real Docker writes it.
+  ///
+  /// Source: moby/moby `api/types/container/hostconfig.go`.
   mutating func writeHostConfig(_ host: HostConfig, links: [String]) {
     fieldOrNull("Binds", host.binds)
     field("ContainerIDFile", host.notes.idFile)

@@ -20,13 +20,12 @@ public struct NetworkView: Sendable, Equatable {
     /// Reserved addresses, by name.
     public var auxiliary = Labels()
 
-    /// Creates an empty subnet entry.
     public init() {}
   }
 
   /// A container or another endpoint on the network.
   public struct Endpoint: Sendable, Equatable {
-    /// The container's ID, `ingress-sbox` or `lb-NAME`.
+    /// The endpoint's key in `Containers`: the container's ID, `ingress-sbox` or `lb-NAME`.
     public var key: String
     /// The endpoint's name.
     public var name: String
@@ -39,7 +38,6 @@ public struct NetworkView: Sendable, Equatable {
     /// The IPv6 address in CIDR notation; empty for none.
     public var ipv6: String
 
-    /// Creates an endpoint.
     public init(key: String, name: String, id: String, macAddress: String, ipv4: String, ipv6: String = "") {
       self.key = key
       self.name = name
@@ -57,20 +55,18 @@ public struct NetworkView: Sendable, Equatable {
     /// The node's IP address.
     public var address: String
 
-    /// Creates a peer.
     public init(name: String, address: String) {
       self.name = name
       self.address = address
     }
   }
 
-  /// The network's name.
   public var name = ""
   /// The network's ID: 25 characters for a swarm network, 64 hexadecimal digits for a local one.
   public var id = ""
   /// When the network was created.
   public var created = Instant.zero
-  /// `swarm` or `local`.
+  /// The network's scope: `swarm` or `local`.
   public var scope = "local"
   /// The driver; empty while a swarm network has no addresses.
   public var driver = ""
@@ -82,7 +78,7 @@ public struct NetworkView: Sendable, Equatable {
   public var ipamDriver = "default"
   /// The IPAM driver's options; nil shows as `null`.
   public var ipamOptions: Labels?
-  /// Subnets; nil shows as `null`.
+  /// The network's subnets; nil is encoded as `null`.
   public var subnets: [Subnet]?
   /// Whether the network has no external connectivity.
   public var isInternal = false
@@ -96,9 +92,9 @@ public struct NetworkView: Sendable, Equatable {
   public var isConfigOnly = false
   /// Endpoints on this node, in order of their keys; nil shows as `null`.
   public var containers: [Endpoint]?
-  /// Options; nil shows as `null`.
+  /// The network's driver options; nil is encoded as `null`.
   public var options: Labels?
-  /// Labels; nil shows as `null`.
+  /// The network's labels; nil is encoded as `null`.
   public var labels: Labels?
   /// Other nodes that have the network; left out where there are none.
   public var peers: [Peer] = []

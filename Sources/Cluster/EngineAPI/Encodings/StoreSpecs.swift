@@ -5,7 +5,7 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// The specs of a swarm's objects in the Engine API's form, for comparing two swarms.
+/// Exports the specs of a swarm's objects as Engine API JSON, so that two swarms can be compared.
 package enum StoreSpecs {
   /// Returns one JSON object for each node, service, network, volume, config and secret, and for the swarm itself.
   ///

@@ -14,7 +14,7 @@ import SwarmNode
 public struct EngineInfo: Sendable, Equatable {
   /// The engine's own UUID.
   public var id = ""
-  /// The hostname.
+  /// The hostname of the engine's machine.
   public var name = ""
   /// The number of running containers.
   public var containersRunning = 0
@@ -26,9 +26,9 @@ public struct EngineInfo: Sendable, Equatable {
   public var images = 0
   /// The number of CPUs.
   public var cpus = 1
-  /// Bytes of memory.
+  /// The machine's total memory in bytes.
   public var memory: Int64 = 0
-  /// `x86_64`, `aarch64`.
+  /// The machine's CPU architecture, such as `x86_64` or `aarch64`.
   public var architecture = "x86_64"
   /// The engine's labels.
   public var labels: [String] = []
@@ -38,7 +38,7 @@ public struct EngineInfo: Sendable, Equatable {
   public var genericResources: [GenericResource] = []
   /// The available volume drivers.
   public var volumeDrivers = ["local"]
-  /// The daemon's flags. `hosted` is set if it runs as a process on the user's machine, and nil in a lab.
+  /// The daemon's flags. Their `hosted` is set if the daemon runs as a process on the user's machine, not in a lab.
   public var daemon: DaemonFlags = DaemonFlags()
   public var hosted: HostedDaemon? { daemon.hosted }
   /// The number of clients subscribed to events.
@@ -82,7 +82,6 @@ public struct EngineSwarmInfo: Sendable, Equatable {
     /// The manager's address and port.
     public var address: String
 
-    /// Creates a manager entry.
     public init(node: NodeID?, address: String) {
       self.node = node
       self.address = address

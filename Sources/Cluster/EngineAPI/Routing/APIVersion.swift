@@ -14,7 +14,7 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
     parts = text.split(separator: ".", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
   }
 
-  /// The newest version that is served, which is also that of a path without one.
+  /// The newest supported API version. It is also used for a request whose path has no version.
   public static let newest = APIVersion("1.51")
   /// The oldest version that is served.
   public static let oldest = APIVersion("1.24")

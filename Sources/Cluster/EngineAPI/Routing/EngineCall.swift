@@ -12,19 +12,19 @@ public enum EngineCall: Sendable {
   case answered(EngineAnswer)
   /// `/_ping`. The response reports the node's swarm status.
   case ping
-  /// `/version`.
+  /// A `GET /version` request.
   case version
-  /// `/info`.
+  /// A `GET /info` request.
   case info
   /// A control API request, and how to encode its reply. Only an active manager accepts it.
   case control(ControlRequest, ReplyEncoding)
   /// An error that only an active manager returns; other nodes respond that they are not managers.
   case managerRefusal(APIError)
-  /// The node's own membership in a swarm.
+  /// A change to the node's own swarm membership: init, join, leave or unlock.
   case swarm(SwarmCall)
   /// An operation on local or swarm networks.
   case network(NetworkCall)
-  /// A service's or task's logs.
+  /// A request for a service's or task's logs.
   case swarmLogs(SwarmLogsCall)
   /// An operation on containers.
   case container(ContainerCall)
@@ -40,19 +40,19 @@ public enum EngineCall: Sendable {
 
 /// How a control API reply is encoded as an HTTP response.
 public enum ReplyEncoding: Sendable, Equatable {
-  /// 200 without a body.
+  /// Status 200 without a body.
   case empty
-  /// 204.
+  /// Status 204 without a body.
   case noContent
-  /// 201 with the new object's ID.
+  /// Status 201 with the new object's ID.
   case created
-  /// 201 with the new service's ID and warnings.
+  /// Status 201 with the new service's ID and warnings.
   case serviceCreated
-  /// 200 with warnings.
+  /// Status 200 with the warnings of a service update.
   case serviceUpdated
-  /// 201 with the new network's ID.
+  /// Status 201 with the new network's ID.
   case networkCreated
-  /// The object, list or key as the reply holds it.
+  /// Status 200 with the reply's object, list or unlock key as JSON.
   case object
 }
 

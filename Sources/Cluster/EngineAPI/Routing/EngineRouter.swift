@@ -3,7 +3,7 @@ import SimBase
 
 /// The result of routing a request: the client's API version and the decoded call.
 public struct RoutedRequest: Sendable {
-  /// The version in the path, or the newest.
+  /// The API version in the request path, or the newest supported version if the path has none.
   public var version: APIVersion
   /// The decoded call.
   public var call: EngineCall

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// The `filters` of a list: names with values, in either of the two encodings that clients use.
+/// The parsed `filters` parameter of a list request: filter names with their values.
 ///
 /// Go clients send a map of maps, `{"label":{"a=b":true}}`, in which even a false entry counts; others send a map of
 /// lists, `{"label":["a=b"]}`. Values of a name are alternatives and come in order of their text.
@@ -11,7 +11,7 @@ import SwarmModel
 public struct FilterArguments: Sendable, Equatable {
   private var fields = SortedMap<String, SortedMap<String, Bool>>()
 
-  /// No filters.
+  /// Creates an empty set of filters.
   public init() {}
 
   /// Parses a `filters` parameter. An empty string means no filters.

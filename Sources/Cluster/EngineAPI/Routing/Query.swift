@@ -81,14 +81,14 @@ public struct Query: Sendable, Equatable {
   }
 }
 
-/// Numbers as Go's `strconv` reads them.
+/// Parses integers as Go's `strconv` package does.
 enum GoNumber {
   /// The reason why a string is not a valid number.
   enum ParseError: Error {
     case syntax
     case range
 
-    /// `strconv.ParseUint: parsing "": invalid syntax`.
+    /// Returns Go's error message for this failure, such as `strconv.ParseUint: parsing "": invalid syntax`.
     func message(of function: String, _ text: String) -> String {
       let reason = self == .syntax ? "invalid syntax" : "value out of range"
       return "strconv.\(function): parsing \(text.goQuoted): \(reason)"

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// A request's body as JSON. Source: moby/moby `daemon/server/httputils/httputils.go` (`ReadJSON`).
+/// Parses a request's body as JSON. Source: moby/moby `daemon/server/httputils/httputils.go` (`ReadJSON`).
 enum RequestBody {
   /// Parses the body. Returns `null`, in which every field is absent, if the body is empty and optional.
   static func json(of request: EngineRequest, isNeeded: Bool = false) throws(APIError) -> JSON {

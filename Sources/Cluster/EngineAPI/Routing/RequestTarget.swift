@@ -1,6 +1,6 @@
 import SimBase
 
-/// A request line's target, taken apart: version, path and query.
+/// The target of an HTTP request line, split into API version, path and query.
 package struct RequestTarget: Sendable {
   /// The version in the path; nil where there is none.
   package let version: APIVersion?

@@ -125,7 +125,7 @@ struct RouteInput {
     try checked { () throws(APIError) in try FilterArguments(query["filters"]) }
   }
 
-  /// The version of the object that an update is based on.
+  /// Parses the `version` parameter: the version of the swarm object that an update is based on.
   func version(of kind: String) throws(RouteError) -> UInt64 {
     try checked { () throws(APIError) in try query.version(of: kind) }
   }

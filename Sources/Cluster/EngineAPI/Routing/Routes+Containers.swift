@@ -4,7 +4,7 @@ import SimBase
 // Source: moby/moby `daemon/server/router/container/container_routes.go`, `exec.go`, `copy.go`.
 
 extension EngineRouter {
-  /// Routes of containers and of processes in them.
+  /// The Engine API routes for containers and exec processes.
   static let containerRoutes: [Route] = containerReads + containerLifecycle + containerFiles + execRoutes
 
   private static let containerReads = [

@@ -6,7 +6,7 @@ import SwarmModel
 // Source: moby/moby `daemon/server/router/image/image_routes.go`, `volume/volume_routes.go`, `build`, `distribution`.
 
 extension EngineRouter {
-  /// Routes of images, builds, registries and volumes.
+  /// The Engine API routes for images, builds, registries and volumes.
   static let imageRoutes: [Route] = imageReads + imageChanges + volumeRoutes
 
   private static let imageReads = [
@@ -114,7 +114,7 @@ extension RouteInput {
     query.all("changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
-  /// Returns the error for a BuildKit route called from inside a lab. Only the lab's host sockets speak that protocol.
+  /// Returns the error for a BuildKit route called from inside a lab, where BuildKit's protocol is not supported.
   fileprivate func buildKitRefusal(_ plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")
@@ -123,6 +123,6 @@ extension RouteInput {
   /// Whether the client's API version supports cluster volumes.
   fileprivate var supportsClusterVolumes: Bool { version >= VolumeCreation.clusterVersion }
 
-  /// The client's credentials, as sent.
+  /// The client's `X-Registry-Auth` header, still encoded; empty if absent.
   fileprivate var registryAuth: String { request.header("X-Registry-Auth") ?? "" }
 }

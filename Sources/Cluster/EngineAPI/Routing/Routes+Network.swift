@@ -4,7 +4,7 @@ import SimBase
 // Source: moby/moby `daemon/server/router/network/network_routes.go`.
 
 extension EngineRouter {
-  /// Routes of networks.
+  /// The Engine API routes under `/networks`.
   static let networkRoutes = [
     Route("GET", "/networks") { input throws(RouteError) in try input.networkList() },
     Route("GET", "/networks/") { input throws(RouteError) in try input.networkList() },

@@ -5,7 +5,7 @@ import Workloads
 // Source: moby/moby `api/server/router/plugin/plugin_routes.go`.
 
 extension EngineRouter {
-  /// Routes of managed plugins. Simulated engines and registries have no plugins.
+  /// The Engine API routes under `/plugins`. Simulated engines and registries have no plugins.
   static let pluginRoutes: [Route] = [
     Route("GET", "/plugins") { input throws(RouteError) in
       let filters = try input.filters()

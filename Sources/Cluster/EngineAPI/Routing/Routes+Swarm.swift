@@ -6,7 +6,7 @@ import SwarmModel
 // Source: moby/moby `daemon/server/router/swarm/cluster_routes.go`, `daemon/cluster/filters.go`.
 
 extension EngineRouter {
-  /// Routes of the swarm and its objects, except networks.
+  /// The Engine API routes for the swarm, nodes, services, tasks, secrets and configs.
   static let swarmRoutes: [Route] =
     membershipRoutes + nodeRoutes + serviceRoutes + taskRoutes + secretRoutes + configRoutes
 

@@ -4,7 +4,7 @@ import SimBase
 // Source: moby/moby `daemon/server/router/system/system_routes.go`, `plugin`, `build`.
 
 extension EngineRouter {
-  /// Routes of the engine as a whole.
+  /// The engine-wide API routes, such as `/_ping`, `/info` and `/events`.
   static let systemRoutes = [
     Route("GET", "/_ping") { input throws(RouteError) in .ping },
     Route("HEAD", "/_ping") { input throws(RouteError) in .ping },

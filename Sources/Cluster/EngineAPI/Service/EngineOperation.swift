@@ -11,7 +11,7 @@ import SwarmStore
 protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
-  /// Handles an event that the operation may be waiting for.
+  /// Advances the operation in response to an event from the node, the client or its own deadline.
   mutating func handle(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
   /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
@@ -21,9 +21,9 @@ protocol EngineOperation: Sendable {
 }
 
 extension EngineOperation {
-  /// Does nothing by default, because most operations hold no resources.
+  /// Does nothing when the client disconnects, because most operations hold no resources.
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {}
-  /// Nil by default, because most operations wait only for events.
+  /// Nil unless an operation overrides it, because most operations wait only for events and have no deadline.
   var nextDeadline: Instant? { nil }
 }
 

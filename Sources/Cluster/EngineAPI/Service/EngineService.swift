@@ -32,7 +32,7 @@ public struct EngineService: Sendable {
   /// Returns whether requests are queued and the engine has now started.
   public func canServeQueuedRequests(_ node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
-  /// Starts handling a request.
+  /// Routes a new request and responds or starts an operation. The request is queued while the engine is starting.
   public mutating func begin(
     _ id: RequestID, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineOutput>

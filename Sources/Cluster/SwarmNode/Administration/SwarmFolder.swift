@@ -36,7 +36,7 @@ enum SwarmFolder {
     return a.exactBytes
   }
 
-  /// Decodes the records of a file; nil if the bytes were not produced by `bytes(of:)`.
+  /// Decodes the records of a file; nil if the bytes were not produced by `encodeRecordFile(of:)`.
   static func records(in bytes: [UInt8]) -> [[UInt8]]? {
     var a = Archive(reading: bytes)
     var found = ""

@@ -33,7 +33,7 @@ extension EngineAnswer {
     return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.bytes))
   }
 
-  /// A container's whole file system as an archive.
+  /// Returns a response with a container's whole file system as a tar archive, for `docker export`.
   static func export(
     _ name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
@@ -68,6 +68,8 @@ extension EngineAnswer {
     return .empty()
   }
 
+  /// Throws if the path is in a read-only mount or a read-only root file system.
+  ///
   /// Source: moby/moby `daemon/archive_unix.go` (`containerExtractToDir`).
   private static func checkWritable(_ path: String, of name: String, on node: SwarmNode) throws(APIError) {
     let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }

@@ -4,7 +4,7 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// `docker attach`: a container's streams on a connection that both sides write to, until the container ends.
+/// Handles `docker attach`: relays a container's input and output over a hijacked connection until the container exits.
 ///
 /// A container can be attached to before it starts, as `docker run` does. Even errors are sent as plain text on the
 /// hijacked connection. Clients that cannot hijack, such as browsers, use a WebSocket instead: output is then not
@@ -29,6 +29,8 @@ struct AttachOperation: EngineOperation {
     handshake = nil
   }
 
+  /// Creates an attach operation that uses a WebSocket.
+  ///
   /// - Parameter handshake: the headers of the handshake response; nil if the request was not a WebSocket handshake.
   init(_ name: String, _ options: AttachOptions, overWebSocket handshake: [HTTPHeader]?, for version: APIVersion) {
     self.name = name

@@ -7,7 +7,7 @@ struct DetachKeys: Sendable {
   private let keys: [UInt8]
   private var matchedCount = 0
 
-  /// Parses a key sequence such as `ctrl-a,x`; an empty string selects the default.
+  /// Parses a key sequence such as `ctrl-a,x`; an empty string selects `ctrl-p,ctrl-q`.
   init(_ text: String) throws(APIError) {
     if text.isEmpty {
       keys = [16, 17]

@@ -85,7 +85,7 @@ struct ExecStartOperation: EngineOperation {
     }
   }
 
-  /// Hijacks the connection. Unlike in attach, the common headers follow the connection's own.
+  /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
   private func hijack(_ context: inout OperationContext) {
     let head = framing.hijackHead(upgrades: upgrades, for: version)
     context.hijack(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)

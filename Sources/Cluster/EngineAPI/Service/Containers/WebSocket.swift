@@ -7,7 +7,7 @@ import SimSockets
 ///
 /// Source: RFC 6455; golang.org/x/net `websocket/hybi.go` (one frame for each write, pings answered).
 struct WebSocket: Sendable {
-  /// The meaning of a frame from the client.
+  /// A decoded WebSocket frame from the client: data, a ping or a close.
   enum Event: Equatable {
     /// The client sent data.
     case bytes([UInt8])

@@ -101,7 +101,7 @@ public struct ImageImport: Sendable {
   public var message: String
   /// Dockerfile instructions to apply to the image's config.
   public var changes: [String]
-  /// `os/arch`; empty for the engine's.
+  /// The image's platform, as `os/arch`; empty for the engine's own platform.
   public var platform: String
   /// The bytes of the tar archive.
   public var archive: [UInt8]

@@ -13,7 +13,7 @@ import SwarmWorker
 ///
 /// Source: moby/moby `daemon/network.go` (`findAndAttachNetwork`), `daemon/cluster/networks.go` (`AttachNetwork`).
 struct SwarmNetworkAttacher: Sendable {
-  /// The state of the attempt.
+  /// The state of an attempt to attach a container to a swarm network.
   enum Outcome {
     case pending
     /// The container has been allocated this address, and the network now exists on this node.
@@ -113,7 +113,7 @@ struct SwarmNetworkAttacher: Sendable {
     return .attached(StandaloneAttachment(container: container, network: record.id, attachment: task.id), address)
   }
 
-  /// Fails on timeout. With no reply, the swarm is unreachable; with no address, none is free, so the task is released.
+  /// Returns the failure after a timeout. If an attachment task exists but got no address, the task is released.
   private func giveUp(
     _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {

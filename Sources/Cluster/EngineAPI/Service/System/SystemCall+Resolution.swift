@@ -5,7 +5,7 @@ import SimBase
 import SwarmNode
 
 extension SystemCall {
-  /// Executes the system call and returns its response, or returns the operation that will complete it.
+  /// Executes an engine-wide API call and returns its response, or returns the operation that will complete it.
   ///
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
   func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> CallOutcome {

@@ -8,7 +8,7 @@ struct BuildProducts {
   /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool
 
-  /// Returns nil for a locally built image whose history runs no compiler.
+  /// Infers the kind of compiler output from an image's history; nil for a locally built image that ran no compiler.
   init?(of image: Image) {
     if !image.isLocallyCreated {
       isFolder = false

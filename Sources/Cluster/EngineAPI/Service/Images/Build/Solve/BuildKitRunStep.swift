@@ -108,7 +108,7 @@ struct BuildKitRunStep: Sendable {
     }
   }
 
-  /// Handles an engine event. Returns whether the command has exited.
+  /// Forwards the command's output to the client, or records its exit code. Returns whether the command has exited.
   mutating func handle(_ notice: EngineNotice, _ context: inout OperationContext) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:

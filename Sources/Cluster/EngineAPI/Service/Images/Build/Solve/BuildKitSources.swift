@@ -25,7 +25,7 @@ struct BuildKitSources: Sendable {
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
 
-  /// Handles an engine event. Returns whether it concerned one of this build's pulls.
+  /// Records the outcome of a finished image pull. Returns whether the event concerned one of this build's pulls.
   mutating func handle(_ notice: EngineNotice) -> Bool {
     if case .pullProgressed(let pull) = notice { return pulls.values.contains(pull) }
     guard case .pulled(let pull, let error) = notice, let name = pulls.first(where: { $0.value == pull })?.key else {
