@@ -20,7 +20,7 @@ import Testing
     let copy = FileCopy(from: try context(), isFromContext: true, isAddition: false, owner: nil)
     _ = try copy.copy(patterns, to: target, in: "/w", into: &tree, at: .zero)
     return try ["/", "/w", "/there", "/new"].flatMap { folder in
-      try tree.isDirectory(folder) ? tree.list(folder).map { FileTree.normalized(folder + "/" + $0) } : []
+      try tree.isDirectory(folder) ? tree.listDirectory(folder).map { FileTree.normalizedPath(folder + "/" + $0) } : []
     }
   }
 

@@ -150,7 +150,7 @@ import Workloads
         host.binds = ["/srv/www:/www", "/srv/app.conf:/etc/app.conf"]
       })
     #expect(try exec(&rig, in: "web", "cat /www/index.html /etc/app.conf; echo new > /www/n").output == "hellox=1")
-    #expect(rig.engine.machineFiles.text("/srv/www/n") == "new\n")
+    #expect(rig.engine.machineFiles.readText("/srv/www/n") == "new\n")
     try rig.engine.machineFiles.write("/srv/app.conf", Array("x=2".utf8), at: rig.now)
     #expect(try exec(&rig, in: "web", "cat /etc/app.conf").output == "x=2")
     #expect(throws: EngineError.invalidConfig(.missingBindSource("/nope"))) {

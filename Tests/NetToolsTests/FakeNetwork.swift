@@ -28,7 +28,7 @@ struct FakeNetwork {
   }
 
   /// The DNS records. A key such as `who AAAA` applies to one record type, and `10.0.1.2` to a reverse lookup.
-  var names: [String: NameAnswer] = [:]
+  var names: [String: DNSLookupResult] = [:]
   /// How long a ping to an address takes there and back.
   var hosts: [String: Duration] = [:]
   /// How many routers there are before each host.
@@ -59,7 +59,7 @@ struct FakeNetwork {
     _ line: String, flavor: NetTool.Flavor = .busybox, isTerminal: Bool = false, _ events: [(Duration, NetEvent)] = []
   ) -> Outcome {
     var outcome = Outcome()
-    guard var program = NetTool.program(for: words(of: line), flavor: flavor, isTerminal: isTerminal) else {
+    guard var program = NetTool.makeProgram(for: words(of: line), flavor: flavor, isTerminal: isTerminal) else {
       return outcome
     }
     var queue = Queue()
@@ -141,7 +141,7 @@ struct FakeNetwork {
     }
   }
 
-  private func answer(_ question: NameLookup) -> NameAnswer {
+  private func answer(_ question: DNSLookup) -> DNSLookupResult {
     switch question.kind {
     case .aaaa:
       names["\(question.name) AAAA"] ?? names[question.name].map { $0.isAddresses ? .nothing : $0 } ?? .unknown
@@ -188,9 +188,9 @@ private struct Queue {
   }
 }
 
-extension NameAnswer {
+extension DNSLookupResult {
   fileprivate var isAddresses: Bool { if case .addresses = self { true } else { false } }
 
   /// Addresses as text: `.hosts("10.0.1.2")`.
-  static func hosts(_ addresses: String...) -> NameAnswer { .addresses(addresses.compactMap { IPv4Address($0) }) }
+  static func hosts(_ addresses: String...) -> DNSLookupResult { .addresses(addresses.compactMap { IPv4Address($0) }) }
 }

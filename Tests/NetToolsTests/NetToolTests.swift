@@ -7,7 +7,7 @@ import Testing
   @Test(arguments: NetTool.names)
   func everyNameStartsATool(name: String) {
     for flavor in [NetTool.Flavor.busybox, .debian] {
-      #expect(NetTool.program(for: [name], flavor: flavor, isTerminal: false) != nil)
+      #expect(NetTool.makeProgram(for: [name], flavor: flavor, isTerminal: false) != nil)
       // Without words none of them has anything to do.
       #expect(FakeNetwork().run(name, flavor: flavor, [(.zero, .inputEnded)]).code != nil)
     }
@@ -16,6 +16,6 @@ import Testing
   @Test func aToolIsKnownByTheLastPartOfItsPath() {
     #expect(FakeNetwork.web.run("/usr/bin/curl -s who").output == "hello\n")
     #expect(FakeNetwork.web.run("/usr/bin/curly -s who").code == nil)
-    #expect(NetTool.program(for: [], flavor: .busybox, isTerminal: false) == nil)
+    #expect(NetTool.makeProgram(for: [], flavor: .busybox, isTerminal: false) == nil)
   }
 }

@@ -47,7 +47,7 @@ import Workloads
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]
     for count in 0...packet.count { board.receive(packet: Array(packet[..<count])) }
     for count in 0...question.count { board.receive(question: Array(question[..<count])) }
-    #expect(actions == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(NameLookup("db", .a))])
+    #expect(actions == [.dial(.own(1), to: SocketAddress(.loopback, 80)), .resolve(DNSLookup("db", .a))])
   }
 
   @Test("every report from the real engine round-trips through the journal")
@@ -55,7 +55,7 @@ import Workloads
     let id = RealProcessID(hashOf: "one")
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
     let actions: [NetAction] = [
-      .resolve(NameLookup("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
+      .resolve(DNSLookup("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
       .send(.accepted(0), [1]), .finish(.own(0)), .close(.accepted(7)), .reset(.own(7)), .echo(4, to: .loopback),
     ]
     let reports: [RealReport] = [

@@ -31,7 +31,7 @@ import Testing
     let runner = BoundsTests.runner(script)
     runner.advance(by: .seconds(5))
     #expect(runner.status == 137)
-    let asked = [runner.shell.takeOutOfMemory(), runner.shell.takeOutOfMemory()]
+    let asked = [runner.shell.takeOOMKillFlag(), runner.shell.takeOOMKillFlag()]
     #expect(asked == [true, false])
     #expect(runner.out.isEmpty)
   }
@@ -117,7 +117,7 @@ import Testing
     let runner = BoundsTests.runner("f() { f; }; f; echo no")
     runner.advance(by: .seconds(5))
     #expect(runner.status == 139)
-    let isOutOfMemory = runner.shell.takeOutOfMemory()
+    let isOutOfMemory = runner.shell.takeOOMKillFlag()
     #expect(!isOutOfMemory)
   }
 

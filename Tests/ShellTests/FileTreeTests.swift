@@ -16,27 +16,27 @@ import Testing
   @Test("a directory listing contains only its direct children")
   func lists() throws {
     let files = try tree()
-    #expect(try files.list("/") == ["a", "a.txt"])
-    #expect(try files.list("/a") == ["b", "b-1"])
-    #expect(try files.list("/a/b/") == ["f"])
-    #expect(throws: FileError.notDirectory) { try files.list("/a.txt") }
-    #expect(throws: FileError.notFound) { try files.list("/z") }
+    #expect(try files.listDirectory("/") == ["a", "a.txt"])
+    #expect(try files.listDirectory("/a") == ["b", "b-1"])
+    #expect(try files.listDirectory("/a/b/") == ["f"])
+    #expect(throws: FileError.notDirectory) { try files.listDirectory("/a.txt") }
+    #expect(throws: FileError.notFound) { try files.listDirectory("/z") }
   }
 
   @Test("paths are followed through dots, slashes and links")
   func paths() throws {
     var files = try tree()
-    try files.link("/l", to: "a/b", at: .zero)
-    try files.link("/a/up", to: "../l/f", at: .zero)
-    #expect(files.text("/a/../a//b/./f") == "text")
-    #expect(files.text("/l/f") == "text")
-    #expect(files.text("/a/up") == "text")
-    #expect(files.linkEntry("/a/up")?.isLink == true)
+    try files.createSymlink("/l", to: "a/b", at: .zero)
+    try files.createSymlink("/a/up", to: "../l/f", at: .zero)
+    #expect(files.readText("/a/../a//b/./f") == "text")
+    #expect(files.readText("/l/f") == "text")
+    #expect(files.readText("/a/up") == "text")
+    #expect(files.entryWithoutFollowingLink("/a/up")?.isLink == true)
     #expect(files.realPath("/a/up") == "/a/b/f")
     try files.write("/l/g", [1], at: .zero)
     #expect(try files.read("/a/b/g") == [1])
-    try files.link("/x", to: "/y", at: .zero)
-    try files.link("/y", to: "/x", at: .zero)
+    try files.createSymlink("/x", to: "/y", at: .zero)
+    try files.createSymlink("/y", to: "/x", at: .zero)
     #expect(throws: FileError.linkLoop) { try files.read("/x") }
     #expect(throws: FileError.notDirectory) { try files.read("/a/b/f/g") }
   }
@@ -59,11 +59,11 @@ import Testing
   func moves() throws {
     var files = try tree()
     try files.move("/a", to: "/c")
-    #expect(files.text("/c/b/f") == "text")
+    #expect(files.readText("/c/b/f") == "text")
     #expect(!files.exists("/a"))
     #expect(files.exists("/a.txt"))
     try files.remove("/c", recursive: true)
-    #expect(try files.list("/") == ["a.txt"])
+    #expect(try files.listDirectory("/") == ["a.txt"])
   }
 
   @Test("appending to a file keeps its content, and does not affect a copy of the tree")
@@ -71,8 +71,8 @@ import Testing
     var files = try tree()
     let copy = files
     try files.append("/a/b/f", Array("!".utf8), at: .zero + .seconds(9))
-    #expect(files.text("/a/b/f") == "text!")
-    #expect(copy.text("/a/b/f") == "text")
+    #expect(files.readText("/a/b/f") == "text!")
+    #expect(copy.readText("/a/b/f") == "text")
     #expect(files.entry("/a/b/f")?.modified == .zero + .seconds(9))
   }
 
@@ -86,7 +86,7 @@ import Testing
     #expect(throws: FileError.readOnly) { try files.move("/a/b/f", to: "/f") }
     #expect(throws: FileError.readOnly) { try files.setMode("/a/b/f", 0) }
     #expect(throws: FileError.busy) { try files.remove("/a/b", recursive: true) }
-    #expect(files.text("/a/b/f") == "text")
+    #expect(files.readText("/a/b/f") == "text")
     try files.write("/a/b-1", [1], at: .zero)
     #expect(try files.read("/a/b-1") == [1])
   }
@@ -94,7 +94,7 @@ import Testing
   @Test("a file tree round-trips through encoding, and invalid bytes are rejected")
   func archive() throws {
     var files = try tree()
-    try files.link("/l", to: "a", at: .zero)
+    try files.createSymlink("/l", to: "a", at: .zero)
     try files.setMode("/a.txt", 0o600)
     try files.setOwner("/a.txt", user: 5, group: 6)
     let bytes = files.archived()

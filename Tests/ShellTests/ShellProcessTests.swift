@@ -325,7 +325,7 @@ import Testing
     let runner = ShellRunner(ShellProcess(script: "x=1; f() { echo f$x; }; cd /tmp", .init(isSession: true)))
     func next(_ script: String) -> String {
       runner.out = ""
-      runner.shell.run(script)
+      runner.shell.loadScript(script)
       runner.send(.start)
       runner.finish()
       return runner.out

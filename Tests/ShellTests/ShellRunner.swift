@@ -24,8 +24,8 @@ final class ShellRunner {
   var program: Program
   private var rng = SeededRNG(seed: 7, label: "shell")
   private var queue: [ShellAction] = []
-  private var fed: [ExternalID: [UInt8]] = [:]
-  private var fullyFed: Set<ExternalID> = []
+  private var fed: [ExternalProcessID: [UInt8]] = [:]
+  private var fullyFed: Set<ExternalProcessID> = []
 
   static let usualFiles: FileTree = {
     var files = FileTree()
@@ -98,7 +98,7 @@ final class ShellRunner {
     }
   }
 
-  private func input(of id: ExternalID) -> String {
+  private func input(of id: ExternalProcessID) -> String {
     send(.wantsInput(id))
     while !fullyFed.contains(id), let next = shell.nextDeadline {
       now = max(now, next)

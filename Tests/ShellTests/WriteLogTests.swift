@@ -26,7 +26,7 @@ import Testing
     try view.setOwner("/data/log", user: 7, group: 8)
     try view.touch("/data/log", at: .zero + .seconds(1))
     owner.apply(try #require(FileChanges(archived: view.takeWrites().archived())))
-    #expect(owner.text("/data/log") == "new")
+    #expect(owner.readText("/data/log") == "new")
     #expect(owner.entry("/data/log")?.mode == 0o600)
     #expect(owner.entry("/data/log")?.user == 7)
   }
@@ -35,7 +35,7 @@ import Testing
   {
     try view.append("/data/log", Array("er".utf8), at: .zero)
     try view.move("/data", to: "/moved")
-    try view.link("/link", to: "/moved", at: .zero)
+    try view.createSymlink("/link", to: "/moved", at: .zero)
     try view.write("/gone", [], at: .zero)
     try view.remove("/gone")
     owner.apply(view.takeWrites())

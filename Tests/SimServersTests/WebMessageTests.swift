@@ -33,17 +33,17 @@ import Testing
     #expect(messages.map(\.body.count) == [0, 0, 5])
     #expect(reader.unfinished?.body == Array("un".utf8))
     #expect(try reader.parse(Array("til".utf8)) == [])
-    let last = reader.end()
+    let last = reader.finishAtEndOfStream()
     #expect(last?.body == Array("until".utf8))
     #expect(last?.status == 404)
-    let afterwards = reader.end()
+    let afterwards = reader.finishAtEndOfStream()
     #expect(afterwards == nil)
   }
 
   @Test func `an answer that was cut off is none`() throws {
     var reader = WebMessageReader(isAnswer: true)
     #expect(try reader.parse(Array("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhe".utf8)) == [])
-    let cut = reader.end()
+    let cut = reader.finishAtEndOfStream()
     #expect(cut == nil)
   }
 

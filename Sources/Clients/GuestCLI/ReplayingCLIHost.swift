@@ -127,7 +127,7 @@ final class ReplayingCLIHost: CLIHost {
     if case .names(let names)? = recordedLookup({ .names(place.list(absolute(folder))) }) { names } else { nil }
   }
 
-  private func absolute(_ path: String) -> String { FileTree.absolute(path, from: command.directory) }
+  private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
 
   func client(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {

@@ -51,7 +51,7 @@ public struct FileCopy: Sendable {
       throw CopyError(
         "When using \(name) with more than one source file, the destination must be a directory and end with a /")
     }
-    let place = FileTree.absolute(target, from: directory)
+    let place = FileTree.absolutePath(target, from: directory)
     var digests: [String] = []
     for path in paths {
       digests.append(digest(of: path))
@@ -76,7 +76,7 @@ public struct FileCopy: Sendable {
     guard source.exists(path) else {
       throw SolveError("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
-    let place = FileTree.normalized(target)
+    let place = FileTree.normalizedPath(target)
     let archive: TarArchive?
     do { archive = try self.archive(at: path) } catch { throw SolveError("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
@@ -91,7 +91,7 @@ public struct FileCopy: Sendable {
 
   /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
   public func matches(of pattern: String) -> [String] {
-    let path = FileTree.normalized("/" + pattern)
+    let path = FileTree.normalizedPath("/" + pattern)
     return PathPattern.isPattern(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
   }
 
@@ -101,7 +101,7 @@ public struct FileCopy: Sendable {
       if FileCopy.escapesRoot(pattern), isFromContext {
         throw CopyError("\(name) failed: forbidden path outside the build context: \(pattern) ()")
       }
-      let path = FileTree.normalized("/" + pattern)
+      let path = FileTree.normalizedPath("/" + pattern)
       if PathPattern.isPattern(pattern) {
         paths += matches(of: pattern)
       } else if source.exists(path) {
@@ -129,7 +129,7 @@ public struct FileCopy: Sendable {
     _ now: Instant
   ) throws(FileError) {
     let real = source.realPath(path) ?? path
-    guard let entry = source.linkEntry(real) else { return }
+    guard let entry = source.entryWithoutFollowingLink(real) else { return }
     switch entry.content {
     case .directory:
       // The directory's contents are copied, not the directory itself.
@@ -137,7 +137,7 @@ public struct FileCopy: Sendable {
       for below in source.allPaths where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
-        try write(source.linkEntry(below), at: FileTree.normalized(place + rest), &tree, now)
+        try write(source.entryWithoutFollowingLink(below), at: FileTree.normalizedPath(place + rest), &tree, now)
       }
     case .file:
       if let archive {
@@ -145,14 +145,14 @@ public struct FileCopy: Sendable {
         var unpacking = self
         unpacking.keepsOwners = true
         for item in archive.items {
-          let target = FileTree.normalized(place + item.path)
+          let target = FileTree.normalizedPath(place + item.path)
           if target != "/" { try unpacking.write(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
         }
         return
       }
       let last = path.split(separator: "/").last.map(String.init) ?? ""
       if excluded.excludes(last) { return }
-      let target = isDirectory ? FileTree.normalized(place + "/" + last) : place
+      let target = isDirectory ? FileTree.normalizedPath(place + "/" + last) : place
       try write(entry, at: target, &tree, now)
     case .link: break
     }
@@ -179,7 +179,7 @@ public struct FileCopy: Sendable {
     _ entry: FileEntry?, at path: String, _ tree: inout FileTree, _ now: Instant
   ) throws(FileError) {
     guard var entry else { return }
-    if let mode { entry.mode = FileEntry.mode(mode, from: entry.mode) ?? entry.mode }
+    if let mode { entry.mode = FileEntry.parseChmodMode(mode, from: entry.mode) ?? entry.mode }
     let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
     if !tree.isDirectory(parent) { try makeDirectories(parent, &tree, now) }
     switch entry.content {
@@ -187,11 +187,11 @@ public struct FileCopy: Sendable {
       if !tree.isDirectory(path) { try tree.makeDirectory(path, at: entry.modified) }
       try tree.setMode(path, entry.mode)
     case .file(let bytes):
-      if tree.linkEntry(path)?.isLink ?? false { try tree.remove(path) }
+      if tree.entryWithoutFollowingLink(path)?.isLink ?? false { try tree.remove(path) }
       try tree.write(path, bytes, mode: entry.mode, at: entry.modified)
     case .link(let goal):
-      if tree.linkEntry(path) != nil { try tree.remove(path, recursive: true) }
-      try tree.link(path, to: goal, at: entry.modified)
+      if tree.entryWithoutFollowingLink(path) != nil { try tree.remove(path, recursive: true) }
+      try tree.createSymlink(path, to: goal, at: entry.modified)
     }
     if keepsOwners, owner == nil { return try tree.setOwner(path, user: entry.user, group: entry.group) }
     try applyOwner(path, &tree)
@@ -210,7 +210,7 @@ public struct FileCopy: Sendable {
     var sha = SHA256()
     let below = isDirectory ? source.allPaths.filter { $0.hasPrefix(real == "/" ? "/" : real + "/") } : []
     for path in [real] + below {
-      guard let entry = source.linkEntry(path) else { continue }
+      guard let entry = source.entryWithoutFollowingLink(path) else { continue }
       sha.update("\(path.dropFirst(isDirectory ? real.count : 0)) \(entry.mode) ".utf8)
       if keepsOwners { sha.update("\(entry.user):\(entry.group) ".utf8) }
       switch entry.content {
@@ -230,10 +230,10 @@ extension FileTree {
   fileprivate var allPaths: [String] {
     var found: [String] = []
     func walk(_ directory: String) {
-      for name in (try? list(directory)) ?? [] {
+      for name in (try? listDirectory(directory)) ?? [] {
         let path = directory == "/" ? "/" + name : directory + "/" + name
         found.append(path)
-        if linkEntry(path)?.isDirectory ?? false { walk(path) }
+        if entryWithoutFollowingLink(path)?.isDirectory ?? false { walk(path) }
       }
     }
     walk("/")
@@ -249,7 +249,7 @@ extension FileEntry {
       case .file(let bytes): .file(bytes)
       case .directory: .directory
       case .link(let target): .link(target)
-      case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normalized(root + target))
+      case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normalizedPath(root + target))
       }
     let date = Timestamp(unixNanoseconds: Duration.seconds(item.seconds).nanoseconds)
     self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))

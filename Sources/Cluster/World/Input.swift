@@ -17,7 +17,7 @@ public enum Input: Sendable {
   /// A client has disconnected.
   case hangUp(RequestID)
   /// A client opens a bidirectional connection from an origin to an address in the lab.
-  case connect(RequestID, from: Origin, to: SocketAddress, over: Transport = .tcp)
+  case connect(RequestID, from: Origin, to: SocketAddress, over: TransportProtocol = .tcp)
   /// A user runs a network command, such as `curl` or `ping`, directly on a machine.
   case run(RequestID, at: Origin, [String])
   /// A fault or remedy is applied. A fault with a duration is healed automatically when that expires.

@@ -48,7 +48,7 @@ extension World {
   {
     var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)
-    if address == nil, case .addresses(let all) = resolve(NameLookup(server.host), from: .node(host)).0 {
+    if address == nil, case .addresses(let all) = resolve(DNSLookup(server.host), from: .node(host)).0 {
       address = all.first
     }
     if let address {

@@ -73,10 +73,10 @@ extension World {
   private mutating func folder(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
     -> String
   {
-    let asked = FileTree.normalized(share.path)
+    let asked = FileTree.normalizedPath(share.path)
     var paths: [String]
     switch server {
-    case .outside: return FileTree.normalized("/\(share.server.host)\(asked)")
+    case .outside: return FileTree.normalizedPath("/\(share.server.host)\(asked)")
     case .node(let host):
       let exports = self[host].engine.exportedFolders
       paths = exports.filter(\.isRoot).map { $0.path + asked }
@@ -88,7 +88,7 @@ extension World {
       paths = targets.map { $0 + asked } + [asked]
     }
     let files = files(at: server)
-    guard let path = paths.map(FileTree.normalized).first(where: { $0 != "/" && files.isDirectory($0) }) else {
+    guard let path = paths.map(FileTree.normalizedPath).first(where: { $0 != "/" && files.isDirectory($0) }) else {
       throw ServerConnectionError(reason: "no such file or directory")
     }
     return path

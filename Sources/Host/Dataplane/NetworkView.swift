@@ -93,7 +93,7 @@ public struct NetworkView: Sendable {
   }
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
-  public func tasks(behind port: UInt16, over transport: Transport) -> (rotation: ServiceBackends, port: UInt16)? {
+  public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (rotation: ServiceBackends, port: UInt16)? {
     func mesh(_ place: KnownEndpoint) -> MeshPort? {
       place.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }

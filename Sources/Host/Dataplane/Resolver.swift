@@ -25,8 +25,8 @@ public enum Resolver {
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
   public static func answer(
-    _ question: NameLookup, on networks: [NamedNetwork], rng: inout SeededRNG
-  ) -> NameAnswer? {
+    _ question: DNSLookup, on networks: [NamedNetwork], rng: inout SeededRNG
+  ) -> DNSLookupResult? {
     switch question.kind {
     case .host, .a:
       guard var addresses = addresses(of: question.name, on: networks) else { return nil }

@@ -48,7 +48,7 @@ public struct BuildCache: Sendable {
     let size: UInt64 =
       switch content {
       case .layer(let layer): layer.size
-      case .folder(let files): UInt64(files.size())
+      case .folder(let files): UInt64(files.diskUsage())
       case .image: 0  // Its layers are counted as those of its steps.
       }
     remove(key)

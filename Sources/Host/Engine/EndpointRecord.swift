@@ -51,9 +51,9 @@ public struct MeshPort: Sendable, Hashable {
   public var published: UInt16
   /// The containers' port.
   public var target: UInt16
-  public var transport: Transport
+  public var transport: TransportProtocol
 
-  public init(published: UInt16, target: UInt16, transport: Transport) {
+  public init(published: UInt16, target: UInt16, transport: TransportProtocol) {
     self.published = published
     self.target = target
     self.transport = transport

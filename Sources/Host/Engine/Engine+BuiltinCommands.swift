@@ -155,7 +155,7 @@ extension Engine {
   private func processTable(_ container: Container) -> BuiltinCommandResult {
     var text = "PID   USER     TIME  COMMAND\n"
     for row in visibleProcesses(in: container) {
-      let user = String(UserIdentity.name(of: row.user, in: container.files ?? FileTree()).prefix(8))
+      let user = String(UserIdentity.userName(of: row.user, in: container.files ?? FileTree()).prefix(8))
       text += "\(String(row.containerPID).rightAligned(5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
     }
     return BuiltinCommandResult(output: text)

@@ -44,7 +44,7 @@ extension Engine {
     }
     if files.exists("/etc/alpine-release") { return ("alpine", nil) }
     if files.exists("/bin/busybox") { return ("busybox", nil) }
-    if files.text("/etc/os-release")?.includes("ID=debian") ?? false { return ("debian", nil) }
+    if files.readText("/etc/os-release")?.includes("ID=debian") ?? false { return ("debian", nil) }
     return (PersonaLibrary.scratch.name, nil)
   }
 

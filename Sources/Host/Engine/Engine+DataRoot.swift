@@ -5,32 +5,32 @@ import SimBase
 extension Engine {
   public static let dataRoot: String = "/var/lib/docker"
 
-  static func overlapsDataRoot(_ path: String) -> Bool { FileTree.overlap(path, dataRoot) }
+  static func overlapsDataRoot(_ path: String) -> Bool { FileTree.pathsOverlap(path, dataRoot) }
 
   public var filesForShell: FileTree {
     var files = disk.machineFiles
-    if files.text("/etc/hostname") == "" { try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero) }
+    if files.readText("/etc/hostname") == "" { try? files.write("/etc/hostname", Array((hostname + "\n").utf8), at: .zero) }
     for volume in shownVolumes { files.graft(volume.files, at: volume.mountpoint, at: volume.created) }
     return files
   }
 
   /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
   public mutating func write(_ changes: FileChanges) {
-    func isWritten(_ volume: Volume) -> Bool { changes.overlaps(FileTree.directory(of: volume.mountpoint)) }
+    func isWritten(_ volume: Volume) -> Bool { changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint)) }
     let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isWritten) : []
     var files = disk.machineFiles
     for volume in volumes { files.graft(volume.files, at: volume.mountpoint, at: volume.created) }
     files.apply(changes)
     for volume in volumes {
       disk.volumes[existing: volume.name].files = files.subtree(at: volume.mountpoint)
-      try? files.remove(FileTree.directory(of: volume.mountpoint), recursive: true)
+      try? files.remove(FileTree.parentDirectory(of: volume.mountpoint), recursive: true)
     }
     machineFiles = files
   }
 
   private var shownVolumes: [Volume] {
     volumes.filter {
-      storage(ofVolume: $0.name) == .own && !disk.machineFiles.exists(FileTree.directory(of: $0.mountpoint))
+      storage(ofVolume: $0.name) == .own && !disk.machineFiles.exists(FileTree.parentDirectory(of: $0.mountpoint))
     }
   }
 }

@@ -100,10 +100,10 @@ extension Engine {
     if container.state.startedAt == nil { return [] }
     var made: [String] = []
     for target in container.mounts.map(\.target) {
-      var path = FileTree.normalized(target)
-      while path != "/" && image.linkEntry(path) == nil {
+      var path = FileTree.normalizedPath(target)
+      while path != "/" && image.entryWithoutFollowingLink(path) == nil {
         made.append(path)
-        path = FileTree.directory(of: path)
+        path = FileTree.parentDirectory(of: path)
       }
     }
     return made
@@ -117,8 +117,8 @@ extension Engine {
 
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
   func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
-    let path = FileTree.normalized(path)
-    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalized($0.path) == path }) {
+    let path = FileTree.normalizedPath(path)
+    if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalizedPath($0.path) == path }) {
       return file.bytes
     }
     let container = disk.containers[existing: number]
@@ -133,19 +133,19 @@ extension Engine {
 
   /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
   func names(in path: String, of number: ContainerNumber) -> [String]? {
-    let path = FileTree.normalized(path)
+    let path = FileTree.normalizedPath(path)
     let container = disk.containers[existing: number]
-    var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.list(path)
+    var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.listDirectory(path)
     if let mount = container.mount(above: path) {
       let source = sourceTree(of: mount)
       if source.exists(FileTree.singleFilePath) { return nil }
       if source != FileTree() || mount.kind != .volume {
-        names = try? source.list("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
+        names = try? source.listDirectory("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
       }
     }
     let prefix = path == "/" ? path : path + "/"
     let added =
-      (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalized($0.path) })
+      (container.mounts.map(\.target) + (memory.injectedFiles[number] ?? []).map { FileTree.normalizedPath($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
@@ -192,16 +192,16 @@ extension Engine {
     if !mounts.isEmpty { memory.seenMounts[number] = seen }
     if nodeView == nil, memory.running[number]?.hasStaleFiles ?? true { writeSystemFiles(number, &files, at: now) }
     for file in memory.injectedFiles[number] ?? [] {
-      let parent = FileTree.directory(of: file.path)
+      let parent = FileTree.parentDirectory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
       try? files.write(file.path, file.bytes, mode: file.mode, at: now)
       try? files.setOwner(file.path, user: file.user, group: file.group)
-      files.readOnly.append(FileTree.normalized(file.path))
+      files.readOnly.append(FileTree.normalizedPath(file.path))
     }
-    files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normalized($0.target) }
+    files.readOnly += mounts.filter(\.isReadOnly).map { FileTree.normalizedPath($0.target) }
     if disk.containers[existing: number].host.value.isReadOnly {
       // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
-      let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normalized($0.target) }
+      let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normalizedPath($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
     let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
@@ -239,11 +239,11 @@ extension Engine {
 
   private mutating func countedFileUse() -> Int {
     if let known = memory.fileUse { return known }
-    var use = disk.machineFiles.size() + disk.volumes.reduce(0) { $0 + $1.value.files.size() }
+    var use = disk.machineFiles.diskUsage() + disk.volumes.reduce(0) { $0 + $1.value.files.diskUsage() }
     for (number, container) in disk.containers {
       guard let own = container.files else { continue }
       // Exclude the image's files, and mounts, which were counted at their source.
-      use += max(0, own.size(where: container.owns) - freshFiles(of: number).size())
+      use += max(0, own.diskUsage(where: container.owns) - freshFiles(of: number).diskUsage())
     }
     memory.fileUse = use
     return use
@@ -292,13 +292,13 @@ extension FileTree {
   func changes(since before: FileTree, where isOwn: (String) -> Bool = { _ in true }) -> [FileChange] {
     var changes = SortedMap<String, FileChange.Kind>()
     for path in paths where isOwn(path) {
-      if let old = before.linkEntry(path) {
-        if let new = linkEntry(path), new.differs(from: old) { changes[path] = .changed }
+      if let old = before.entryWithoutFollowingLink(path) {
+        if let new = entryWithoutFollowingLink(path), new.differs(from: old) { changes[path] = .changed }
       } else {
         changes[path] = .added
       }
     }
-    for path in before.paths where linkEntry(path) == nil && isOwn(path) { changes[path] = .deleted }
+    for path in before.paths where entryWithoutFollowingLink(path) == nil && isOwn(path) { changes[path] = .deleted }
     FileTree.markDirectories(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
@@ -306,10 +306,10 @@ extension FileTree {
   /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
   fileprivate static func markDirectories(above changes: inout SortedMap<String, FileChange.Kind>) {
     for path in changes.keys {
-      var above = directory(of: path)
+      var above = parentDirectory(of: path)
       while above != "/" && !changes.contains(above) {
         changes[above] = .changed
-        above = directory(of: above)
+        above = parentDirectory(of: above)
       }
     }
   }
@@ -326,7 +326,7 @@ extension Container {
   fileprivate func mount(above path: String) -> Mount? {
     mounts.compactMap { given in
       var mount = given
-      mount.target = FileTree.normalized(given.target)
+      mount.target = FileTree.normalizedPath(given.target)
       return path == mount.target || path.hasPrefix(mount.target + "/") ? mount : nil
     }.max { $0.target.count < $1.target.count }
   }
@@ -334,7 +334,7 @@ extension Container {
   /// Returns whether a path belongs to the container's writable layer rather than to a mount or a generated file.
   func owns(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
-    if KernelFiles.covers(path) || path.hasPrefix("/dev/shm/") { return false }
+    if KernelFiles.isKernelPath(path) || path.hasPrefix("/dev/shm/") { return false }
     return !others.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 }

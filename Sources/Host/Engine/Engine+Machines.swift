@@ -83,7 +83,7 @@ extension Engine {
     guard let source = config.machineAuthority else { return }
     for file in DockerAuthority(source).files(names: [], addresses: []) {
       let path = "/certs/" + file.path
-      try? files.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: .zero)
+      try? files.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: .zero)
       try? files.write(path, Array(file.text.utf8), mode: file.mode, at: .zero)
     }
   }

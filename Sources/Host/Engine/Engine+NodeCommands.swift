@@ -18,14 +18,14 @@ public struct NodeCommandReply: Sendable, Error {
 
 struct NodeCommandCaller: Sendable, Equatable {
   let owner: ProcessOwner
-  let external: ExternalID
+  let external: ExternalProcessID
 }
 
 /// Administration commands such as `systemctl` and `ufw` in a node container. They reach `World` as a `MachineEvent`.
 extension Engine {
   /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
   mutating func startNodeCommand(
-    _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, in number: ContainerNumber
+    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber
   ) -> Bool {
     guard machineFlags(of: number) != nil, let words = NodeTools.command(command.arguments) else { return false }
     memory.nextProgram += 1
@@ -36,7 +36,7 @@ extension Engine {
   }
 
   /// Cancels a node command whose process received a signal. Returns false if no such command is pending.
-  mutating func endNodeCommand(_ external: ExternalID, of owner: ProcessOwner) -> Bool {
+  mutating func endNodeCommand(_ external: ExternalProcessID, of owner: ProcessOwner) -> Bool {
     let caller = NodeCommandCaller(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil
   }

@@ -16,7 +16,7 @@ struct NodeView: Sendable {
   }
 
   /// Returns whether the node has changed a file that the engine would otherwise generate for the container.
-  func overrides(_ path: String) -> Bool { source.text(path) != EngineDisk.freshMachine.text(path) }
+  func overrides(_ path: String) -> Bool { source.readText(path) != EngineDisk.freshMachine.readText(path) }
 }
 
 /// The file systems of node containers.
@@ -101,7 +101,7 @@ extension Engine {
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
     disk.containers[existing: number].files = nil
     files.recordWrites()
-    files.adopt(own, beyond: freshFiles(of: number), fresh: EngineDisk.freshMachine)
+    files.mergeChangedEntries(own, beyond: freshFiles(of: number), fresh: EngineDisk.freshMachine)
     memory.nodeWrites.append((container.id, files.takeWrites()))
     memory.nodeViews[container.id] = NodeView(files)
   }

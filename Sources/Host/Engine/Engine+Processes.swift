@@ -138,7 +138,7 @@ extension Engine {
   }
 
   private mutating func run(
-    _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, at now: Instant,
+    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     guard let (number, _) = process(of: owner) else { return [] }
@@ -161,7 +161,7 @@ extension Engine {
   }
 
   private mutating func sendToTool(
-    _ external: ExternalID, of owner: ProcessOwner, _ event: NetEvent, at now: Instant,
+    _ external: ExternalProcessID, of owner: ProcessOwner, _ event: NetEvent, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     tool(external, of: owner).map { stepProgram($0, event, at: now, into: &out) } ?? []

@@ -26,7 +26,7 @@ public enum NetworkCall: Sendable {
 struct RunningProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A command whose parent process waits for its output and exit.
-    case command(ProcessOwner, ExternalID)
+    case command(ProcessOwner, ExternalProcessID)
     /// A server for one of the image's services, identified by its index.
     case server(Int)
     /// A background process that outlives the command that started it.
@@ -139,7 +139,7 @@ extension Engine {
   /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
   /// or nil if the command is not a network command.
   mutating func startTool(
-    _ command: ExternalCommand, _ external: ExternalID, for owner: ProcessOwner, in number: ContainerNumber,
+    _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber,
     at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput]? {
     let persona = persona(of: number).value
@@ -151,7 +151,7 @@ extension Engine {
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let server = ServingCommand(command.arguments, in: command.directory, isTerminal: hasTerminal)
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
-    let tool = NetTool.program(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curl: curl)
+    let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curl: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
     if let port = machine.openPort, openPorts(of: number).contains(ContainerPort(port.number, port.transport)) {
       let text = "\(name): bind: Address already in use\n"
@@ -173,7 +173,7 @@ extension Engine {
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
   /// Returns the network program that a process started under this external command ID.
-  func tool(_ external: ExternalID, of owner: ProcessOwner) -> ProgramID? {
+  func tool(_ external: ExternalProcessID, of owner: ProcessOwner) -> ProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
@@ -284,7 +284,7 @@ extension Engine {
     case (.save(let path, let bytes), _):
       var files = checkOutFiles(number, at: now)
       try? files.write(
-        FileTree.absolute(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
+        FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), bytes, mode: 0o644, at: now)
       checkInFiles(files, number, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: number].id, action))

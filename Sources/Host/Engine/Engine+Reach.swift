@@ -38,7 +38,7 @@ extension Engine {
 
   /// Returns the container and container port that a published host port forwards to, if any.
   public func publisher(
-    of port: UInt16, over transport: Transport, at address: IPv4Address
+    of port: UInt16, over transport: TransportProtocol, at address: IPv4Address
   ) -> (container: ContainerID, port: ContainerPort)? {
     let holders = memory.hostPorts[HostPort(transport: transport, number: port)] ?? []
     guard let holder = holders.first(where: { $0.address == .any || $0.address == address }) else { return nil }

@@ -62,7 +62,7 @@ extension Engine {
     checkInFiles(files, number, at: now)
     do {
       var identity = try text.isEmpty ? UserIdentity() : UserIdentity(text, in: files)
-      for group in groups { identity.groups.append(try UserIdentity.group(group, in: files)) }
+      for group in groups { identity.groups.append(try UserIdentity.resolveGroupID(group, in: files)) }
       return identity
     } catch {
       if persona(of: number).value.runsAnything { return UserIdentity() }
@@ -105,7 +105,7 @@ extension Engine {
     let files = checkOutFiles(number, at: now)
     checkInFiles(files, number, at: now)
     if let script {
-      let path = FileTree.absolute(script, from: directory.isEmpty ? "/" : directory)
+      let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
       return .program(persona.program(ofScript: path, isThere: files.exists(path)))
     }
     let environment = disk.containers[existing: number].config.value.env
@@ -130,10 +130,10 @@ extension FileTree {
   /// Returns the path of an executable, searching `PATH` for a bare name; nil if it is not found.
   fileprivate func program(_ name: String, _ environment: [String], in directory: String) -> String? {
     if name.contains("/") {
-      let path = FileTree.absolute(name, from: directory)
+      let path = FileTree.absolutePath(name, from: directory)
       return exists(path) ? path : nil
     }
-    return program(named: name, on: (environment.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5))
+    return findProgram(named: name, on: (environment.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5))
   }
 
   /// Returns the interpreter and argument on a script's `#!` line; empty if there is no such line.

@@ -137,8 +137,8 @@ extension Engine {
     let fresh = freshFiles(of: image)
     var size: UInt64 = 0
     for path in own.paths where container.owns(path) {
-      guard let entry = own.linkEntry(path), case .file(let bytes) = entry.content else { continue }
-      if fresh.linkEntry(path)?.content != entry.content { size += UInt64(bytes.count) }
+      guard let entry = own.entryWithoutFollowingLink(path), case .file(let bytes) = entry.content else { continue }
+      if fresh.entryWithoutFollowingLink(path)?.content != entry.content { size += UInt64(bytes.count) }
     }
     return size
   }
@@ -182,7 +182,7 @@ extension Engine {
 extension FileTree {
   fileprivate var totalSize: UInt64 {
     paths.reduce(0) { sum, path in
-      guard let entry = linkEntry(path), case .file(let bytes) = entry.content else { return sum }
+      guard let entry = entryWithoutFollowingLink(path), case .file(let bytes) = entry.content else { return sum }
       return sum + UInt64(bytes.count)
     }
   }

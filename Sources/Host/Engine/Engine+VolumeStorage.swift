@@ -25,7 +25,7 @@ extension Engine {
     else { return .own }
     let device = options["device"] ?? ""
     if (options["o"] ?? "").split(separator: ",").contains(where: { $0 == "bind" || $0 == "rbind" }) {
-      return .folder(FileTree.normalized(device))
+      return .folder(FileTree.normalizedPath(device))
     }
     if let share = NetworkShare(volumeOptions: options) { return .share(share) }
     if type == "tmpfs" { return .memory }
@@ -90,9 +90,9 @@ extension Engine {
 
   /// The directories that the machine exports over NFS, and whether each is the NFSv4 root (`fsid=0`).
   public var exportedFolders: [(path: String, isRoot: Bool)] {
-    (disk.machineFiles.text("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
+    (disk.machineFiles.readText("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
       guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }
-      return (FileTree.normalized(String(path)), line.includes("fsid=0"))
+      return (FileTree.normalizedPath(String(path)), line.includes("fsid=0"))
     }
   }
 }

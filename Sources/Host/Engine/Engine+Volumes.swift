@@ -129,7 +129,7 @@ extension Engine {
     }
     for mount in asked {
       if mount.kind == .npipe { throw .invalidConfig(.unknownMountType(mount.kind.text)) }
-      if FileTree.normalized(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
+      if FileTree.normalizedPath(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
     }
     for mount in host.mounts ?? [] where mount.kind == .bind && !isReal && !disk.hostPathExists(mount.source) {
       guard mount.details.switches.contains("CreateMountpoint"), mount.source.hasPrefix("/") else {

@@ -5,7 +5,7 @@ extension EngineDisk {
   /// Returns descriptions of the files and images whose content is `bytes`, for reporting data corruption.
   public func users(of bytes: [UInt8]) -> [String] {
     func files(in tree: FileTree, of owner: String) -> [String] {
-      tree.paths.filter { tree.linkEntry($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }
+      tree.paths.filter { tree.entryWithoutFollowingLink($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }
     }
     let damagedImages = images.values.filter { $0.layers.contains { $0.content?.bytes == bytes } }
     return containers.values.flatMap { files(in: $0.files ?? FileTree(), of: "container \($0.name)") }

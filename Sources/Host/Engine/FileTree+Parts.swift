@@ -41,27 +41,27 @@ extension FileTree {
     var found: [String] = []
     var open = ["/"]
     while let directory = open.popLast() {
-      for name in (try? list(directory)) ?? [] {
+      for name in (try? listDirectory(directory)) ?? [] {
         let path = directory == "/" ? "/" + name : directory + "/" + name
         found.append(path)
-        if linkEntry(path)?.isDirectory ?? false { open.append(path) }
+        if entryWithoutFollowingLink(path)?.isDirectory ?? false { open.append(path) }
       }
     }
     return found
   }
 
   private mutating func makeParent(of path: String, at now: Instant) {
-    try? makeDirectory(FileTree.directory(of: path), parents: true, at: now)
+    try? makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
   }
 
   private func copy(from source: String, into tree: inout FileTree, at target: String) {
-    for name in (try? list(source)) ?? [] {
+    for name in (try? listDirectory(source)) ?? [] {
       let from = source == "/" ? "/" + name : source + "/" + name
       let to = target == "/" ? "/" + name : target + "/" + name
-      guard let entry = linkEntry(from) else { continue }
+      guard let entry = entryWithoutFollowingLink(from) else { continue }
       switch entry.content {
       case .file(let bytes): try? tree.write(to, bytes, mode: entry.mode, at: entry.modified)
-      case .link(let goal): try? tree.link(to, to: goal, at: entry.modified)
+      case .link(let goal): try? tree.createSymlink(to, to: goal, at: entry.modified)
       case .directory:
         try? tree.makeDirectory(to, mode: entry.mode, at: entry.modified)
         copy(from: from, into: &tree, at: to)

@@ -116,7 +116,7 @@ extension FileTree {
       let name = parts.last.map(String.init) ?? ""
       let directory = "/" + parts.dropLast().joined(separator: "/")
       if name == LayerContent.opaque {
-        for child in (try? list(directory)) ?? [] { try? remove(directory + "/" + child, recursive: true) }
+        for child in (try? listDirectory(directory)) ?? [] { try? remove(directory + "/" + child, recursive: true) }
       } else if name.hasPrefix(LayerContent.whiteout) {
         try? remove(directory + "/" + name.dropFirst(LayerContent.whiteout.count), recursive: true)
       } else {
@@ -137,7 +137,7 @@ extension TarArchive {
       switch change.kind {
       case .added, .changed:
         // A mount point may be missing from the tree if it was never accessed; add it as a directory.
-        add(path, tree.linkEntry(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
+        add(path, tree.entryWithoutFollowingLink(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
       case .deleted:
         // The whiteout of a directory covers everything in it.
         if !gone.isEmpty && change.path.hasPrefix(gone + "/") { continue }
@@ -156,7 +156,7 @@ extension Persona {
     var archive = TarArchive()
     let tree = freshFiles()
     for path in tree.paths {
-      if let entry = tree.linkEntry(path) { archive.add(String(path.dropFirst()), entry) }
+      if let entry = tree.entryWithoutFollowingLink(path) { archive.add(String(path.dropFirst()), entry) }
     }
     var layers = layers
     for index in layers.indices {

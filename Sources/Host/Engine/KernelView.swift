@@ -30,7 +30,7 @@ struct KernelView: Sendable {
       ]
       for (folder, files) in folders {
         for (name, text) in files {
-          try? tree.makeDirectory(FileTree.directory(of: folder + name), parents: true, at: now)
+          try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), parents: true, at: now)
           try? tree.write(folder + name, Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
         }
       }

@@ -75,7 +75,7 @@ public struct Mount: Hashable, Sendable {
 
 extension Mount {
   /// The normalized subpath of the volume or image that is mounted.
-  var normalizedSubpath: String { FileTree.normalized(details.subpath) }
+  var normalizedSubpath: String { FileTree.normalizedPath(details.subpath) }
 
   /// Returns the value of a tmpfs option, such as `10m` for `size=10m`.
   func tmpfsOption(_ name: String) -> Substring? {

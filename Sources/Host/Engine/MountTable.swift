@@ -89,7 +89,7 @@ struct MountTable {
     let words = command.arguments.dropFirst()
     let letters = words.filter { $0.hasPrefix("-") }.joined()
     let asked = words.filter { !$0.hasPrefix("-") }.map { word in
-      let path = FileTree.absolute(word, from: command.directory) + "/"
+      let path = FileTree.absolutePath(word, from: command.directory) + "/"
       return rows.last { path.hasPrefix($0.path + "/") } ?? rows[0]
     }
     func cell(_ size: Int64) -> String {

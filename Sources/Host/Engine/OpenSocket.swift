@@ -4,12 +4,12 @@ import SimSockets
 /// A listening socket, as `netstat` and `ss` show it. Established connections are too short-lived to be listed.
 public struct OpenSocket: Sendable {
   public let port: UInt16
-  public let transport: Transport
+  public let transport: TransportProtocol
   let address: String
   /// The owning program; empty for a kernel socket or if unknown.
   let program: String
 
-  public init(_ port: UInt16, _ transport: Transport, at address: String = "0.0.0.0", of program: String = "") {
+  public init(_ port: UInt16, _ transport: TransportProtocol, at address: String = "0.0.0.0", of program: String = "") {
     self.port = port
     self.transport = transport
     self.address = address
@@ -19,7 +19,7 @@ public struct OpenSocket: Sendable {
   /// Returns the output of a `netstat` or `ss` command line for these sockets.
   public static func listing(_ sockets: [OpenSocket], _ words: [String]) -> String {
     let letters = words.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
-    let wanted = [("t", Transport.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)
+    let wanted = [("t", TransportProtocol.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)
     let shown = sockets.filter { wanted.isEmpty || wanted.contains($0.transport) }
     func program(_ socket: OpenSocket) -> String { letters.includes("p") ? socket.program : "" }
     if words.first?.hasSuffix("ss") == true {

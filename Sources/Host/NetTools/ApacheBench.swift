@@ -19,9 +19,9 @@ struct ApacheBench: NetProgram {
     var body = 0
   }
 
-  private let options: BenchOptions
+  private let options: ApacheBenchOptions
   private var request: [UInt8] = []
-  private var report = BenchReport()
+  private var report = ApacheBenchReport()
   private var exchanges: SortedMap<Int, Exchange> = [:]
   private var connections = 0
   private var started = 0
@@ -30,7 +30,7 @@ struct ApacheBench: NetProgram {
   private var lastActivity = Instant.zero
   private var isOver = false
 
-  init(_ words: ArraySlice<String>) throws(ToolUsageError) { options = try BenchOptions(words) }
+  init(_ words: ArraySlice<String>) throws(ToolUsageError) { options = try ApacheBenchOptions(words) }
 
   var nextDeadline: Instant? {
     if address == nil || isOver { return nil }
@@ -40,15 +40,15 @@ struct ApacheBench: NetProgram {
   mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
   {
     switch event {
-    case .started: open(context, now, &out)
+    case .started: prepareBenchmark(context, now, &out)
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { return begin(first, now, &out) }
-      out.writeError("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookup(answer)) (670002)")
+      if case .addresses(let all) = answer, let first = all.first { return startBenchmark(first, now, &out) }
+      out.writeError("apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
       out.post(.exit(50))
     case .due:
       if let duration = options.duration, start + duration <= now { return printReportAndExit(now, code: 0, &out) }
       if lastActivity + options.timeout <= now {
-        fail("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
+        exitWithError("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, &out)
       }
     case .connected(.own(let number)):
       lastActivity = now
@@ -61,7 +61,7 @@ struct ApacheBench: NetProgram {
         case .noRoute: 113
         case .timedOut: 110
         }
-      fail("apr_socket_recv: \(ToolErrorMessages.connect(failure, .debian)) (\(code))", code: code, &out)
+      exitWithError("apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, .debian)) (\(code))", code: code, &out)
     case .received(.own(let number), let bytes):
       lastActivity = now
       handleResponseBytes(bytes, number, now, &out)
@@ -69,7 +69,7 @@ struct ApacheBench: NetProgram {
     case .reset(.own(let number)):
       guard exchanges.contains(number) else { return }
       if !options.ignoresResets {
-        return fail("apr_socket_recv: Connection reset by peer (104)", code: 104, &out)
+        return exitWithError("apr_socket_recv: Connection reset by peer (104)", code: 104, &out)
       }
       report.resets += 1
       finishExchange(number, isKept: false, now, &out)
@@ -79,7 +79,7 @@ struct ApacheBench: NetProgram {
     }
   }
 
-  private mutating func open(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func prepareBenchmark(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var body: [UInt8]?
     if let file = options.postFile {
       body = context.read(file)
@@ -98,23 +98,23 @@ struct ApacheBench: NetProgram {
       """)
     out.write("Benchmarking \(options.url.host) (be patient)" + (progressInterval == nil ? "..." : "\n"))
     if let address = IPv4Address(typed: options.url.host) {
-      begin(address, now, &out)
+      startBenchmark(address, now, &out)
     } else {
-      out.post(.resolve(NameLookup(options.url.host)))
+      out.post(.resolve(DNSLookup(options.url.host)))
     }
   }
 
   /// The number of requests between progress messages; nil if none are printed.
   private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
-  private mutating func begin(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startBenchmark(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.address = address
     start = now
     lastActivity = now
-    for _ in 0..<options.concurrency { connect(now, &out) }
+    for _ in 0..<options.concurrency { openConnection(now, &out) }
   }
 
-  private mutating func connect(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard started < options.count, let address else { return }
     started += 1
     exchanges[connections] = Exchange(start: now)
@@ -160,7 +160,7 @@ struct ApacheBench: NetProgram {
       out.writeError("Completed \(report.done) requests")
     }
     if report.done == options.count { return printReportAndExit(now, code: 0, &out) }
-    guard isKept, started < options.count else { return connect(now, &out) }
+    guard isKept, started < options.count else { return openConnection(now, &out) }
     started += 1
     exchanges[number] = Exchange(start: now, connected: now)
     sendRequest(number, now, &out)
@@ -182,7 +182,7 @@ struct ApacheBench: NetProgram {
     if report.length != exchange.body, !options.isVariable { report.wrongLengths += 1 }
   }
 
-  private mutating func fail(_ reason: String, code: Int32, _ out: inout Outbox<NetAction>) {
+  private mutating func exitWithError(_ reason: String, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
     out.writeError(reason)
     if report.done > 0 { out.print("Total of \(report.done) requests completed") }
@@ -192,7 +192,7 @@ struct ApacheBench: NetProgram {
   private mutating func printReportAndExit(_ now: Instant, code: Int32, _ out: inout Outbox<NetAction>) {
     isOver = true
     if progressInterval == nil { out.print("..done") } else { out.writeError("Finished \(report.done) requests") }
-    out.write(report.text(options, after: now - start))
+    out.write(report.formatReport(options, after: now - start))
     out.post(.exit(code))
   }
 }

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The parsed command-line options of `ab`.
-struct BenchOptions {
+struct ApacheBenchOptions {
   let url: WebURL
   /// The total number of requests (`-n`).
   let count: Int
@@ -22,30 +22,30 @@ struct BenchOptions {
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(words, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
     } catch {
-      throw BenchOptions.usageError(error.text)
+      throw ApacheBenchOptions.usageError(error.text)
     }
-    if options.has("h") { throw ToolUsageError(BenchOptions.usage, code: 0) }
-    guard options.operands.count == 1 else { throw BenchOptions.usageError("wrong number of arguments") }
+    if options.has("h") { throw ToolUsageError(ApacheBenchOptions.usage, code: 0) }
+    guard options.operands.count == 1 else { throw ApacheBenchOptions.usageError("wrong number of arguments") }
     url = WebURL(options.operands[0])
     let typed = options.operands[0].firstRange(of: "://").map { options.operands[0][$0.upperBound...] }
     guard (typed ?? options.operands[0][...]).contains("/"), url.port != nil, !url.host.isEmpty else {
-      throw BenchOptions.usageError("invalid URL")
+      throw ApacheBenchOptions.usageError("invalid URL")
     }
     if url.scheme == "https" { throw ToolUsageError("SSL not compiled in; no https support", code: 1) }
-    func number(_ name: String, _ usual: Int, _ text: String) throws(ToolUsageError) -> Int {
+    func parseIntegerOption(_ name: String, _ usual: Int, _ text: String) throws(ToolUsageError) -> Int {
       guard let given = options[name] else { return usual }
-      guard let number = Int(given), (1...10_000_000).contains(number) else { throw BenchOptions.usageError(text) }
+      guard let number = Int(given), (1...10_000_000).contains(number) else { throw ApacheBenchOptions.usageError(text) }
       return number
     }
     let seconds = options["t"].flatMap { Int64($0) }
     duration = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
-    count = try number("n", seconds == nil ? 1 : 50_000, "Invalid number of requests")
-    concurrency = try number("c", 1, "Invalid Concurrency [Range 0..20000]")
-    if concurrency > 20_000 { throw BenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }
+    count = try parseIntegerOption("n", seconds == nil ? 1 : 50_000, "Invalid number of requests")
+    concurrency = try parseIntegerOption("c", 1, "Invalid Concurrency [Range 0..20000]")
+    if concurrency > 20_000 { throw ApacheBenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }
     if concurrency > count {
-      throw BenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
+      throw ApacheBenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
     }
-    timeout = .seconds(Int64(try number("s", 30, "Invalid timeout")))
+    timeout = .seconds(Int64(try parseIntegerOption("s", 30, "Invalid timeout")))
     keepsAlive = options.has("k")
     isVariable = options.has("l")
     ignoresResets = options.has("r")
@@ -63,10 +63,10 @@ struct BenchOptions {
     if let body {
       lines += ["Content-length: \(body.count)", "Content-type: \(options["T"] ?? "text/plain")"]
     }
-    let cookies = options.all("C")
+    let cookies = options.allValues("C")
     if !cookies.isEmpty { lines.append("Cookie: " + cookies.joined(separator: "; ")) }
     if let user = options["A"] { lines.append("Authorization: Basic " + Base64.text(Array(user.utf8))) }
-    let given = options.all("H")
+    let given = options.allValues("H")
     for line in ["Host: \(url.authority)", "User-Agent: ApacheBench/2.3", "Accept: */*"] {
       let name = line.prefix { $0 != ":" }.lowercased() + ":"
       if !given.contains(where: { $0.lowercased().hasPrefix(name) }) { lines.append(line) }

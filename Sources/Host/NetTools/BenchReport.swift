@@ -1,7 +1,7 @@
 import SimBase
 
 /// A histogram of times in microseconds. Only distinct values are stored, however many requests there are.
-struct BenchHistogram {
+struct LatencyHistogram {
   private var counts: SortedMap<Int64, Int> = [:]
   private(set) var count = 0
   private var sum: Int64 = 0
@@ -40,7 +40,7 @@ struct BenchHistogram {
       if part.overflow || total.overflow { return Int64(distance) }
       squares = total.partialValue
     }
-    return squareRoot(squares / Int64(count - 1))
+    return integerSquareRoot(squares / Int64(count - 1))
   }
 
   /// The minimum, mean, deviation, median and maximum in milliseconds, formatted as a row of the report.
@@ -48,7 +48,7 @@ struct BenchHistogram {
     let round = { (time: Int64) in String((time + 500) / 1_000) }
     return [
       round(self[0]).leftPadded(to: 5), round(mean).leftPadded(to: 4),
-      decimal((deviation + 50) / 100, places: 1).leftPadded(to: 5),
+      formatFixedPoint((deviation + 50) / 100, places: 1).leftPadded(to: 5),
       round(median).leftPadded(to: 6), round(self[count - 1]).leftPadded(to: 7),
     ].joined(separator: " ")
   }
@@ -57,11 +57,11 @@ struct BenchHistogram {
 /// The statistics that `ab` collects, and their report.
 ///
 /// Source: Apache httpd `support/ab.c` (`output_results`).
-struct BenchReport {
-  var connect = BenchHistogram()
-  var processing = BenchHistogram()
-  var waiting = BenchHistogram()
-  var total = BenchHistogram()
+struct ApacheBenchReport {
+  var connect = LatencyHistogram()
+  var processing = LatencyHistogram()
+  var waiting = LatencyHistogram()
+  var total = LatencyHistogram()
 
   var server = ""
   /// The body length of the first response. Responses of another length count as failed.
@@ -77,14 +77,14 @@ struct BenchReport {
   var done: Int { total.count }
 
   /// Formats the report for a run that took `time`.
-  func text(_ options: BenchOptions, after time: Duration) -> String {
+  func formatReport(_ options: ApacheBenchOptions, after time: Duration) -> String {
     let bad = wrongLengths + resets
     var lines = [
       "", "", "Server Software:        \(server)", "Server Hostname:        \(options.url.host)",
       "Server Port:            \(options.url.port ?? 80)", "", "Document Path:          \(options.url.target)",
       "Document Length:        \(options.isVariable ? "Variable" : "\(length ?? 0) bytes")", "",
       "Concurrency Level:      \(options.concurrency)",
-      "Time taken for tests:   \(ratio(time.nanoseconds, 1_000_000, 3)) seconds",
+      "Time taken for tests:   \(formatRatio(time.nanoseconds, 1_000_000, 3)) seconds",
       "Complete requests:      \(done)", "Failed requests:        \(bad)",
     ]
     if bad > 0 { lines.append("   (Connect: 0, Receive: \(resets), Length: \(wrongLengths), Exceptions: 0)") }
@@ -98,17 +98,17 @@ struct BenchReport {
       let count = Int64(done)
       let width = Int64(options.concurrency)
       lines += [
-        "Requests per second:    \(ratio(count * 100_000_000, microseconds, 2)) [#/sec] (mean)",
-        "Time per request:       \(ratio(microseconds * width, count, 3)) [ms] (mean)",
-        "Time per request:       \(ratio(microseconds, count, 3)) [ms] (mean, across all concurrent requests)",
-        "Transfer rate:          \(ratio(Int64(headBytes + bodyBytes) * 97_656, microseconds, 2)) [Kbytes/sec] received",
+        "Requests per second:    \(formatRatio(count * 100_000_000, microseconds, 2)) [#/sec] (mean)",
+        "Time per request:       \(formatRatio(microseconds * width, count, 3)) [ms] (mean)",
+        "Time per request:       \(formatRatio(microseconds, count, 3)) [ms] (mean, across all concurrent requests)",
+        "Transfer rate:          \(formatRatio(Int64(headBytes + bodyBytes) * 97_656, microseconds, 2)) [Kbytes/sec] received",
       ]
     }
-    if done > 0 { lines += times(options) }
+    if done > 0 { lines += formatConnectionTimes(options) }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private func times(_ options: BenchOptions) -> [String] {
+  private func formatConnectionTimes(_ options: ApacheBenchOptions) -> [String] {
     var lines = [
       "", "Connection Times (ms)", "              min  mean[+/-sd] median   max", "Connect:    \(connect.columns)",
       "Processing: \(processing.columns)", "Waiting:    \(waiting.columns)", "Total:      \(total.columns)",
@@ -135,7 +135,7 @@ struct BenchReport {
   }
 
   /// Formats `number / divisor`, rounded, as a fixed-point number with `places` decimals.
-  private func ratio(_ number: Int64, _ divisor: Int64, _ places: Int) -> String {
-    decimal((number * 2 / divisor + 1) / 2, places: places)
+  private func formatRatio(_ number: Int64, _ divisor: Int64, _ places: Int) -> String {
+    formatFixedPoint((number * 2 / divisor + 1) / 2, places: places)
   }
 }

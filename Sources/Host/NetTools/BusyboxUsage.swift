@@ -3,10 +3,10 @@ enum BusyboxUsage {
   /// Returns the usage error: the option error if there is one, the BusyBox banner and the applet's help text.
   static func usageError(_ applet: String, _ optionError: ToolOptions.ParseError? = nil) -> ToolUsageError {
     let reason = optionError.map { "\(applet): \($0.text)\n" } ?? ""
-    return ToolUsageError("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(text(of: applet))")
+    return ToolUsageError("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(helpText(of: applet))")
   }
 
-  private static func text(of applet: String) -> String {
+  private static func helpText(of applet: String) -> String {
     switch applet {
     case "ping":
       """

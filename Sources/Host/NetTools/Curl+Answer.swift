@@ -21,9 +21,9 @@ extension Curl {
     reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
     let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
-    let form = isPlain ? nil : options.form(to: url)
-    let body = isPlain ? nil : form.map { $0.body(read) } ?? options.data(read)
-    if form != nil, body == nil { return fail(.noFile, now, &out) }
+    let form = isPlain ? nil : options.multipartForm(to: url)
+    let body = isPlain ? nil : form.map { $0.encodeBody(read) } ?? options.buildRequestData(read)
+    if form != nil, body == nil { return failTransfer(.noFile, now, &out) }
     let head = options.requestHead(of: url, body: body, form: form, isRedirected: isRedirected)
     facts.method = String(head.prefix { $0 != " " })
     facts.requestSize += head.utf8.count + (body?.count ?? 0)
@@ -58,14 +58,14 @@ extension Curl {
         if location != nil { continue }
         facts.downloaded += bytes.count
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.writeError("{ [\(bytes.count) bytes data]") }
-        deliver(bytes, &out)
+        writeToDestination(bytes, &out)
       case .end: return finishResponse(context, now, &out)
-      case .failure(let failure): return fail(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
+      case .failure(let failure): return failTransfer(failure == .notHTTP ? .notHTTP : .malformed, now, &out)
       }
     }
   }
 
-  private mutating func deliver(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetAction>) {
+  private mutating func writeToDestination(_ bytes: ArraySlice<UInt8>, _ out: inout Outbox<NetAction>) {
     if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.append(bytes) }
   }
 
@@ -79,7 +79,7 @@ extension Curl {
       for line in lines { out.writeError("< \(line)\r") }
     }
     let text = lines.map { $0 + "\r\n" }.joined()
-    if options.includesHead { deliver(Array(text.utf8)[...], &out) }
+    if options.includesHead { writeToDestination(Array(text.utf8)[...], &out) }
     if options.headFile == "-" { out.write(text) }
     if status / 100 == 1 { return }
     facts.status = status
@@ -97,23 +97,23 @@ extension Curl {
         facts.redirectURL = url.resolvingRedirect(next).text
       }
     }
-    if isRefused { return fail(.status(status), now, &out) }
-    if status >= 400, options.failsWithBody { statusError = .status(status) }
+    if isRefused { return failTransfer(.httpError(status), now, &out) }
+    if status >= 400, options.failsWithBody { statusError = .httpError(status) }
   }
 
   /// Completes, retries or fails the transfer after the server has closed the connection.
-  mutating func connectionEnded(
+  mutating func handleConnectionClosed(
     isReset: Bool, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     isKept = false
     if isReused, reader.isUntouched, let remote = facts.remote {
       // The server closed a reused connection before responding, so retry on a new one.
-      return dial(remote.ip, now, &out)
+      return openConnection(remote.ip, now, &out)
     }
-    if isReset { return fail(.reset, isGone: true, now, &out) }
+    if isReset { return failTransfer(.reset, isGone: true, now, &out) }
     if reader.mayEnd { return finishResponse(context, now, &out) }
-    if reader.isUntouched || facts.status == 0 { return fail(.empty, now, &out) }
-    fail(reader.missing.map { .truncated(by: $0) } ?? .cutChunk, now, &out)
+    if reader.isUntouched || facts.status == 0 { return failTransfer(.empty, now, &out) }
+    failTransfer(reader.missing.map { .responseTruncated(by: $0) } ?? .cutChunk, now, &out)
   }
 
   /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
@@ -129,7 +129,7 @@ extension Curl {
     connection = -1
     guard let location else { return finishTransfer(statusError, now, &out) }
     if facts.redirections == options.followLimit {
-      return finishTransfer(.redirections(options.followLimit), now, &out)
+      return finishTransfer(.tooManyRedirects(options.followLimit), now, &out)
     }
     facts.redirections += 1
     facts.redirected = now
@@ -137,13 +137,13 @@ extension Curl {
     // A redirected POST becomes a GET, except for 307 and 308.
     if facts.status <= 303 { isRedirected = true }
     if options.isVerbose { out.writeError("* Issue another request to this URL: '\(url.text)'") }
-    open(context, now, &out)
+    requestCurrentURL(context, now, &out)
   }
 
   // MARK: The end of a transfer
 
   /// Ends a transfer with an error. `isGone` means that the connection is already closed.
-  mutating func fail(
+  mutating func failTransfer(
     _ fault: CurlError, isGone: Bool = false, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     if connection >= 0, !isGone { out.post(.close(.own(connection))) }
@@ -159,7 +159,7 @@ extension Curl {
     connectDeadline = nil
     deadline = nil
     facts.end = now
-    if showsMeter { out.writeError(CurlMeter.line(facts, at: now)) }
+    if showsMeter { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }
     if let fault, options.showsErrors { out.writeError("curl: (\(fault.code)) \(fault.text)") }
     if retriesLeft > 0, let reason = retryReason(fault) { return scheduleRetry(reason, now, &out) }
     if let path = sink.path, path != "/dev/null", fault == nil || !sink.content.isEmpty {
@@ -176,7 +176,7 @@ extension Curl {
   }
 
   private func retryReason(_ fault: CurlError?) -> String? {
-    guard let fault else { return CurlError.status(facts.status).reason }
+    guard let fault else { return CurlError.httpError(facts.status).reason }
     let isRefusal = fault.code == 7
     if let reason = fault.reason, !isRefusal || options.retriesRefused { return reason }
     return options.retriesAll ? "(retrying all errors)" : nil

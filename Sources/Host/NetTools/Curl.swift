@@ -51,7 +51,7 @@ struct Curl: NetProgram {
   var url = WebURL("")
   /// The server that receives the request: the URL's host, or a proxy.
   var peer = WebURL("")
-  var sink = CurlSink()
+  var sink = CurlBodyDestination()
   var retriesLeft = 0
   var retryPause = Duration.seconds(1)
   var isRedirected = false
@@ -93,14 +93,14 @@ struct Curl: NetProgram {
     case .failed(.own(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
         let source = "\(context.addresses.first ?? .any) port \(facts.local.port)"
-        let reason = ToolErrorMessages.connect(failure, .busybox)
+        let reason = ToolErrorMessages.connectFailureMessage(failure, .busybox)
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
-      fail(.connect(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
+      failTransfer(.connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isGone: true, now, &out)
     case .received(.own(connection), let bytes):
       if stage == .answering { handleResponseBytes(bytes, context, now, &out) }
-    case .finished(.own(connection)): if stage == .answering { connectionEnded(isReset: false, context, now, &out) }
-    case .reset(.own(connection)): if stage == .answering { connectionEnded(isReset: true, context, now, &out) }
+    case .finished(.own(connection)): if stage == .answering { handleConnectionClosed(isReset: false, context, now, &out) }
+    case .reset(.own(connection)): if stage == .answering { handleConnectionClosed(isReset: true, context, now, &out) }
     case .finished(.own(let number)), .reset(.own(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
@@ -108,20 +108,20 @@ struct Curl: NetProgram {
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
     // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.
-    for _ in 0..<100 where stage == .between { beginNext(context, now, &out) }
+    for _ in 0..<100 where stage == .between { startNextTransfer(context, now, &out) }
     if stage == .between { wake = now + .milliseconds(1) }
   }
 
   private mutating func handleTimer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if let wake, wake <= now {
       self.wake = nil
-      if stage == .pausing { begin(context, now, &out) }
+      if stage == .pausing { startTransfer(context, now, &out) }
     } else if [connectDeadline, deadline].contains(where: { $0.map { $0 <= now } ?? false }) {
       let time = now - facts.start
       switch stage {
-      case .resolving: fail(.connectTimeout("Resolving", after: time), now, &out)
-      case .connecting: fail(.connectTimeout("Connection", after: time), now, &out)
-      default: fail(.transferTimeout(after: time, facts.downloaded, of: facts.expected), now, &out)
+      case .resolving: failTransfer(.connectTimeout("Resolving", after: time), now, &out)
+      case .connecting: failTransfer(.connectTimeout("Connection", after: time), now, &out)
+      default: failTransfer(.transferTimeout(after: time, facts.downloaded, of: facts.expected), now, &out)
       }
     }
   }
@@ -129,7 +129,7 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func beginNext(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startNextTransfer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = later.popFirst() {
         options = next
@@ -161,13 +161,13 @@ struct Curl: NetProgram {
     facts.number = urlIndex - 1
     retriesLeft = options.retries
     retryPause = .seconds(1)
-    sink = CurlSink(options.output(of: urlIndex - 1), url: WebURL(text), words: words)
+    sink = CurlBodyDestination(options.outputDestination(of: urlIndex - 1), url: WebURL(text), words: words)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
-    begin(context, now, &out)
+    startTransfer(context, now, &out)
   }
 
   /// Starts or retries a transfer.
-  private mutating func begin(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startTransfer(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     var fresh = CurlTransferInfo()
     fresh.url = facts.url
     fresh.number = facts.number
@@ -179,29 +179,29 @@ struct Curl: NetProgram {
     sink.removeAll()
     isRedirected = false
     deadline = options.duration.map { now + $0 + .milliseconds(1) }
-    if showsMeter { out.post(.write(.error, Array((CurlMeter.head + CurlMeter.line(facts, at: now)).utf8))) }
+    if showsMeter { out.post(.write(.error, Array((CurlProgressMeter.head + CurlProgressMeter.formatStatusLine(facts, at: now)).utf8))) }
     url = WebURL(facts.url)
-    if options.putsDataInURL, let data = options.data({ $0 == "-" ? input : context.read($0) }) {
+    if options.putsDataInURL, let data = options.buildRequestData({ $0 == "-" ? input : context.read($0) }) {
       url.target += (url.target.includes("?") ? "&" : "?") + String(decoding: data, as: UTF8.self)
     }
-    open(context, now, &out)
+    requestCurrentURL(context, now, &out)
   }
 
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func open(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func requestCurrentURL(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     facts.effectiveURL = url.text
     location = nil
     statusError = nil
-    if !["", "http"].contains(url.scheme) { return fail(.scheme(url.scheme), now, &out) }
+    if !["", "http"].contains(url.scheme) { return failTransfer(.unsupportedScheme(url.scheme), now, &out) }
     if facts.url.isEmpty || facts.url.contains(" ") {
-      return fail(.url("Malformed input to a URL function"), now, &out)
+      return failTransfer(.urlRejected("Malformed input to a URL function"), now, &out)
     }
-    if url.host.isEmpty { return fail(.url("No host part in the URL"), now, &out) }
+    if url.host.isEmpty { return failTransfer(.urlRejected("No host part in the URL"), now, &out) }
     peer = options.proxy(for: url) ?? url
     guard url.port != nil, let port = peer.port else {
-      return fail(.url("Port number was not a decimal number between 0 and 65535"), now, &out)
+      return failTransfer(.urlRejected("Port number was not a decimal number between 0 and 65535"), now, &out)
     }
     if let index = idle.firstIndex(where: { $0.place == "\(peer.host):\(port)" }) {
       let kept = idle.remove(at: index)
@@ -214,27 +214,27 @@ struct Curl: NetProgram {
       return sendRequest(context, now, &out)
     }
     isReused = false
-    if let address = IPv4Address(typed: options.fixedAddress(peer.host, port) ?? peer.host) {
-      dial(address, now, &out)
+    if let address = IPv4Address(typed: options.addressOverride(peer.host, port) ?? peer.host) {
+      openConnection(address, now, &out)
     } else {
       stage = .resolving
       connectDeadline = now + options.connectDuration + .milliseconds(1)
-      out.post(.resolve(NameLookup(peer.host)))
+      out.post(.resolve(DNSLookup(peer.host)))
     }
   }
 
-  private mutating func handleDNSAnswer(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleDNSAnswer(_ answer: DNSLookupResult, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard case .addresses(let all) = answer, let first = all.first else {
-      return fail(peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), now, &out)
+      return failTransfer(peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), now, &out)
     }
     if options.isVerbose {
       let addresses = all.map(\.description).joined(separator: ", ")
       out.writeError("* Host \(peer.host):\(peer.port ?? 80) was resolved.\n* IPv6: (none)\n* IPv4: \(addresses)")
     }
-    dial(first, now, &out)
+    openConnection(first, now, &out)
   }
 
-  mutating func dial(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  mutating func openConnection(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let end = SocketAddress(address, peer.port ?? 80)
     facts.named = now
     facts.remote = end

@@ -10,12 +10,12 @@ struct CurlError: Error, Equatable {
   /// The reason that `--retry` prints; nil if this error is not retried.
   var reason: String?
 
-  static func url(_ reason: String) -> CurlError { CurlError(code: 3, text: "URL rejected: \(reason)") }
-  static func scheme(_ name: String) -> CurlError { CurlError(code: 1, text: "Protocol \"\(name)\" not supported") }
+  static func urlRejected(_ reason: String) -> CurlError { CurlError(code: 3, text: "URL rejected: \(reason)") }
+  static func unsupportedScheme(_ name: String) -> CurlError { CurlError(code: 1, text: "Protocol \"\(name)\" not supported") }
   static func unknownHost(_ host: String) -> CurlError {
     CurlError(code: 6, text: "Could not resolve host: \(host)", reason: ": timeout")
   }
-  static func connect(_ failure: ConnectFailure, to place: String, after time: Duration) -> CurlError {
+  static func connectionFailed(_ failure: ConnectFailure, to place: String, after time: Duration) -> CurlError {
     CurlError(
       code: failure == .timedOut ? 28 : 7,
       text: "Failed to connect to \(place) after \(time.milliseconds) ms: Could not connect to server",
@@ -30,12 +30,12 @@ struct CurlError: Error, Equatable {
       code: 28, text: "Operation timed out after \(time.milliseconds) milliseconds with \(count)\(size) bytes received",
       reason: ": timeout")
   }
-  static func status(_ status: Int) -> CurlError {
+  static func httpError(_ status: Int) -> CurlError {
     let isPassing = [408, 429, 500, 502, 503, 504, 522, 524].contains(status)
     return CurlError(
       code: 22, text: "The requested URL returned error: \(status)", reason: isPassing ? ": HTTP error" : nil)
   }
-  static func truncated(by missing: Int) -> CurlError {
+  static func responseTruncated(by missing: Int) -> CurlError {
     CurlError(code: 18, text: "end of response with \(missing) bytes missing")
   }
 
@@ -48,7 +48,7 @@ struct CurlError: Error, Equatable {
   static let empty = CurlError(code: 52, text: "Empty reply from server")
   static let reset = CurlError(code: 56, text: "Recv failure: Connection reset by peer")
   static let cutChunk = CurlError(code: 18, text: "transfer closed with outstanding read data remaining")
-  static func redirections(_ limit: Int) -> CurlError {
+  static func tooManyRedirects(_ limit: Int) -> CurlError {
     CurlError(code: 47, text: "Maximum (\(limit)) redirects followed")
   }
 }

@@ -19,7 +19,7 @@ struct CurlForm {
   }
 
   /// Returns the multipart body, or nil if a file cannot be read.
-  func body(_ read: (String) -> [UInt8]?) -> [UInt8]? {
+  func encodeBody(_ read: (String) -> [UInt8]?) -> [UInt8]? {
     var body: [UInt8] = []
     for field in fields {
       let parts = field.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -29,8 +29,8 @@ struct CurlForm {
       if field.name == "F", let mark = value.first, mark == "@" || mark == "<" {
         let words = value.dropFirst().split(separator: ";").map { $0.trimmed() }
         guard let path = words.first, let bytes = read(path) else { return nil }
-        let name = CurlForm.value("filename", words) ?? path.split(separator: "/").last.map(String.init) ?? path
-        let type = CurlForm.value("type", words) ?? CurlForm.type(of: name)
+        let name = CurlForm.attributeValue("filename", words) ?? path.split(separator: "/").last.map(String.init) ?? path
+        let type = CurlForm.attributeValue("type", words) ?? CurlForm.mimeType(of: name)
         if mark == "@" {
           lines[1] += "; filename=\"\(name)\""
           lines.append("Content-Type: \(type)")
@@ -38,7 +38,7 @@ struct CurlForm {
         content = bytes
       } else {
         let words = value.split(separator: ";", omittingEmptySubsequences: false).map(String.init)
-        let type = field.name == "F" ? CurlForm.value("type", words) : nil
+        let type = field.name == "F" ? CurlForm.attributeValue("type", words) : nil
         if let type { lines.append("Content-Type: \(type)") }
         content = Array((type == nil ? value : words[0]).utf8)
       }
@@ -47,11 +47,11 @@ struct CurlForm {
     return body + Array("--\(boundary)--\r\n".utf8)
   }
 
-  private static func value(_ name: String, _ words: [String]) -> String? {
+  private static func attributeValue(_ name: String, _ words: [String]) -> String? {
     words.dropFirst().first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
   }
 
-  private static func type(of name: String) -> String {
+  private static func mimeType(of name: String) -> String {
     switch name.split(separator: ".").last?.lowercased() {
     case "gif": "image/gif"
     case "jpg", "jpeg": "image/jpeg"

@@ -72,7 +72,7 @@ struct CurlGlob {
       }
       let reason = character == "{" ? "unmatched brace" : "bad range"
       guard let close, let inner else { throw PatternError(reason: reason, place: characters.count) }
-      guard let part = character == "{" ? CurlGlob.words(inner) : CurlGlob.parseRange(inner) else {
+      guard let part = character == "{" ? CurlGlob.parseAlternatives(inner) : CurlGlob.parseRange(inner) else {
         throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", place: place + 2)
       }
       let (product, isTooMany) = count.multipliedReportingOverflow(by: part.count)
@@ -101,7 +101,7 @@ struct CurlGlob {
     return (url, words)
   }
 
-  private static func words(_ text: String) -> Part? {
+  private static func parseAlternatives(_ text: String) -> Part? {
     text.isEmpty ? nil : .words(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
   }
 

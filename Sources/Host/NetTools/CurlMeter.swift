@@ -3,7 +3,7 @@ import SimBase
 /// Formats curl's progress meter: two header lines, and a status line that overwrites itself.
 ///
 /// Source: curl `lib/progress.c`.
-enum CurlMeter {
+enum CurlProgressMeter {
   static let head = """
       % Total    % Received % Xferd  Average Speed  Time    Time    Time   Current
                                      Dload  Upload  Total   Spent   Left   Speed
@@ -11,19 +11,19 @@ enum CurlMeter {
     """
 
   /// Returns the status line for a transfer at the given time.
-  static func line(_ facts: CurlTransferInfo, at now: Instant) -> String {
+  static func formatStatusLine(_ facts: CurlTransferInfo, at now: Instant) -> String {
     var facts = facts
     facts.end = now
-    let speed = (down: facts.speed(facts.downloaded), up: facts.speed(facts.uploaded))
+    let speed = (down: facts.bytesPerSecond(facts.downloaded), up: facts.bytesPerSecond(facts.uploaded))
     // Cap the size, because a server may announce an absurd `Content-Length`.
     let size = min(facts.expected ?? facts.downloaded, 1 << 50)
     let total = size + facts.uploaded
     let spent = (now - facts.start).seconds
     let all = facts.expected == nil || speed.down == 0 ? 0 : Int64(size / speed.down)
     let fields = [
-      percent(facts.downloaded + facts.uploaded, of: total), formatSize(total),
-      percent(facts.expected == nil ? 0 : facts.downloaded, of: size), formatSize(facts.downloaded),
-      percent(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down),
+      formatPercentage(facts.downloaded + facts.uploaded, of: total), formatSize(total),
+      formatPercentage(facts.expected == nil ? 0 : facts.downloaded, of: size), formatSize(facts.downloaded),
+      formatPercentage(facts.uploaded, of: facts.uploaded), formatSize(facts.uploaded), formatSize(speed.down),
       formatSize(speed.up),
       formatDuration(all), formatDuration(spent), formatDuration(max(0, all - spent)),
       formatSize(speed.down + speed.up),
@@ -31,7 +31,7 @@ enum CurlMeter {
     return "\r" + fields.joined(separator: " ")
   }
 
-  private static func percent(_ part: Int, of whole: Int) -> String {
+  private static func formatPercentage(_ part: Int, of whole: Int) -> String {
     String(whole == 0 ? 0 : part * 100 / whole).leftPadded(to: 3)
   }
 

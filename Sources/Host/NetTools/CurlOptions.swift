@@ -92,7 +92,7 @@ struct CurlOptions {
   ]
 
   /// Returns the destination for the URL at this index.
-  func output(of index: Int) -> Output {
+  func outputDestination(of index: Int) -> Output {
     if index < outputs.count { return outputs[index] }
     return options.has("remote-name-all") ? .named : .standard
   }
@@ -111,15 +111,15 @@ struct CurlOptions {
   var globs: Bool { !options.has("g") }
   var headFile: String? { options["D"] }
   var writeOut: String? { options["w"] }
-  var duration: Duration? { duration("m") }
-  var connectDuration: Duration { duration("connect-timeout") ?? .seconds(300) }
+  var duration: Duration? { parseDurationOption("m") }
+  var connectDuration: Duration { parseDurationOption("connect-timeout") ?? .seconds(300) }
   var retries: Int { Int(options["retry"] ?? "0") ?? 0 }
-  var retryDelay: Duration? { duration("retry-delay") }
+  var retryDelay: Duration? { parseDurationOption("retry-delay") }
   var retriesRefused: Bool { options.has("retry-connrefused") || options.has("retry-all-errors") }
   var retriesAll: Bool { options.has("retry-all-errors") }
 
   /// Parses a duration option. As in curl, zero means no limit.
-  private func duration(_ name: String) -> Duration? {
+  private func parseDurationOption(_ name: String) -> Duration? {
     options[name].flatMap { Duration(seconds: $0) }.flatMap { $0 == .zero ? nil : $0 }
   }
 
@@ -136,8 +136,8 @@ struct CurlOptions {
   }
 
   /// Returns the address that `--resolve` sets for a host and port, if any.
-  func fixedAddress(_ host: String, _ port: UInt16) -> String? {
-    for entry in options.all("resolve").reversed() {
+  func addressOverride(_ host: String, _ port: UInt16) -> String? {
+    for entry in options.allValues("resolve").reversed() {
       let parts = entry.drop { $0 == "+" }.split(separator: ":", maxSplits: 2).map(String.init)
       if parts.count == 3, parts[0] == host || parts[0] == "*", parts[1] == "\(port)" {
         return parts[2].split(separator: ",").first.map(String.init)
@@ -155,14 +155,14 @@ struct CurlOptions {
   }
 
   /// Returns the combined data of `-d` and related options, or nil if there are none. `read` loads a file.
-  func data(_ read: (String) -> [UInt8]?) -> [UInt8]? {
+  func buildRequestData(_ read: (String) -> [UInt8]?) -> [UInt8]? {
     let given = dataGiven
     if given.isEmpty { return nil }
     var body: [UInt8] = []
     for (index, item) in given.enumerated() {
       if index > 0, item.name != "json" { body.append(UInt8(ascii: "&")) }
       if item.name == "data-urlencode" {
-        body += CurlOptions.encoded(item.value, read)
+        body += CurlOptions.urlEncodeData(item.value, read)
       } else if item.value.hasPrefix("@"), item.name != "data-raw" {
         let bytes = read(String(item.value.dropFirst())) ?? []
         body += item.name == "d" ? bytes.filter { $0 != 10 && $0 != 13 } : bytes
@@ -174,7 +174,7 @@ struct CurlOptions {
   }
 
   /// Encodes a `--data-urlencode` value: `name=content`, `=content`, `content` or `name@file`. The name is not encoded.
-  private static func encoded(_ text: String, _ read: (String) -> [UInt8]?) -> [UInt8] {
+  private static func urlEncodeData(_ text: String, _ read: (String) -> [UInt8]?) -> [UInt8] {
     let mark = text.firstIndex { $0 == "=" || $0 == "@" }
     let name = mark.map { text[..<$0] } ?? ""
     let rest = mark.map { String(text[text.index(after: $0)...]) } ?? text
@@ -189,7 +189,7 @@ struct CurlOptions {
   }
 
   /// Returns the multipart form to send, or nil if there is none.
-  func form(to url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
+  func multipartForm(to url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
 
   /// Whether the data is sent as the URL's query (`-G`).
   var putsDataInURL: Bool { options.has("G") }
@@ -197,14 +197,14 @@ struct CurlOptions {
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
   func requestHead(of url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
     let method = options["X"] ?? (isHead ? "HEAD" : body == nil ? "GET" : "POST")
-    var given = options.all("H")
+    var given = options.allValues("H")
     if options.has("json") {
       for line in ["Content-Type: application/json", "Accept: application/json"] {
         let name = line.prefix { $0 != ":" }.lowercased()
         if !given.contains(where: { $0.lowercased().hasPrefix(name + ":") }) { given.append(line) }
       }
     }
-    func isGiven(_ name: String) -> Bool {
+    func hasCustomHeader(_ name: String) -> Bool {
       given.contains { $0.lowercased().hasPrefix(name + ":") || $0.lowercased().hasPrefix(name + ";") }
     }
     let proxy = proxy(for: url)
@@ -217,21 +217,21 @@ struct CurlOptions {
     } else {
       lines.append("Host: \(url.authority)")
     }
-    func add(_ name: String, _ value: String?) {
-      if let value, !isGiven(name.lowercased()) { lines.append("\(name): \(value)") }
+    func addDefaultHeader(_ name: String, _ value: String?) {
+      if let value, !hasCustomHeader(name.lowercased()) { lines.append("\(name): \(value)") }
     }
     if let user = proxy.map({ options["U"] ?? $0.credentials }) ?? nil {
-      add("Proxy-Authorization", "Basic " + Base64.text(Array(user.utf8)))
+      addDefaultHeader("Proxy-Authorization", "Basic " + Base64.text(Array(user.utf8)))
     }
-    add("Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.text(Array($0.utf8)) })
-    add("Range", options["r"].map { "bytes=" + $0 })
+    addDefaultHeader("Authorization", (options["u"] ?? url.credentials).map { "Basic " + Base64.text(Array($0.utf8)) })
+    addDefaultHeader("Range", options["r"].map { "bytes=" + $0 })
     let agent = options["A"] ?? "curl/\(version)"
-    add("User-Agent", agent.isEmpty ? nil : agent)
-    add("Accept", "*/*")
-    add("Proxy-Connection", proxy == nil ? nil : "Keep-Alive")
-    add("Accept-Encoding", options.has("compressed") ? "deflate, gzip, br, zstd" : nil)
-    add("Referer", options["e"])
-    add("Cookie", options["b"].flatMap { $0.includes("=") ? $0 : nil })
+    addDefaultHeader("User-Agent", agent.isEmpty ? nil : agent)
+    addDefaultHeader("Accept", "*/*")
+    addDefaultHeader("Proxy-Connection", proxy == nil ? nil : "Keep-Alive")
+    addDefaultHeader("Accept-Encoding", options.has("compressed") ? "deflate, gzip, br, zstd" : nil)
+    addDefaultHeader("Referer", options["e"])
+    addDefaultHeader("Cookie", options["b"].flatMap { $0.includes("=") ? $0 : nil })
     for line in given {
       // `Name:` removes a header, and `Name;` sends it empty.
       if line.hasSuffix(";"), !line.includes(":") {
@@ -241,9 +241,9 @@ struct CurlOptions {
       }
     }
     if let body {
-      add("Content-Length", "\(body.count)")
+      addDefaultHeader("Content-Length", "\(body.count)")
       let type = form.map { "multipart/form-data; boundary=" + $0.boundary }
-      add("Content-Type", type ?? "application/x-www-form-urlencoded")
+      addDefaultHeader("Content-Type", type ?? "application/x-www-form-urlencoded")
     }
     return lines.joined(separator: "\r\n") + "\r\n\r\n"
   }

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The destination of one response body: standard output, or a file that is written when the transfer ends.
-struct CurlSink {
+struct CurlBodyDestination {
   /// The file; nil for standard output.
   let path: String?
   /// A warning to print about the file name, if any.

@@ -37,30 +37,30 @@ struct CurlTransferInfo {
   var redirected: Instant?
 
   /// Returns the average rate over the whole transfer, in bytes a second.
-  func speed(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
+  func bytesPerSecond(_ count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
   func expandWriteOut(_ format: String, code: Int32, message: String) -> [(output: NetAction.Output, text: String)] {
     var parts: [(output: NetAction.Output, text: String)] = [(.output, "")]
-    func add(_ text: String) { parts[parts.count - 1].text += text }
+    func appendText(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]
     while let character = rest.popFirst() {
       switch character {
       case "\\":
         let next = rest.popFirst()
         switch next {
-        case "n": add("\n")
-        case "r": add("\r")
-        case "t": add("\t")
-        default: add("\\" + (next.map(String.init) ?? ""))
+        case "n": appendText("\n")
+        case "r": appendText("\r")
+        case "t": appendText("\t")
+        default: appendText("\\" + (next.map(String.init) ?? ""))
         }
       case "%":
         if rest.first == "%" {
           rest.removeFirst()
-          add("%")
+          appendText("%")
         } else if rest.hasPrefix("header{"), let end = rest.firstIndex(of: "}") {
           let name = rest[..<end].dropFirst(7).lowercased()
-          add(headers.first { $0.name.lowercased() == name }?.value ?? "")
+          appendText(headers.first { $0.name.lowercased() == name }?.value ?? "")
           rest = rest[end...].dropFirst()
         } else if rest.first == "{", let end = rest.firstIndex(of: "}") {
           let name = String(rest[..<end].dropFirst())
@@ -69,26 +69,26 @@ struct CurlTransferInfo {
           case "stderr": parts.append((.error, ""))
           case "stdout": parts.append((.output, ""))
           case "onerror": if code == 0 { return parts }
-          case "json": add("{" + jsonFields(code, message) + "}")
+          case "json": appendText("{" + jsonFields(code, message) + "}")
           default:
-            if let value = value(of: name, code: code, message: message) {
-              add(value)
+            if let value = writeOutValue(of: name, code: code, message: message) {
+              appendText(value)
             } else {
               parts.append((.error, "curl: unknown --write-out variable: '\(name)'\n"))
               parts.append((.output, ""))
             }
           }
         } else {
-          add("%")
+          appendText("%")
         }
-      default: add(String(character))
+      default: appendText(String(character))
       }
     }
     return parts
   }
 
-  private func value(of name: String, code: Int32, message: String) -> String? {
-    func time(_ moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
+  private func writeOutValue(of name: String, code: Int32, message: String) -> String? {
+    func formatElapsedTime(_ moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
     return switch name {
     case "http_code", "response_code": String(status).padded(zerosTo: 3)
     case "http_connect": "000"
@@ -113,15 +113,15 @@ struct CurlTransferInfo {
     case "size_upload": "\(uploaded)"
     case "size_header": "\(headSize)"
     case "size_request": "\(requestSize)"
-    case "speed_download": "\(speed(downloaded))"
-    case "speed_upload": "\(speed(uploaded))"
-    case "time_total": time(end)
-    case "time_namelookup": time(named)
-    case "time_connect": time(connected)
+    case "speed_download": "\(bytesPerSecond(downloaded))"
+    case "speed_upload": "\(bytesPerSecond(uploaded))"
+    case "time_total": formatElapsedTime(end)
+    case "time_namelookup": formatElapsedTime(named)
+    case "time_connect": formatElapsedTime(connected)
     case "time_appconnect": "0.000000"
-    case "time_pretransfer", "time_posttransfer": time(sent)
-    case "time_starttransfer": time(answered)
-    case "time_redirect": time(redirected)
+    case "time_pretransfer", "time_posttransfer": formatElapsedTime(sent)
+    case "time_starttransfer": formatElapsedTime(answered)
+    case "time_redirect": formatElapsedTime(redirected)
     case "ssl_verify_result", "proxy_ssl_verify_result", "num_certs": "0"
     case "exitcode": "\(code)"
     case "errormsg": message
@@ -144,7 +144,7 @@ struct CurlTransferInfo {
       "time_namelookup", "time_pretransfer", "time_redirect", "time_starttransfer", "time_total", "urlnum",
     ]
     let fields = (texts + numbers).sorted().map { name in
-      let value = value(of: name, code: code, message: message) ?? ""
+      let value = writeOutValue(of: name, code: code, message: message) ?? ""
       if texts.contains(name) { return "\"\(name)\":" + (value.isEmpty ? "null" : value.goQuoted) }
       // In JSON a status is a plain number, not padded to three digits.
       return "\"\(name)\":" + (name.hasSuffix("_code") ? "\(status)" : value)

@@ -13,16 +13,16 @@ struct DatabaseReadinessCheck: NetProgram {
 
   init(_ name: String, _ words: ArraySlice<String>) {
     isPostgres = name == "pg_isready"
-    host = DatabaseReadinessCheck.host(words) ?? "localhost"
-    let text = DatabaseReadinessCheck.value(["--port", isPostgres ? "-p" : "-P"], words)
+    host = DatabaseReadinessCheck.parseHostOption(words) ?? "localhost"
+    let text = DatabaseReadinessCheck.parseOptionValue(["--port", isPostgres ? "-p" : "-P"], words)
     port = text.flatMap { UInt16($0) } ?? (isPostgres ? 5_432 : 3_306)
     isQuiet = words.contains("-q") || words.contains("--quiet")
   }
 
   /// Returns the host given with `-h` or `--host`, or nil if there is none.
-  static func host(_ words: some Collection<String>) -> String? { value(["--host", "-h"], words) }
+  static func parseHostOption(_ words: some Collection<String>) -> String? { parseOptionValue(["--host", "-h"], words) }
 
-  private static func value(_ names: [String], _ words: some Collection<String>) -> String? {
+  private static func parseOptionValue(_ names: [String], _ words: some Collection<String>) -> String? {
     var rest = words[...]
     while let word = rest.popFirst() {
       guard let name = names.first(where: word.hasPrefix) else { continue }
@@ -39,10 +39,10 @@ struct DatabaseReadinessCheck: NetProgram {
     switch event {
     case .started:
       deadline = now + .seconds(3)
-      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
+      if let address = IPv4Address(typed: host) { openConnection(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
-        dial(first, &out)
+        openConnection(first, &out)
       } else {
         reportAndExit(isUp: false, &out)
       }
@@ -53,7 +53,7 @@ struct DatabaseReadinessCheck: NetProgram {
     }
   }
 
-  private func dial(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
+  private func openConnection(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 

@@ -10,7 +10,7 @@ import SimSockets
 struct Dig: NetProgram {
   private let arguments: String
   private let flavor: NetTool.Flavor
-  private let question: NameLookup
+  private let question: DNSLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
   private let shown: SortedMap<String, Bool>
@@ -26,7 +26,7 @@ struct Dig: NetProgram {
       if word.hasPrefix("@") {
         server = String(word.dropFirst())
       } else if word.hasPrefix("+") {
-        Dig.set(word.dropFirst(), in: &shown)
+        Dig.applyDisplayOption(word.dropFirst(), in: &shown)
       } else if word == "-x" {
         name = rest.popFirst()
         type = "PTR"
@@ -42,8 +42,8 @@ struct Dig: NetProgram {
         name = word
       }
     }
-    let kind: NameLookup.Kind = type.isEmpty ? .a : NameLookup.records(of: "", type: type)[0]
-    question = name.map { NameLookup($0, kind) } ?? NameLookup(".", .other("NS"))
+    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypes(of: "", type: type)[0]
+    question = name.map { DNSLookup($0, kind) } ?? DNSLookup(".", .other("NS"))
     self.server = server
     self.shown = shown
   }
@@ -57,7 +57,7 @@ struct Dig: NetProgram {
     Use "dig -h" (or "dig -h | more") for complete list of options
     """
 
-  private static func set(_ option: Substring, in shown: inout SortedMap<String, Bool>) {
+  private static func applyDisplayOption(_ option: Substring, in shown: inout SortedMap<String, Bool>) {
     let isOff = option.hasPrefix("no")
     let name = String(isOff ? option.dropFirst(2) : option)
     if name == "all" {
@@ -67,7 +67,7 @@ struct Dig: NetProgram {
     }
   }
 
-  private func shows(_ part: String) -> Bool { shown[part] ?? true }
+  private func showsSection(_ part: String) -> Bool { shown[part] ?? true }
 
   var nextDeadline: Instant? { nil }
 
@@ -84,13 +84,13 @@ struct Dig: NetProgram {
     }
   }
 
-  private func printResponse(_ answer: NameAnswer, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private func printResponse(_ answer: DNSLookupResult, _ server: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let isShort = shown["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"
     if answer == .silence {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
-      if !isShort, shows("cmd") { out.print(banner) }
+      if !isShort, showsSection("cmd") { out.print(banner) }
       out.print(";; no servers could be reached")
       return out.post(.exit(9))
     }
@@ -99,28 +99,28 @@ struct Dig: NetProgram {
       for value in values { out.print(value) }
       return out.post(.exit(0))
     }
-    if shows("cmd") { out.print(banner) }
+    if showsSection("cmd") { out.print(banner) }
     let name = question.wireName == "." ? "." : question.wireName + "."
-    if shows("comments") {
+    if showsSection("comments") {
       let number = FNV.hash(name) & 0xFFFF
       out.print(";; Got answer:")
       out.print(";; ->>HEADER<<- opcode: QUERY, status: \(answer.rcode ?? "NOERROR"), id: \(number)")
       out.print(";; flags: qr rd ra; QUERY: 1, ANSWER: \(values.count), AUTHORITY: 0, ADDITIONAL: 0\n")
     }
-    if shows("question") {
-      if shows("comments") { out.print(";; QUESTION SECTION:") }
-      out.print(";" + Dig.tabbed(name, to: 31) + "IN\t\(question.typeName)\n")
+    if showsSection("question") {
+      if showsSection("comments") { out.print(";; QUESTION SECTION:") }
+      out.print(";" + Dig.padWithTabs(name, to: 31) + "IN\t\(question.typeName)\n")
     }
-    if shows("answer"), !values.isEmpty {
-      if shows("comments") { out.print(";; ANSWER SECTION:") }
-      for value in values { out.print(Dig.tabbed(name, to: 24) + "600\tIN\t\(question.typeName)\t\(value)") }
-      if shows("comments") { out.print("") }
+    if showsSection("answer"), !values.isEmpty {
+      if showsSection("comments") { out.print(";; ANSWER SECTION:") }
+      for value in values { out.print(Dig.padWithTabs(name, to: 24) + "600\tIN\t\(question.typeName)\t\(value)") }
+      if showsSection("comments") { out.print("") }
     }
-    if shows("stats") { out.print(statistics(name, values, server, now)) }
+    if showsSection("stats") { out.print(formatQueryStatistics(name, values, server, now)) }
     out.post(.exit(0))
   }
 
-  private func statistics(_ name: String, _ values: [String], _ server: String, _ now: Instant) -> String {
+  private func formatQueryStatistics(_ name: String, _ values: [String], _ server: String, _ now: Instant) -> String {
     let words = Epoch.fixed.date(now).rfc1123("UTC").split { $0 == " " || $0 == "," }
     let date = "\(words[0]) \(words[2]) \(words[1]) \(words[4]) UTC \(words[3])"
     // The header, the question, and for each record a name pointer, ten fixed bytes and the value.
@@ -136,7 +136,7 @@ struct Dig: NetProgram {
   }
 
   /// Pads a name with at least one tab, up to a column.
-  private static func tabbed(_ name: String, to column: Int) -> String {
+  private static func padWithTabs(_ name: String, to column: Int) -> String {
     name + String(repeating: "\t", count: max(1, (column - name.count + 7) / 8))
   }
 }

@@ -49,51 +49,51 @@ struct GNUWget: NetProgram {
     switch event {
     case .started:
       start = now
-      if options.isSpider { log("Spider mode enabled. Check if remote file exists.\n", &out) }
+      if options.isSpider { logProgress("Spider mode enabled. Check if remote file exists.\n", &out) }
       startNextURL(place, now, &out)
     case .due:
       if let wake, wake <= now {
         self.wake = nil
-        open(now, &out)
+        requestCurrentURL(now, &out)
       } else if let deadline, deadline <= now {
         self.deadline = nil
         out.post(.close(.own(connection)))
-        if !isUp { log("failed: Connection timed out.\n", &out) }
+        if !isUp { logProgress("failed: Connection timed out.\n", &out) }
         retryOrGiveUp(isUp ? "Read error (Connection timed out) in headers." : nil, place, now, &out)
       }
     case .resolved(_, let answer): handleDNSAnswer(answer, place, now, &out)
     case .connected(.own(connection)):
       isUp = true
-      log("connected.\n", &out)
+      logProgress("connected.\n", &out)
       sendRequest(now, &out)
     case .failed(.own(connection), let failure):
       deadline = nil
-      log("failed: \(ToolErrorMessages.connect(failure, .debian)).\n", &out)
+      logProgress("failed: \(ToolErrorMessages.connectFailureMessage(failure, .debian)).\n", &out)
       if failure == .timedOut { return retryOrGiveUp(nil, place, now, &out) }
       finishURL(4, place, now, &out)
     case .received(.own(connection), let bytes): handleResponseBytes(bytes, place, now, &out)
-    case .finished(.own(connection)): connectionEnded("No data received.", place, now, &out)
+    case .finished(.own(connection)): handleConnectionClosed("No data received.", place, now, &out)
     case .reset(.own(connection)):
-      connectionEnded("Read error (Connection reset by peer) in headers.", place, now, &out)
+      handleConnectionClosed("Read error (Connection reset by peer) in headers.", place, now, &out)
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private func log(_ text: String, _ out: inout Outbox<NetAction>) {
+  private func logProgress(_ text: String, _ out: inout Outbox<NetAction>) {
     if !options.isQuiet, !options.isBrief { out.post(.write(.error, Array(text.utf8))) }
   }
 
-  private func date(_ now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(" ").prefix(19)) }
+  private func formatTimestamp(_ now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(" ").prefix(19)) }
 
   // MARK: Connecting
 
   private mutating func startNextURL(_ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
-        let speed = GNUWgetMeter.speed(total, in: totalTime)
-        log("FINISHED --\(date(now))--\nTotal wall clock time: \(GNUWgetMeter.seconds(now - start))s\n", &out)
-        log("Downloaded: \(files) files, \(total) in \(GNUWgetMeter.seconds(totalTime))s (\(speed))\n", &out)
+        let speed = GNUWgetProgressMeter.formatSpeed(total, in: totalTime)
+        logProgress("FINISHED --\(formatTimestamp(now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n", &out)
+        logProgress("Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", &out)
       }
       return out.post(.exit(code))
     }
@@ -108,43 +108,43 @@ struct GNUWget: NetProgram {
       number += 1
       fileName = "\(name).\(number)"
     }
-    open(now, &out)
+    requestCurrentURL(now, &out)
   }
 
-  private mutating func open(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func requestCurrentURL(_ now: Instant, _ out: inout Outbox<NetAction>) {
     tries += 1
-    log("--\(date(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out)
+    logProgress("--\(formatTimestamp(now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", &out)
     head = nil
     content = []
     count = 0
     let end = "\(url.host):\(url.port ?? 80)"
     isReused = idleEndpoint == end
     if isReused {
-      log("Reusing existing connection to \(end).\n", &out)
+      logProgress("Reusing existing connection to \(end).\n", &out)
       return sendRequest(now, &out)
     }
     if idleEndpoint != nil { out.post(.close(.own(connection))) }
     idleEndpoint = nil
-    if let address = IPv4Address(typed: url.host) { return dial(address, now, &out) }
-    log("Resolving \(url.host) (\(url.host))... ", &out)
-    out.post(.resolve(NameLookup(url.host)))
+    if let address = IPv4Address(typed: url.host) { return openConnection(address, now, &out) }
+    logProgress("Resolving \(url.host) (\(url.host))... ", &out)
+    out.post(.resolve(DNSLookup(url.host)))
   }
 
   private mutating func handleDNSAnswer(
-    _ answer: NameAnswer, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
-      log("failed: \(ToolErrorMessages.lookup(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
+      logProgress("failed: \(ToolErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n", &out)
       return finishURL(4, place, now, &out)
     }
-    log(all.map(\.description).joined(separator: ", ") + "\n", &out)
-    dial(first, now, &out)
+    logProgress(all.map(\.description).joined(separator: ", ") + "\n", &out)
+    openConnection(first, now, &out)
   }
 
-  private mutating func dial(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(_ address: IPv4Address, _ now: Instant, _ out: inout Outbox<NetAction>) {
     let port = url.port ?? 80
     let isNamed = IPv4Address(typed: url.host) == nil
-    log("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", &out)
+    logProgress("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", &out)
     connection += 1
     isUp = false
     self.address = address
@@ -153,7 +153,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func sendRequest(_ now: Instant, _ out: inout Outbox<NetAction>) {
-    log("HTTP request sent, awaiting response... ", &out)
+    logProgress("HTTP request sent, awaiting response... ", &out)
     reader = WebMessageReader(isAnswer: true, answersHead: options.isSpider)
     idleEndpoint = nil
     deadline = now + options.timeout
@@ -189,19 +189,19 @@ struct GNUWget: NetProgram {
     self.head = head
     let words = head.start.split(separator: " ", maxSplits: 1).last.map(String.init) ?? ""
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" }
-    log(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : words + "\n", &out)
+    logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : words + "\n", &out)
     bodyStart = now
     guard status / 100 == 2 else { return true }
     let type = head.header("Content-Type").map { " [\($0.prefix { $0 != ";" }.trimmed())]" } ?? ""
     let length = head.header("Content-Length").flatMap { Int($0) }
-    log("Length: \(length.map(GNUWgetMeter.length) ?? "unspecified")\(type)\n", &out)
+    logProgress("Length: \(length.map(GNUWgetProgressMeter.formatContentLength) ?? "unspecified")\(type)\n", &out)
     if options.isSpider {
-      log("Remote file exists.\n\n", &out)
+      logProgress("Remote file exists.\n\n", &out)
       out.post(.close(.own(connection)))
       finishURL(0, place, now, &out)
       return false
     }
-    log("Saving to: ‘\(fileName == "-" ? "STDOUT" : fileName)’\n", &out)
+    logProgress("Saving to: ‘\(fileName == "-" ? "STDOUT" : fileName)’\n", &out)
     return true
   }
 
@@ -210,34 +210,34 @@ struct GNUWget: NetProgram {
     deadline = nil
     if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.own(connection))) }
     if status / 100 == 3, let location = head.header("Location") {
-      log("Location: \(location) [following]\n", &out)
+      logProgress("Location: \(location) [following]\n", &out)
       redirections += 1
       if redirections > 20 {
-        log("20 redirections exceeded.\n", &out)
+        logProgress("20 redirections exceeded.\n", &out)
         return finishURL(8, place, now, &out)
       }
       url = url.resolvingRedirect(location)
       tries = 0
-      return open(now, &out)
+      return requestCurrentURL(now, &out)
     }
     guard status / 100 == 2 else {
       let reason = head.start.split(separator: " ", maxSplits: 2).dropFirst(2).first ?? ""
-      if options.isSpider { log("Remote file does not exist -- broken link!!!\n\n", &out) }
-      let text = "\(date(now)) ERROR \(status): \(reason)."
+      if options.isSpider { logProgress("Remote file does not exist -- broken link!!!\n\n", &out) }
+      let text = "\(formatTimestamp(now)) ERROR \(status): \(reason)."
       if options.isBrief {
         out.writeError("\(url.text):\n\(text)")
       } else if !options.isSpider {
-        log("\(text)\n\n", &out)
+        logProgress("\(text)\n\n", &out)
       }
       return finishURL(8, place, now, &out)
     }
     let time = now - bodyStart
     let size = head.header("Content-Length").flatMap { Int($0) }
     let sizes = "[\(count)\(size.map { "/\($0)" } ?? "")]"
-    log("\n" + GNUWgetMeter.rows(count, of: size, in: time), &out)
+    logProgress("\n" + GNUWgetProgressMeter.formatDotRows(count, of: size, in: time), &out)
     let target = fileName == "-" ? "written to stdout" : "‘\(fileName)’ saved"
-    log("\n\(date(now)) (\(GNUWgetMeter.speed(count, in: time))) - \(target) \(sizes)\n\n", &out)
-    if options.isBrief { out.writeError("\(date(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]") }
+    logProgress("\n\(formatTimestamp(now)) (\(GNUWgetProgressMeter.formatSpeed(count, in: time))) - \(target) \(sizes)\n\n", &out)
+    if options.isBrief { out.writeError("\(formatTimestamp(now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]") }
     if fileName != "-" { out.post(.save(path: fileName, content)) }
     files += 1
     total += count
@@ -245,7 +245,7 @@ struct GNUWget: NetProgram {
     finishURL(0, place, now, &out)
   }
 
-  private mutating func connectionEnded(
+  private mutating func handleConnectionClosed(
     _ reason: String, _ place: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     if idleEndpoint != nil {
@@ -253,14 +253,14 @@ struct GNUWget: NetProgram {
     } else if isReused, reader.isUntouched, let address {
       // The server closed the reused connection before the request arrived.
       isReused = false
-      dial(address, now, &out)
+      openConnection(address, now, &out)
     } else if reader.mayEnd {
       finishResponse(place, now, &out)
     } else if count > 0 {
       let size = head?.header("Content-Length").flatMap { Int($0) }
-      let speed = GNUWgetMeter.speed(count, in: now - bodyStart)
-      log("\n" + GNUWgetMeter.rows(count, of: size, in: now - bodyStart), &out)
-      retryOrGiveUp("\n\(date(now)) (\(speed)) - Connection closed at byte \(count).", place, now, &out)
+      let speed = GNUWgetProgressMeter.formatSpeed(count, in: now - bodyStart)
+      logProgress("\n" + GNUWgetProgressMeter.formatDotRows(count, of: size, in: now - bodyStart), &out)
+      retryOrGiveUp("\n\(formatTimestamp(now)) (\(speed)) - Connection closed at byte \(count).", place, now, &out)
     } else {
       retryOrGiveUp(reason, place, now, &out)
     }
@@ -272,7 +272,7 @@ struct GNUWget: NetProgram {
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
-    log((reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
+    logProgress((reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), &out)
     if !mayTry { return finishURL(4, place, now, &out) }
     wake = now + .seconds(Int64(min(tries, 10)))
   }

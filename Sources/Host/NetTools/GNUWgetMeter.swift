@@ -3,9 +3,9 @@ import SimBase
 /// Formats the progress output of GNU `wget`: rows with one dot per kilobyte, sizes and speeds.
 ///
 /// Source: GNU Wget 1.21 `src/progress.c`, `src/utils.c`.
-enum GNUWgetMeter {
+enum GNUWgetProgressMeter {
   /// Returns the dot rows for a download. Only the last rows of a very large download are included.
-  static func rows(_ count: Int, of size: Int?, in time: Duration) -> String {
+  static func formatDotRows(_ count: Int, of size: Int?, in time: Duration) -> String {
     let last = max(0, count - 1) / 51_200
     var text = ""
     for row in max(0, last - 1_000)...last {
@@ -16,19 +16,19 @@ enum GNUWgetMeter {
         text += " " + String(repeating: ".", count: max(0, min(10, dots - group * 10))).padded(to: 10)
       }
       if let size { text += "\(size == 0 ? 100 : end * 100 / size)%".leftPadded(to: 4) }
-      text += " " + rate(count, in: time, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
-      text += row == last ? "=\(seconds(time))s\n" : (size == nil ? "\n" : " 0s\n")
+      text += " " + formatRate(count, in: time, units: ["B", "K", "M", "G"]).leftPadded(to: 5)
+      text += row == last ? "=\(formatSeconds(time))s\n" : (size == nil ? "\n" : " 0s\n")
     }
     return text
   }
 
   /// Formats a transfer rate, such as `763 KB/s`.
-  static func speed(_ count: Int, in time: Duration) -> String {
-    rate(count, in: time, units: [" B/s", " KB/s", " MB/s", " GB/s"])
+  static func formatSpeed(_ count: Int, in time: Duration) -> String {
+    formatRate(count, in: time, units: [" B/s", " KB/s", " MB/s", " GB/s"])
   }
 
   /// Formats a content length, such as `70000 (68K)`.
-  static func length(_ size: Int) -> String {
+  static func formatContentLength(_ size: Int) -> String {
     if size < 1_024 { return "\(size)" }
     var value = size * 10 / 1_024
     var unit = 0
@@ -37,11 +37,11 @@ enum GNUWgetMeter {
       unit += 1
     }
     return
-      "\(size) (\(value >= 100 ? "\((value + 5) / 10)" : decimal(Int64(value), places: 1))\(["K", "M", "G", "T"][unit]))"
+      "\(size) (\(value >= 100 ? "\((value + 5) / 10)" : formatFixedPoint(Int64(value), places: 1))\(["K", "M", "G", "T"][unit]))"
   }
 
   /// Formats a duration in seconds with few significant digits: `0`, `0.004`, `0.5`, `2.3`, `15`.
-  static func seconds(_ time: Duration) -> String {
+  static func formatSeconds(_ time: Duration) -> String {
     let microseconds = time.nanoseconds / 1_000
     switch microseconds {
     case ..<500: return "0"
@@ -49,14 +49,14 @@ enum GNUWgetMeter {
       var step: Int64 = 1_000
       while microseconds >= step * 10 { step *= 10 }
       let places = step == 1_000 ? 3 : step == 10_000 ? 2 : 1
-      return decimal(max(1, (microseconds + step / 2) / step), places: places)
-    case ..<9_950_000: return decimal((microseconds + 50_000) / 100_000, places: 1)
+      return formatFixedPoint(max(1, (microseconds + step / 2) / step), places: places)
+    case ..<9_950_000: return formatFixedPoint((microseconds + 50_000) / 100_000, places: 1)
     default: return "\((microseconds + 500_000) / 1_000_000)"
     }
   }
 
   /// Formats a rate as three digits and a unit.
-  private static func rate(_ count: Int, in time: Duration, units: [String]) -> String {
+  private static func formatRate(_ count: Int, in time: Duration, units: [String]) -> String {
     // In hundredths of a byte a second; a zero duration counts as one microsecond.
     var value = min(count, 1 << 33) * 100_000_000 / max(1, Int(time.nanoseconds / 1_000))
     var unit = 0
@@ -68,9 +68,9 @@ enum GNUWgetMeter {
     if value >= 9_995 {
       digits = "\((value + 50) / 100)"
     } else if value >= 1_000 {
-      digits = decimal(Int64(value + 5) / 10, places: 1)
+      digits = formatFixedPoint(Int64(value + 5) / 10, places: 1)
     } else {
-      digits = decimal(Int64(value), places: 2)
+      digits = formatFixedPoint(Int64(value), places: 2)
     }
     return digits + units[unit]
   }

@@ -40,7 +40,7 @@ struct GetEnt: NetProgram {
 
   mutating func step(_ event: NetEvent, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>) {
     switch event {
-    case .started: if isWhole { list(place, &out) } else { lookUpNextKey(place, &out) }
+    case .started: if isWhole { printAllEntries(place, &out) } else { lookUpNextKey(place, &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer, place, &out)
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
@@ -53,18 +53,18 @@ struct GetEnt: NetProgram {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
         if let address, database != "hosts" {
-          return handleDNSAnswer(NameLookup(key), .addresses([address]), place, &out)
+          return handleDNSAnswer(DNSLookup(key), .addresses([address]), place, &out)
         }
-        return out.post(.resolve(address.map { NameLookup("\($0)", .pointer) } ?? NameLookup(key)))
+        return out.post(.resolve(address.map { DNSLookup("\($0)", .pointer) } ?? DNSLookup(key)))
       }
-      guard let line = lines(place).first(where: { isEntry($0, to: key) }) else { return out.post(.exit(2)) }
+      guard let line = readDatabaseLines(place).first(where: { isEntryMatching($0, to: key) }) else { return out.post(.exit(2)) }
       out.print(line)
     }
     out.post(.exit(0))
   }
 
   private mutating func handleDNSAnswer(
-    _ question: NameLookup, _ answer: NameAnswer, _ place: ProgramContext, _ out: inout Outbox<NetAction>
+    _ question: DNSLookup, _ answer: DNSLookupResult, _ place: ProgramContext, _ out: inout Outbox<NetAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if question.kind == .pointer {
@@ -88,8 +88,8 @@ struct GetEnt: NetProgram {
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func list(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
-    for line in lines(place) {
+  private func printAllEntries(_ place: ProgramContext, _ out: inout Outbox<NetAction>) {
+    for line in readDatabaseLines(place) {
       let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {
         out.print(line)
@@ -100,14 +100,14 @@ struct GetEnt: NetProgram {
     out.post(.exit(0))
   }
 
-  private func lines(_ place: ProgramContext) -> [String] {
+  private func readDatabaseLines(_ place: ProgramContext) -> [String] {
     let file = database.includes("hosts") ? "hosts" : database
     return String(decoding: place.read("/etc/\(file)") ?? [], as: UTF8.self).split(separator: "\n").map(String.init)
       .filter { !$0.hasPrefix("#") }
   }
 
   /// Returns whether a line's name or numeric ID equals the key.
-  private func isEntry(_ line: String, to key: String) -> Bool {
+  private func isEntryMatching(_ line: String, to key: String) -> Bool {
     let fields = line.split(omittingEmptySubsequences: false) { ":\t /".contains($0) }.map(String.init)
     if fields.first == key { return true }
     let isNumbered = key.utf8.allSatisfy { (48...57).contains($0) }

@@ -13,8 +13,8 @@ struct NSLookup: NetProgram {
   private let flavor: NetTool.Flavor
   private let name: String
   private let server: String?
-  private var questions: [NameLookup]
-  private var answers: [NameAnswer?]
+  private var questions: [DNSLookup]
+  private var answers: [DNSLookupResult?]
 
   init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     var type = ""
@@ -38,7 +38,7 @@ struct NSLookup: NetProgram {
     self.flavor = flavor
     self.name = name
     server = operands.count > 1 ? operands[1] : nil
-    questions = NameLookup.records(of: name, type: type).map { NameLookup(name, $0) }
+    questions = DNSLookup.recordTypes(of: name, type: type).map { DNSLookup(name, $0) }
     answers = Array(repeating: nil, count: questions.count)
   }
 
@@ -59,7 +59,7 @@ struct NSLookup: NetProgram {
     }
   }
 
-  private func printAnswers(_ answers: [NameAnswer], _ context: ProgramContext, _ out: inout Outbox<NetAction>) {
+  private func printAnswers(_ answers: [DNSLookupResult], _ context: ProgramContext, _ out: inout Outbox<NetAction>) {
     let server = self.server ?? "\(context.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server, &out) }
     if answers.allSatisfy({ $0 == .silence }) {
@@ -71,13 +71,13 @@ struct NSLookup: NetProgram {
       if let rcode = answer.rcode {
         out.print("** server can't find \(question.wireName): \(rcode)\n")
       } else {
-        out.print("Non-authoritative answer:\n" + answer.lines(question, dot: "").map { $0 + "\n" }.joined())
+        out.print("Non-authoritative answer:\n" + answer.formatRecords(question, dot: "").map { $0 + "\n" }.joined())
       }
     }
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))
   }
 
-  private func printAnswersLikeBind(_ answers: [NameAnswer], _ server: String, _ out: inout Outbox<NetAction>) {
+  private func printAnswersLikeBind(_ answers: [DNSLookupResult], _ server: String, _ out: inout Outbox<NetAction>) {
     let first = answers[0]
     if first == .silence {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
@@ -91,7 +91,7 @@ struct NSLookup: NetProgram {
       out.print("** server can't find \(questions[0].wireName): \(rcode)\n")
       return out.post(.exit(1))
     }
-    let lines = zip(questions, answers).flatMap { $1.lines($0, dot: ".") }
+    let lines = zip(questions, answers).flatMap { $1.formatRecords($0, dot: ".") }
     if !isPointer { out.print("Non-authoritative answer:") }
     out.write((lines.isEmpty ? ["*** Can't find \(name): No answer"] : lines).map { $0 + "\n" }.joined() + "\n")
     // This line is printed for every query type except A and AAAA.

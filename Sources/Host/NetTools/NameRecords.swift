@@ -3,9 +3,9 @@ import SimSockets
 
 // Formatting of DNS queries and answers, shared by `nslookup` and `dig`.
 
-extension NameLookup {
+extension DNSLookup {
   /// Returns the record types to query: `type` if it is given, otherwise PTR for an address and A and AAAA for a name.
-  static func records(of name: String, type: String) -> [Kind] {
+  static func recordTypes(of name: String, type: String) -> [Kind] {
     switch type {
     case "": IPv4Address(typed: name) != nil ? [.pointer] : [.a, .aaaa]
     case "A": [.a]
@@ -29,7 +29,7 @@ extension NameLookup {
   }
 }
 
-extension NameAnswer {
+extension DNSLookupResult {
   /// The DNS error code, such as `NXDOMAIN`; nil for a successful answer.
   var rcode: String? {
     switch self {
@@ -49,7 +49,7 @@ extension NameAnswer {
   }
 
   /// Formats the records as `nslookup` does. `dot` is appended to host names that lack a trailing dot.
-  func lines(_ question: NameLookup, dot: String) -> [String] {
+  func formatRecords(_ question: DNSLookup, dot: String) -> [String] {
     let name = question.wireName
     return values.map { value in
       switch question.kind {

@@ -23,7 +23,7 @@ public enum NetTool {
 
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
   /// whether standard output is a terminal, and `curl` is the curl version to report.
-  public static func program(
+  public static func makeProgram(
     for words: [String], flavor: Flavor, isTerminal: Bool, curl: String = defaultCurlVersion
   ) -> (any NetProgram)? {
     guard let name = words.first?.split(separator: "/").last else { return nil }
@@ -34,14 +34,14 @@ public enum NetTool {
       case "curl": return try Curl(words, isTerminal: isTerminal, version: curl)
       case "dig": return try Dig(words, flavor: flavor)
       case "getent": return try GetEnt(words, flavor: flavor)
-      case "nc": return try Netcat.program(words, flavor: flavor)
+      case "nc": return try Netcat.makeProgram(words, flavor: flavor)
       case "mariadb-admin", "mysqladmin", "pg_isready": return DatabaseReadinessCheck(String(name), words)
       case "nslookup": return try NSLookup(words, flavor: flavor)
       case "ping": return try Ping(words, flavor: flavor)
-      case "redis-cli": return try RedisClient(words, isTerminal: isTerminal)
+      case "redis-cli": return try RedisCLI(words, isTerminal: isTerminal)
       case "telnet": return try Telnet(words, flavor: flavor, isTerminal: isTerminal)
       case "traceroute": return try Traceroute(words, flavor: flavor)
-      case "wget": return flavor == .busybox ? try Wget(words) : try GNUWget(words)
+      case "wget": return flavor == .busybox ? try BusyboxWget(words) : try GNUWget(words)
       default: return nil
       }
     } catch {

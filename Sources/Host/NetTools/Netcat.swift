@@ -12,7 +12,7 @@ struct Netcat: NetProgram {
   private let flavor: NetTool.Flavor
   private let host: String
   private let ports: [UInt16]
-  private let transport: Transport
+  private let transport: TransportProtocol
   private let timeout: Duration?
   private let isScan: Bool
   private let verbosity: Int
@@ -32,7 +32,7 @@ struct Netcat: NetProgram {
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func program(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram {
+  static func makeProgram(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
@@ -68,7 +68,7 @@ struct Netcat: NetProgram {
       timeout = nil
     }
     isScan = options.has("z")
-    verbosity = options.all("v").count
+    verbosity = options.allValues("v").count
     halfClosesAtEOF = flavor == .busybox || options.has("N")
   }
 
@@ -88,40 +88,40 @@ struct Netcat: NetProgram {
     case .started:
       if let address = IPv4Address(typed: host) {
         self.address = address
-        dial(now, &out)
+        openConnection(now, &out)
       } else {
-        out.post(.resolve(NameLookup(host)))
+        out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         address = first
-        dial(now, &out)
+        openConnection(now, &out)
       } else {
-        let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookup(answer))"
-        out.writeError("nc: " + (flavor == .busybox ? ToolErrorMessages.badHost(host, answer, flavor) : reason))
+        let reason = "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
+        out.writeError("nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(context, now, &out) }
     case .connected(.own(index)): handleConnected(context, now, &out)
-    case .failed(.own(index), let failure): handleConnectFailure(ToolErrorMessages.connect(failure, flavor), now, &out)
+    case .failed(.own(index), let failure): handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor), now, &out)
     case .received(.own(index), let bytes):
       out.post(.write(.output, bytes))
       resetIdleTimer(from: now)
     case .finished(.own(index)), .reset(.own(index)):
       // In a UDP scan, this means that the port is unreachable.
-      if isScan { return handleConnectFailure(ToolErrorMessages.connect(.refused, flavor), now, &out) }
+      if isScan { return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.refused, flavor), now, &out) }
       isPeerOver = true
-      endIfOver(&out)
+      exitIfFinished(&out)
     case .input(let bytes): handleInput(bytes, now, &out)
     case .inputEnded:
       isInputOver = true
-      if isUp, !isScan { endInput(&out) }
+      if isUp, !isScan { handleEndOfInput(&out) }
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private mutating func dial(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     deadline = timeout.map { now + $0 }
     out.post(.dial(.own(index), to: SocketAddress(address, ports[index]), over: transport))
@@ -134,10 +134,10 @@ struct Netcat: NetProgram {
       deadline = now + (timeout ?? .milliseconds(20))
       return
     }
-    succeed(context, now, &out)
+    handlePortOpen(context, now, &out)
   }
 
-  private mutating func succeed(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handlePortOpen(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
@@ -155,11 +155,11 @@ struct Netcat: NetProgram {
     if !early.isEmpty { out.post(.send(.own(index), early)) }
     early = []
     resetIdleTimer(from: now)
-    if isInputOver { endInput(&out) }
+    if isInputOver { handleEndOfInput(&out) }
   }
 
   private mutating func handleConnectFailure(_ reason: String, _ now: Instant, _ out: inout Outbox<NetAction>) {
-    let isRefusal = reason == ToolErrorMessages.connect(.refused, flavor)
+    let isRefusal = reason == ToolErrorMessages.connectFailureMessage(.refused, flavor)
     switch flavor {
     case .busybox:
       if verbosity > 1 || (verbosity == 1 && !isRefusal), let address {
@@ -176,7 +176,7 @@ struct Netcat: NetProgram {
   /// Tries the next port of the range, or exits if none is left.
   private mutating func tryNextPort(_ now: Instant, _ out: inout Outbox<NetAction>) {
     index += 1
-    if index < ports.count { return dial(now, &out) }
+    if index < ports.count { return openConnection(now, &out) }
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
@@ -187,10 +187,10 @@ struct Netcat: NetProgram {
       if flavor == .busybox, idleTimeouts < 2 { return resetIdleTimer(from: now) }
       return out.post(.exit(0))
     }
-    if transport == .udp { return succeed(context, now, &out) }
+    if transport == .udp { return handlePortOpen(context, now, &out) }
     out.post(.close(.own(index)))
     guard flavor == .debian else {
-      return handleConnectFailure(ToolErrorMessages.connect(.timedOut, flavor), now, &out)
+      return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.timedOut, flavor), now, &out)
     }
     if verbosity > 0 {
       out.writeError(
@@ -213,12 +213,12 @@ struct Netcat: NetProgram {
     }
   }
 
-  private mutating func endInput(_ out: inout Outbox<NetAction>) {
+  private mutating func handleEndOfInput(_ out: inout Outbox<NetAction>) {
     if halfClosesAtEOF, !isPeerOver { out.post(.finish(.own(index))) }
-    endIfOver(&out)
+    exitIfFinished(&out)
   }
 
-  private func endIfOver(_ out: inout Outbox<NetAction>) {
+  private func exitIfFinished(_ out: inout Outbox<NetAction>) {
     if isPeerOver, isInputOver || flavor == .debian { out.post(.exit(0)) }
   }
 

@@ -55,18 +55,18 @@ struct NetcatListener: NetProgram {
       }
     case .accepted(let socket, _, let address):
       peers.append(Peer(socket: socket, address: address))
-      if peers.count == 1 { serve(&out) }
+      if peers.count == 1 { serveNextClient(&out) }
     case .received(let socket, let bytes):
       if peers.first?.socket == socket { return out.post(.write(.output, bytes)) }
       updatePeer(socket) { $0.unread += bytes }
     case .finished(let socket), .reset(let socket):
       updatePeer(socket) { $0.isOver = true }
-      endIfOver(&out)
+      closeClientIfFinished(&out)
     case .input(let bytes): if let peer = peers.first { out.post(.send(peer.socket, bytes)) } else { input += bytes }
     case .inputEnded:
       isInputOver = true
       if let peer = peers.first, halfClosesAtEOF { out.post(.finish(peer.socket)) }
-      endIfOver(&out)
+      closeClientIfFinished(&out)
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .resolved, .connected, .failed, .echoed, .answered: break
     }
@@ -77,7 +77,7 @@ struct NetcatListener: NetProgram {
   }
 
   /// Starts serving the first waiting client.
-  private mutating func serve(_ out: inout Outbox<NetAction>) {
+  private mutating func serveNextClient(_ out: inout Outbox<NetAction>) {
     guard let peer = peers.first else { return }
     if isVerbose {
       let ip = peer.address.ip
@@ -90,14 +90,14 @@ struct NetcatListener: NetProgram {
     if !input.isEmpty { out.post(.send(peer.socket, input)) }
     input = []
     if isInputOver, halfClosesAtEOF { out.post(.finish(peer.socket)) }
-    endIfOver(&out)
+    closeClientIfFinished(&out)
   }
 
-  private mutating func endIfOver(_ out: inout Outbox<NetAction>) {
+  private mutating func closeClientIfFinished(_ out: inout Outbox<NetAction>) {
     guard let peer = peers.first, peer.isOver, isInputOver || flavor == .debian else { return }
     out.post(.close(peer.socket))
     if !isLasting { return out.post(.exit(0)) }
     peers.removeFirst()
-    serve(&out)
+    serveNextClient(&out)
   }
 }

@@ -46,15 +46,15 @@ struct Ping: NetProgram {
     }
     self.flavor = flavor
     self.host = host
-    let numbers = try Ping.numbers(options, flavor: flavor)
+    let numbers = try Ping.parseNumericOptions(options, flavor: flavor)
     count = numbers.count.flatMap { $0 > 0 ? $0 : nil }
     size = numbers.size ?? 56
     hops = numbers.hops ?? 64
     // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
-    let pause = try Ping.duration(options["i"], flavor: flavor) ?? .seconds(1)
+    let pause = try Ping.parseDuration(options["i"], flavor: flavor) ?? .seconds(1)
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
-    timeout = try Ping.duration(options["W"], flavor: flavor) ?? .seconds(10)
-    duration = try Ping.duration(options["w"], flavor: flavor)
+    timeout = try Ping.parseDuration(options["W"], flavor: flavor) ?? .seconds(10)
+    duration = try Ping.parseDuration(options["w"], flavor: flavor)
     isQuiet = options.has("q")
     source = options["I"]
     // iputils does no reverse lookup if the host was given as an address.
@@ -68,20 +68,20 @@ struct Ping: NetProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        begin(address, context, now, &out)
+        startPinging(address, context, now, &out)
       } else {
-        out.post(.resolve(NameLookup(host)))
+        out.post(.resolve(DNSLookup(host)))
       }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
         handleReverseLookup(answer, now, &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
-        begin(first, context, now, &out)
+        startPinging(first, context, now, &out)
       } else {
-        out.writeError("ping: " + ToolErrorMessages.badHost(host, answer, flavor))
+        out.writeError("ping: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
-    case .due: resume(now, &out)
+    case .due: sendNextPingOrExit(now, &out)
     case .echoed(let number, let from, let trip, let isExpired): handleReply(number, from, trip, isExpired, now, &out)
     case .signal(let signal):
       if signal == 2, address != nil { printStatisticsAndExit(&out) } else { out.exitFromSignal(of: signal) }
@@ -89,7 +89,7 @@ struct Ping: NetProgram {
     }
   }
 
-  private mutating func begin(
+  private mutating func startPinging(
     _ address: IPv4Address, _ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>
   ) {
     self.address = address
@@ -103,11 +103,11 @@ struct Ping: NetProgram {
     }
     deadline = duration.map { now + $0 }
     nextPing = now
-    resume(now, &out)
+    sendNextPingOrExit(now, &out)
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
-  private mutating func resume(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func sendNextPingOrExit(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     if let deadline, deadline <= now { return printStatisticsAndExit(&out) }
     if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(&out) }
@@ -148,10 +148,10 @@ struct Ping: NetProgram {
       let time = size >= 4 ? " time=\(trip.millisecondsText) ms" : ""
       return out.print("\(size + 8) bytes from \(from): seq=\(number - 1) ttl=64\(time)")
     }
-    let time = size >= 16 ? " time=\(PingStatistics.shortText(trip)) ms" : ""
+    let time = size >= 16 ? " time=\(PingStatistics.formatRoundTripTime(trip)) ms" : ""
     let line = "icmp_seq=\(number) ttl=64\(time)"
     guard let peer else {
-      if heldLines.isEmpty { out.post(.resolve(NameLookup("\(from)", .pointer))) }
+      if heldLines.isEmpty { out.post(.resolve(DNSLookup("\(from)", .pointer))) }
       heldLines.append(line)
       return
     }
@@ -159,7 +159,7 @@ struct Ping: NetProgram {
   }
 
   /// Stores the responder's host name from the reverse lookup and prints the buffered reply lines.
-  private mutating func handleReverseLookup(_ answer: NameAnswer, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleReverseLookup(_ answer: DNSLookupResult, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     printHeldLines(&out)
     if let count, account.received + account.errors >= count { printStatisticsAndExit(&out) }
@@ -175,27 +175,27 @@ struct Ping: NetProgram {
 
   private mutating func printStatisticsAndExit(_ out: inout Outbox<NetAction>) {
     if !heldLines.isEmpty { printHeldLines(&out) }
-    out.write(account.text(of: host, flavor: flavor, isTimed: size >= (flavor == .busybox ? 4 : 16)))
+    out.write(account.formatSummary(of: host, flavor: flavor, isTimed: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0
     out.post(.exit(account.received == 0 || isShort ? 1 : 0))
   }
 }
 
 extension Ping {
-  private static func numbers(
+  private static func parseNumericOptions(
     _ options: ToolOptions, flavor: NetTool.Flavor
   ) throws(ToolUsageError) -> (count: Int?, size: Int?, hops: Int?) {
-    func number(_ name: String) throws(ToolUsageError) -> Int? {
+    func parseIntegerOption(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }
       guard let number = Int(text), (0...Int(Int32.max)).contains(number) else {
         throw invalidNumberError(text, flavor)
       }
       return number
     }
-    return (try number("c"), try number("s"), try number("t"))
+    return (try parseIntegerOption("c"), try parseIntegerOption("s"), try parseIntegerOption("t"))
   }
 
-  private static func duration(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
+  private static func parseDuration(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
     guard let text else { return nil }
     guard let duration = Duration(seconds: text) else { throw invalidNumberError(text, flavor) }
     return duration

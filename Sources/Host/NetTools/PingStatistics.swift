@@ -30,7 +30,7 @@ struct PingStatistics {
   }
 
   /// Formats the final statistics, including the empty line before them.
-  func text(of host: String, flavor: NetTool.Flavor, isTimed: Bool) -> String {
+  func formatSummary(of host: String, flavor: NetTool.Flavor, isTimed: Bool) -> String {
     let average = Duration.microseconds(received == 0 ? 0 : sum / Int64(received))
     let head = "\n--- \(host) ping statistics ---\n\(sent) packets transmitted, "
     let figures = [shortest, average, longest].map(\.millisecondsText).joined(separator: "/")
@@ -55,7 +55,7 @@ struct PingStatistics {
     let places = max(0, 6 - String(whole).count - (whole == 0 ? -1 : 0))
     let scale = Int64((0..<places).reduce(1) { product, _ in product * 10 })
     let scaled = (Int64(sent - received) * 100 * scale * 2 / Int64(sent) + 1) / 2
-    var text = decimal(scaled, places: places)
+    var text = formatFixedPoint(scaled, places: places)
     while text.includes("."), text.hasSuffix("0") || text.hasSuffix(".") {
       let wasPoint = text.removeLast() == "."
       if wasPoint { break }
@@ -66,17 +66,17 @@ struct PingStatistics {
   private var deviation: Duration {
     let average = sum / Int64(max(1, received))
     let variance = squares / Int64(max(1, received)) - average * average
-    return .microseconds(squareRoot(variance))
+    return .microseconds(integerSquareRoot(variance))
   }
 
   /// Formats a round-trip time as iputils does, with fewer decimals for longer times.
-  static func shortText(_ trip: Duration) -> String {
+  static func formatRoundTripTime(_ trip: Duration) -> String {
     let microseconds = trip.nanoseconds / 1_000
     return switch microseconds {
     case 99_950...: "\((microseconds + 500) / 1_000)"
-    case 9_995...: decimal((microseconds + 50) / 100, places: 1)
-    case 1_000...: decimal((microseconds + 5) / 10, places: 2)
-    default: decimal(microseconds, places: 3)
+    case 9_995...: formatFixedPoint((microseconds + 50) / 100, places: 1)
+    case 1_000...: formatFixedPoint((microseconds + 5) / 10, places: 2)
+    default: formatFixedPoint(microseconds, places: 3)
     }
   }
 }

@@ -9,7 +9,7 @@ import SimSockets
 /// **Differs from Docker:** there is no line editing, and there are no hints.
 ///
 /// Source: Redis `src/redis-cli.c`.
-struct RedisClient: NetProgram {
+struct RedisCLI: NetProgram {
   private let host: String
   private let port: UInt16
   private let options: ToolOptions
@@ -29,7 +29,7 @@ struct RedisClient: NetProgram {
   private var isGone = false
   private var connection = 0
   private var address: IPv4Address?
-  private var reader = RedisReader()
+  private var reader = RedisProtocolParser()
   private var line: [UInt8] = []
   private var isInputOver = false
   private var database = 0
@@ -82,17 +82,17 @@ struct RedisClient: NetProgram {
         address = first
         connect(&out)
       } else {
-        handleConnectFailure(ToolErrorMessages.lookup(answer), &out)
+        handleConnectFailure(ToolErrorMessages.lookupFailureMessage(answer), &out)
       }
     case .connected(.own(connection)):
       isUp = true
       sendNextCommand(&out)
-      if isUp, !isWaiting { prompt(&out) }
-    case .failed(.own(connection), let failure): handleConnectFailure(ToolErrorMessages.connect(failure, .debian), &out)
+      if isUp, !isWaiting { printPrompt(&out) }
+    case .failed(.own(connection), let failure): handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, .debian), &out)
     case .received(.own(connection), let bytes): handleReplies(bytes, now, &out)
     case .finished(.own(connection)), .reset(.own(connection)): handleDisconnect(&out)
     case .input(let bytes): handleInput(bytes, &out)
-    case .inputEnded: endInput(&out)
+    case .inputEnded: handleEndOfInput(&out)
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due:
       wake = nil
@@ -105,7 +105,7 @@ struct RedisClient: NetProgram {
 
   private mutating func queueHandshake(_ context: ProgramContext) {
     var first: [[String]] = []
-    if let password = options["a"] ?? context.variable("REDISCLI_AUTH") {
+    if let password = options["a"] ?? context.environmentVariable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])
     }
     if let number = options["n"], number != "0" {
@@ -121,7 +121,7 @@ struct RedisClient: NetProgram {
     if let address = address ?? IPv4Address(typed: host) {
       out.post(.dial(.own(connection), to: SocketAddress(address, port)))
     } else {
-      out.post(.resolve(NameLookup(host)))
+      out.post(.resolve(DNSLookup(host)))
     }
   }
 
@@ -132,14 +132,14 @@ struct RedisClient: NetProgram {
     isGone = true
     connection += 1
     queue = []
-    if isInputOver { out.post(.exit(0)) } else { prompt(&out) }
+    if isInputOver { out.post(.exit(0)) } else { printPrompt(&out) }
   }
 
   private mutating func handleDisconnect(_ out: inout Outbox<NetAction>) {
     isUp = false
     isGone = true
     connection += 1
-    reader = RedisReader()
+    reader = RedisProtocolParser()
     if isWaiting || isListening {
       out.writeError("Error: Server closed the connection")
       if !isInteractive { return out.post(.exit(1)) }
@@ -163,8 +163,8 @@ struct RedisClient: NetProgram {
     let name = String(decoding: words[0], as: UTF8.self).lowercased()
     isListening = ["subscribe", "psubscribe", "ssubscribe", "monitor"].contains(name)
     if isListening, isShown { out.print("Reading messages... (press Ctrl-C to quit)") }
-    if name == "select", words.count == 2 { database = RedisReader.number(words[1]) ?? database }
-    out.post(.send(.own(connection), RedisReply.list(words).bytes))
+    if name == "select", words.count == 2 { database = RedisProtocolParser.parseInteger(words[1]) ?? database }
+    out.post(.send(.own(connection), RedisReply.bulkArray(words).bytes))
   }
 
   private mutating func handleReplies(_ bytes: [UInt8], _ now: Instant, _ out: inout Outbox<NetAction>) {
@@ -184,7 +184,7 @@ struct RedisClient: NetProgram {
           return
         }
         sendNextCommand(&out)
-        if !isWaiting, !isListening { prompt(&out) }
+        if !isWaiting, !isListening { printPrompt(&out) }
       }
     } catch {
       let mark = String(UnicodeScalar(error.mark ?? 0))
@@ -195,7 +195,7 @@ struct RedisClient: NetProgram {
 
   // MARK: Standard input
 
-  private func prompt(_ out: inout Outbox<NetAction>) {
+  private func printPrompt(_ out: inout Outbox<NetAction>) {
     guard isInteractive, isTerminal, !isInputOver else { return }
     out.write(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
   }
@@ -213,9 +213,9 @@ struct RedisClient: NetProgram {
   private mutating func handleCommandLine(_ words: [[UInt8]]?, _ out: inout Outbox<NetAction>) {
     guard let words else {
       out.print("Invalid argument(s)")
-      return prompt(&out)
+      return printPrompt(&out)
     }
-    guard let first = words.first else { return prompt(&out) }
+    guard let first = words.first else { return printPrompt(&out) }
     let name = String(decoding: first, as: UTF8.self).lowercased()
     if name == "quit" || name == "exit" {
       isInputOver = true
@@ -226,7 +226,7 @@ struct RedisClient: NetProgram {
     if isGone { connect(&out) } else { sendNextCommand(&out) }
   }
 
-  private mutating func endInput(_ out: inout Outbox<NetAction>) {
+  private mutating func handleEndOfInput(_ out: inout Outbox<NetAction>) {
     if isInputOver { return }
     if !isInteractive {
       // With -x, the last argument is read from standard input.

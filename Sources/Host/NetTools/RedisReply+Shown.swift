@@ -8,7 +8,7 @@ extension RedisReply {
     case .status(let text): return text + "\n"
     case .error(let text): return "(error) \(text)\n"
     case .integer(let number): return "(integer) \(number)\n"
-    case .bulk(let bytes): return RedisReply.quoted(bytes) + "\n"
+    case .bulk(let bytes): return RedisReply.quoteBytes(bytes) + "\n"
     case .null, .nullArray: return "(nil)\n"
     case .array(let parts):
       if parts.isEmpty { return "(empty array)\n" }
@@ -35,7 +35,7 @@ extension RedisReply {
   /// Quotes bytes, escaping non-printable ones like `\xc3`.
   ///
   /// Source: Redis `src/sds.c` (`sdscatrepr`).
-  private static func quoted(_ bytes: [UInt8]) -> String {
+  private static func quoteBytes(_ bytes: [UInt8]) -> String {
     var text = "\""
     for byte in bytes {
       switch byte {

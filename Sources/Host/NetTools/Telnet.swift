@@ -46,11 +46,11 @@ struct Telnet: NetProgram {
   {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { dial(address, &out) } else { out.post(.resolve(NameLookup(host))) }
+      if let address = IPv4Address(typed: host) { openConnection(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { return dial(first, &out) }
-      let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookup(answer))"
-      out.writeError(flavor == .busybox ? "telnet: " + ToolErrorMessages.badHost(host, answer, flavor) : reason)
+      if case .addresses(let all) = answer, let first = all.first { return openConnection(first, &out) }
+      let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookupFailureMessage(answer))"
+      out.writeError(flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true
@@ -59,11 +59,11 @@ struct Telnet: NetProgram {
       } else if isTerminal {
         out.print("Connected to \(host)")
       }
-      send(early, &out)
+      sendInput(early, &out)
       early = []
-      if isInputOver { end(0, &out) }
+      if isInputOver { flushAndExit(0, &out) }
     case .failed(_, let failure):
-      let reason = ToolErrorMessages.connect(failure, flavor)
+      let reason = ToolErrorMessages.connectFailureMessage(failure, flavor)
       out.writeError(
         flavor == .busybox
           ? "telnet: can't connect to remote host (\(address)): \(reason)"
@@ -72,29 +72,29 @@ struct Telnet: NetProgram {
     case .received(_, let bytes): out.post(.write(.output, bytes))
     case .finished, .reset:
       out.write(flavor == .busybox ? "Connection closed by foreign host\r\n" : "Connection closed by foreign host.\n")
-      end(flavor == .busybox ? 1 : 0, &out)
-    case .input(let bytes): if isUp { send(bytes, &out) } else { early += bytes }
+      flushAndExit(flavor == .busybox ? 1 : 0, &out)
+    case .input(let bytes): if isUp { sendInput(bytes, &out) } else { early += bytes }
     case .inputEnded:
       isInputOver = true
-      if isUp { end(0, &out) }
+      if isUp { flushAndExit(0, &out) }
     case .signal(let signal): out.exitFromSignal(of: signal)
     case .due, .accepted, .echoed, .answered: break
     }
   }
 
-  private mutating func dial(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
+  private mutating func openConnection(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     self.address = address
     if flavor == .debian { out.print("Trying \(address)...") }
     out.post(.dial(.own(0), to: SocketAddress(address, port)))
   }
 
   /// Sends input, with each line ending as CR LF. Source: RFC 1123, 3.3.1.
-  private func send(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
+  private func sendInput(_ bytes: [UInt8], _ out: inout Outbox<NetAction>) {
     if bytes.isEmpty { return }
     out.post(.send(.own(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
   }
 
-  private func end(_ code: Int32, _ out: inout Outbox<NetAction>) {
+  private func flushAndExit(_ code: Int32, _ out: inout Outbox<NetAction>) {
     // Without a terminal, busybox's first line stays buffered until exit.
     if flavor == .busybox, !isTerminal { out.print("Connected to \(host)") }
     out.post(.exit(code))

@@ -4,12 +4,12 @@ import SimSockets
 /// The error messages of busybox and the C library for failed lookups and connections.
 enum ToolErrorMessages {
   /// Returns the message for an unresolvable host: `bad address 'db'` or `db: Name or service not known`.
-  static func badHost(_ host: String, _ answer: NameAnswer, _ flavor: NetTool.Flavor) -> String {
-    flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookup(answer))"
+  static func unresolvedHostMessage(_ host: String, _ answer: DNSLookupResult, _ flavor: NetTool.Flavor) -> String {
+    flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookupFailureMessage(answer))"
   }
 
   /// Returns the message for a failed name lookup. Source: glibc `gai_strerror`.
-  static func lookup(_ answer: NameAnswer) -> String {
+  static func lookupFailureMessage(_ answer: DNSLookupResult) -> String {
     switch answer {
     case .unknown, .addresses, .names: "Name or service not known"
     case .nothing: "No address associated with hostname"
@@ -18,7 +18,7 @@ enum ToolErrorMessages {
   }
 
   /// Returns the message for a failed connection. Source: `strerror` of musl, and of glibc for Debian's tools.
-  static func connect(_ failure: ConnectFailure, _ flavor: NetTool.Flavor) -> String {
+  static func connectFailureMessage(_ failure: ConnectFailure, _ flavor: NetTool.Flavor) -> String {
     switch failure {
     case .refused: "Connection refused"
     case .noRoute: flavor == .busybox ? "Host is unreachable" : "No route to host"

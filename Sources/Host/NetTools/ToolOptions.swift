@@ -66,7 +66,7 @@ struct ToolOptions {
   /// Whether an option is given.
   func has(_ name: String) -> Bool { given.contains { $0.name == name } }
   /// Every value of an option, in order.
-  func all(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
+  func allValues(_ name: String) -> [String] { given.filter { $0.name == name }.map(\.value) }
 
   /// Parses a group of short options: `-qc3` is `-q -c 3`.
   private mutating func parseShortOptions(

@@ -42,13 +42,13 @@ extension Duration {
   }
 
   /// The duration in milliseconds, truncated to three decimals: `0.052`.
-  var millisecondsText: String { decimal(nanoseconds / 1_000, places: 3) }
+  var millisecondsText: String { formatFixedPoint(nanoseconds / 1_000, places: 3) }
   /// The duration in seconds, truncated to six decimals: `0.001250`.
-  var secondsText: String { decimal(nanoseconds / 1_000, places: 6) }
+  var secondsText: String { formatFixedPoint(nanoseconds / 1_000, places: 6) }
 }
 
 /// Formats a fixed-point integer as a decimal: 1250 with three places is `1.250`.
-func decimal(_ number: Int64, places: Int) -> String {
+func formatFixedPoint(_ number: Int64, places: Int) -> String {
   let digits = String(number.magnitude)
   let filled = String(repeating: "0", count: max(0, places + 1 - digits.count)) + digits
   let whole = filled.dropLast(places)
@@ -57,7 +57,7 @@ func decimal(_ number: Int64, places: Int) -> String {
 }
 
 /// Returns the integer square root, or zero for a negative number.
-func squareRoot(_ number: Int64) -> Int64 {
+func integerSquareRoot(_ number: Int64) -> Int64 {
   var root: Int64 = 0
   var bit: Int64 = 1 << 31
   while bit > 0 {

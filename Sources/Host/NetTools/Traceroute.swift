@@ -43,7 +43,7 @@ struct Traceroute: NetProgram {
         ? BusyboxUsage.usageError("traceroute")
         : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
     }
-    func number(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
+    func parseIntegerOption(_ name: String, _ usual: Int, _ range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
       guard let text = options[name] else { return usual }
       guard let number = Int(text), range.contains(number) else {
         throw ToolUsageError(
@@ -56,9 +56,9 @@ struct Traceroute: NetProgram {
     self.flavor = flavor
     self.host = host
     isNumeric = options.has("n")
-    hops = try number("m", 30, 1...255)
-    probesPerHop = try number("q", 3, 1...10)
-    timeout = .seconds(Int64(try number("w", flavor == .busybox ? 3 : 5, 1...86_400)))
+    hops = try parseIntegerOption("m", 30, 1...255)
+    probesPerHop = try parseIntegerOption("q", 3, 1...10)
+    timeout = .seconds(Int64(try parseIntegerOption("w", flavor == .busybox ? 3 : 5, 1...86_400)))
     window = flavor == .busybox ? 1 : 16
   }
 
@@ -68,18 +68,18 @@ struct Traceroute: NetProgram {
   {
     switch event {
     case .started:
-      if let address = IPv4Address(typed: host) { begin(address, &out) } else { out.post(.resolve(NameLookup(host))) }
+      if let address = IPv4Address(typed: host) { startTrace(address, &out) } else { out.post(.resolve(DNSLookup(host))) }
     case .resolved(let question, let answer):
       if question.kind == .pointer {
         isAsking = false
         if let address = IPv4Address(question.name) { names[address] = answer.values.first ?? question.name }
       } else if case .addresses(let all) = answer, let first = all.first {
-        begin(first, &out)
+        startTrace(first, &out)
       } else {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.writeError(
           flavor == .busybox
-            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.badHost(host, answer, flavor) + hint)
+            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, answer, flavor) + hint)
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due:
@@ -91,28 +91,28 @@ struct Traceroute: NetProgram {
     case .signal(let signal): return out.exitFromSignal(of: signal)
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: return
     }
-    resume(now, &out)
+    printHopsAndSendProbes(now, &out)
   }
 
-  private mutating func begin(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
+  private mutating func startTrace(_ address: IPv4Address, _ out: inout Outbox<NetAction>) {
     self.address = address
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
   /// Prints the completed hops and sends as many probes as the window allows.
-  private mutating func resume(_ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func printHopsAndSendProbes(_ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let address else { return }
     while probes.count >= (written + 1) * probesPerHop {
       let hop = probes[(written * probesPerHop)..<((written + 1) * probesPerHop)]
       guard hop.allSatisfy(\.isOver) else { break }
       let unnamed = hop.compactMap(\.answer?.from).first { names[$0] == nil }
       if let unnamed, !isNumeric {
-        if !isAsking { out.post(.resolve(NameLookup("\(unnamed)", .pointer))) }
+        if !isAsking { out.post(.resolve(DNSLookup("\(unnamed)", .pointer))) }
         isAsking = true
         break
       }
       written += 1
-      out.print(line(Array(hop)))
+      out.print(formatHopLine(Array(hop)))
       if written == hops || hop.contains(where: { $0.answer?.isExpired == false }) { return out.post(.exit(0)) }
     }
     while probes.count < hops * probesPerHop, probes.count(where: { !$0.isOver }) < window {
@@ -122,7 +122,7 @@ struct Traceroute: NetProgram {
   }
 
   /// Formats a hop like ` 1  gateway (10.0.1.1)  0.052 ms  0.034 ms  *`. An address is repeated only if it changes.
-  private func line(_ hop: [Probe]) -> String {
+  private func formatHopLine(_ hop: [Probe]) -> String {
     // busybox separates all fields with two spaces; Debian's does so only for the times.
     let gap = flavor == .busybox ? "  " : " "
     var text = String(written).leftPadded(to: 2) + (flavor == .busybox ? "" : " ")

@@ -7,7 +7,7 @@ import SimSockets
 /// failure ends the program. The timeout is `-T` seconds, 900 by default, and restarts whenever data arrives.
 ///
 /// Source: busybox `networking/wget.c`.
-struct Wget: NetProgram {
+struct BusyboxWget: NetProgram {
   private let options: WgetOptions
   private var urls: ArraySlice<String>
   private var url = WebURL("")
@@ -16,7 +16,7 @@ struct Wget: NetProgram {
   private var connection = 0
   private var reader = WebMessageReader(isAnswer: true)
   private var redirections = 0
-  private var meter = WgetMeter()
+  private var meter = BusyboxWgetProgressMeter()
   /// The body to save to the file. Output to standard output is not buffered.
   private var content: [UInt8] = []
   private var deadline: Instant?
@@ -32,24 +32,24 @@ struct Wget: NetProgram {
   {
     switch event {
     case .started: startNextURL(context, now, &out)
-    case .due: if let deadline, deadline <= now { fail("download timed out", &out) }
+    case .due: if let deadline, deadline <= now { exitWithError("download timed out", &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         connect(to: first, isNew: true, now, &out)
       } else {
-        fail("bad address '\(url.host)'", &out)
+        exitWithError("bad address '\(url.host)'", &out)
       }
     case .connected(.own(connection)):
       out.post(.send(.own(connection), options.requestBytes(url)))
       resetTimeout(from: now)
     case .failed(.own(connection), let failure):
-      fail("can't connect to remote host (\(address)): \(ToolErrorMessages.connect(failure, .busybox))", &out)
+      exitWithError("can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, .busybox))", &out)
     case .received(.own(connection), let bytes):
       resetTimeout(from: now)
       for part in reader.parseParts(bytes) where !handleResponsePart(part, context, now, &out) { return }
-    case .finished(.own(connection)): connectionEnded(context, now, &out)
+    case .finished(.own(connection)): handleConnectionClosed(context, now, &out)
     case .reset(.own(connection)):
-      fail(
+      exitWithError(
         meter.isRunning ? "read error: Connection reset by peer" : "error getting response: Connection reset by peer",
         &out)
     case .signal(let signal): out.exitFromSignal(of: signal)
@@ -60,7 +60,7 @@ struct Wget: NetProgram {
   private mutating func resetTimeout(from now: Instant) { deadline = now + options.timeout }
 
   /// Exits with an error, saving any partial download.
-  private func fail(_ reason: String, _ out: inout Outbox<NetAction>) {
+  private func exitWithError(_ reason: String, _ out: inout Outbox<NetAction>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
     out.writeError("wget: \(reason)")
     out.post(.exit(1))
@@ -69,24 +69,24 @@ struct Wget: NetProgram {
   private mutating func startNextURL(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
-    open(WebURL(text), now, &out)
+    startFetching(WebURL(text), now, &out)
     let path = url.target.dropFirst()
     let last = String(path[(path.lastIndex(of: "/").map { path.index(after: $0) } ?? path.startIndex)...])
     fileName = options.output ?? (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
   }
 
   /// Starts fetching a URL, resolving its host first if that is a name.
-  private mutating func open(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func startFetching(_ url: WebURL, _ now: Instant, _ out: inout Outbox<NetAction>) {
     self.url = url
     deadline = nil
-    if !["", "http", "https"].contains(url.scheme) { return fail("not an http or ftp url: \(url.text)", &out) }
-    if url.port == nil { return fail("bad port '\(url.portText ?? "")'", &out) }
+    if !["", "http", "https"].contains(url.scheme) { return exitWithError("not an http or ftp url: \(url.text)", &out) }
+    if url.port == nil { return exitWithError("bad port '\(url.portText ?? "")'", &out) }
     if let address = IPv4Address(typed: url.host) {
       connect(to: address, isNew: true, now, &out)
     } else if url.host.isEmpty {
-      fail("bad address ''", &out)
+      exitWithError("bad address ''", &out)
     } else {
-      out.post(.resolve(NameLookup(url.host)))
+      out.post(.resolve(DNSLookup(url.host)))
     }
   }
 
@@ -95,7 +95,7 @@ struct Wget: NetProgram {
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
     if isNew && !options.isQuiet { out.writeError("Connecting to \(url.authority) (\(end))") }
     // The simulation has no TLS.
-    if url.scheme == "https" { return fail("error getting response: Connection reset by peer", &out) }
+    if url.scheme == "https" { return exitWithError("error getting response: Connection reset by peer", &out) }
     connection += 1
     reader = WebMessageReader(isAnswer: true)
     out.post(.dial(.own(connection), to: end))
@@ -111,12 +111,12 @@ struct Wget: NetProgram {
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       meter.count += bytes.count
-      if !options.isQuiet, let line = meter.update(at: now) { out.writeError(line) }
+      if !options.isQuiet, let line = meter.progressLineIfDue(at: now) { out.writeError(line) }
       return true
     case .end: finishDownload(context, now, &out)
     case .failure(.notHTTP), .failure(.headTooLarge):
-      fail("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
-    case .failure: fail(meter.isRunning ? "bad chunk length" : "bad header line", &out)
+      exitWithError("bad header line: \(String(decoding: reader.rest.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self))", &out)
+    case .failure: exitWithError(meter.isRunning ? "bad chunk length" : "bad header line", &out)
     }
     return false
   }
@@ -134,7 +134,7 @@ struct Wget: NetProgram {
       guard let location = head.header("Location") else { break }
       redirections += 1
       if redirections == 16 {
-        fail("too many redirections", &out)
+        exitWithError("too many redirections", &out)
         return false
       }
       out.post(.close(.own(connection)))
@@ -142,11 +142,11 @@ struct Wget: NetProgram {
         url.target = location
         connect(to: address, isNew: false, now, &out)
       } else {
-        open(url.resolvingRedirect(location), now, &out)
+        startFetching(url.resolvingRedirect(location), now, &out)
       }
       return false
     default:
-      fail("server returned error: \(head.start)", &out)
+      exitWithError("server returned error: \(head.start)", &out)
       return false
     }
     if options.isSpider {
@@ -156,21 +156,21 @@ struct Wget: NetProgram {
       return false
     }
     if fileName != "-", options.output == nil, context.read(fileName) != nil {
-      fail("can't open '\(fileName)': File exists", &out)
+      exitWithError("can't open '\(fileName)': File exists", &out)
       return false
     }
     if !options.isQuiet { out.writeError(fileName == "-" ? "writing to stdout" : "saving to '\(fileName)'") }
     let isChunked = head.header("Transfer-Encoding") != nil
-    meter = WgetMeter(
+    meter = BusyboxWgetProgressMeter(
       file: fileName, size: isChunked ? nil : head.header("Content-Length").flatMap { Int($0) }, at: now)
     return true
   }
 
-  private mutating func connectionEnded(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
+  private mutating func handleConnectionClosed(_ context: ProgramContext, _ now: Instant, _ out: inout Outbox<NetAction>) {
     if reader.mayEnd {
       finishDownload(context, now, &out)
     } else {
-      fail(meter.isRunning ? "connection closed prematurely" : "error getting response", &out)
+      exitWithError(meter.isRunning ? "connection closed prematurely" : "error getting response", &out)
     }
   }
 
@@ -182,10 +182,10 @@ struct Wget: NetProgram {
       content = []
     }
     if !options.isQuiet {
-      if let line = meter.lastLine(at: now) { out.writeError(line) }
+      if let line = meter.finalProgressLine(at: now) { out.writeError(line) }
       out.writeError(fileName == "-" ? "written to stdout" : "'\(fileName)' saved")
     }
-    meter = WgetMeter()
+    meter = BusyboxWgetProgressMeter()
     startNextURL(context, now, &out)
   }
 }

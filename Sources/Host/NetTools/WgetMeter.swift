@@ -3,7 +3,7 @@ import SimBase
 /// The progress output of busybox `wget` without a terminal: one line a second, and one at the end.
 ///
 /// Source: busybox `libbb/progress.c`.
-struct WgetMeter {
+struct BusyboxWgetProgressMeter {
   private let file: String
   /// The expected size in bytes; nil if unknown.
   private let size: Int?
@@ -32,26 +32,26 @@ struct WgetMeter {
   }
 
   /// Returns a progress line if a new second has started and the download is incomplete.
-  mutating func update(at now: Instant) -> String? {
+  mutating func progressLineIfDue(at now: Instant) -> String? {
     let second = now.nanoseconds / 1_000_000_000
     if second == lastSecond || count >= size ?? .max { return nil }
     lastSecond = second
-    return line(of: size, at: now)
+    return formatProgressLine(of: size, at: now)
   }
 
   /// Returns the final progress line, which always shows 100%, or nil for an empty body.
-  func lastLine(at now: Instant) -> String? { count == 0 ? nil : line(of: count, at: now) }
+  func finalProgressLine(at now: Instant) -> String? { count == 0 ? nil : formatProgressLine(of: count, at: now) }
 
-  private func line(of size: Int?, at now: Instant) -> String {
+  private func formatProgressLine(of size: Int?, at now: Instant) -> String {
     let name = String(file.prefix(20)).padded(to: 20)
-    guard let size, size > 0 else { return "\(name) \(WgetMeter.formatSize(count)) --:--:-- ETA" }
+    guard let size, size > 0 else { return "\(name) \(BusyboxWgetProgressMeter.formatSize(count)) --:--:-- ETA" }
     let elapsed = (now - start).seconds
     let stars = String(repeating: "*", count: 32 * count / size).padded(to: 32)
     let bar = "\(String(100 * count / size).leftPadded(to: 3))% |\(stars)| "
-    guard count > 0 else { return "\(name) \(bar)\(WgetMeter.formatSize(count)) --:--:-- ETA" }
+    guard count > 0 else { return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count)) --:--:-- ETA" }
     let left = Int64(size) * elapsed / Int64(count) - elapsed
     let clock = [left % 3_600 / 60, left % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":")
-    return "\(name) \(bar)\(WgetMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
+    return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(count))\("\(left / 3_600)".leftPadded(to: 3)):\(clock) ETA"
   }
 
   /// Formats a byte count in five characters: `    6`, `12345`, `97.6k`, ` 123M`.
@@ -66,7 +66,7 @@ struct WgetMeter {
       tenths /= 1_024
       unit += 1
     } while tenths >= 100_000
-    let digits = tenths >= 1_000 ? "\(tenths / 10)" : decimal(Int64(tenths), places: 1)
+    let digits = tenths >= 1_000 ? "\(tenths / 10)" : formatFixedPoint(Int64(tenths), places: 1)
     return (digits + ["k", "M", "G", "T", "P"][min(unit, 4)]).leftPadded(to: 5)
   }
 }

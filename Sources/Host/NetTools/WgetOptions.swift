@@ -31,11 +31,11 @@ struct WgetOptions {
     isTimed = options.has("T")
     isQuiet = options.has("q")
     // `-nv` and similar options are parsed as `-n` with a value.
-    isBrief = !isQuiet && (options.has("no-verbose") || options.all("n").contains { $0.hasPrefix("v") })
+    isBrief = !isQuiet && (options.has("no-verbose") || options.allValues("n").contains { $0.hasPrefix("v") })
     isSpider = options.has("spider")
     showsAnswer = options.has("S")
     agent = options["U"] ?? (flavor == .busybox ? "Wget" : "Wget/1.21.3")
-    headers = options.all("header")
+    headers = options.allValues("header")
     post = options["post-data"]
     let time = options["T"] ?? "900"
     let count = options["t"] ?? "20"

@@ -9,12 +9,12 @@ public enum ShellStream: Sendable, Hashable {
 }
 
 /// Identifies an external program: one that the shell asks its container or node to run. IDs are never reused.
-public struct ExternalID: Hashable, Comparable, Sendable {
+public struct ExternalProcessID: Hashable, Comparable, Sendable {
   /// The sequence number of the program within its shell.
   public let number: Int
 
   /// Earlier programs come first.
-  public static func < (a: ExternalID, b: ExternalID) -> Bool { a.number < b.number }
+  public static func < (a: ExternalProcessID, b: ExternalProcessID) -> Bool { a.number < b.number }
 }
 
 /// A command that is not a builtin or an applet. The host runs it, or reports that it was not found.
@@ -51,16 +51,16 @@ public enum ShellInput: Sendable {
   /// A signal by its number: 15 is TERM.
   case signal(Int)
   /// An external program wrote output.
-  case wrote(ExternalID, ShellStream, [UInt8])
+  case wrote(ExternalProcessID, ShellStream, [UInt8])
   /// An external program wants to read standard input. Input is sent only on request, because most programs never read
   /// it and unread input must remain for the shell's next command.
-  case wantsInput(ExternalID)
+  case wantsInput(ExternalProcessID)
   /// An external program wants no more input until it asks again, so a writer to its pipe blocks.
-  case pausesInput(ExternalID)
+  case pausesInput(ExternalProcessID)
   /// An external program exited with this status.
-  case ended(ExternalID, status: Int)
+  case ended(ExternalProcessID, status: Int)
   /// The host has no program with the requested name.
-  case notFound(ExternalID)
+  case notFound(ExternalProcessID)
   /// The host is out of memory and this shell uses the most, so its largest process is killed.
   case outOfMemory
 }
@@ -70,13 +70,13 @@ public enum ShellAction: Sendable, Equatable {
   /// Writes bytes to the shell's standard output or standard error.
   case write(ShellStream, [UInt8])
   /// Runs an external program. Its output and exit status come back as `ShellInput`.
-  case run(ExternalID, ExternalCommand)
+  case run(ExternalProcessID, ExternalCommand)
   /// Sends standard input to a program that asked for it.
-  case feed(ExternalID, [UInt8])
+  case feed(ExternalProcessID, [UInt8])
   /// Closes the standard input of a program that asked for input.
-  case endFeed(ExternalID)
+  case endFeed(ExternalProcessID)
   /// Sends a signal to an external program.
-  case signal(ExternalID, Int)
+  case signal(ExternalProcessID, Int)
   /// The shell has ended with this status. Commands that it left in the background may still run.
   case exit(Int)
 }

@@ -128,7 +128,7 @@ public struct ShellProcess: Sendable {
   private init(name: String, title: String, _ configuration: Configuration) {
     self.configuration = configuration
     lastProcessID = configuration.processID
-    var variables = Variables(exported: configuration.environment)
+    var variables = ShellVariables(exported: configuration.environment)
     variables.set("PWD", configuration.directory)
     var main = ShellTask(
       processID: configuration.processID, parent: nil, name: name, title: title, variables: variables,
@@ -147,7 +147,7 @@ public struct ShellProcess: Sendable {
 
   /// Loads the next script into a shell session, keeping its variables, functions and working directory. The previous
   /// script must have ended; the next `step` starts the new script.
-  public mutating func run(_ script: String) {
+  public mutating func loadScript(_ script: String) {
     precondition(configuration.isSession, "only a session takes another script")
     let (commands, error) = ShellParser.parseScript(script)
     exitStatus = nil
@@ -192,7 +192,7 @@ public struct ShellProcess: Sendable {
     swap(&context.out, &out)
     context.files.user = configuration.user
     handleInput(input, &context)
-    runAll(&context)
+    runReadyTasks(&context)
     context.files.user = nil
     swap(&context.files, &files)
     swap(&context.out, &out)
@@ -210,7 +210,7 @@ struct ShellContext {
   var out: Outbox<ShellAction>
 
   /// Parses a script, charges the cost, and returns the frame that runs it.
-  mutating func parse(_ script: String) -> ExecutionFrame {
+  mutating func parseScriptFrame(_ script: String) -> ExecutionFrame {
     work += script.utf8.count * WorkBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(script)
     return .script(commands, next: 0, error: error)

@@ -22,9 +22,9 @@ public struct UserIdentity: Sendable, Equatable {
     let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     let name = parts.first ?? ""
     home = "/"
-    if let entry = AccountFile.users(files).entry(name) {
-      userID = entry.number(2)
-      groupID = entry.number(3)
+    if let entry = AccountFile.readPasswdFile(files).findEntry(name) {
+      userID = entry.integerField(2)
+      groupID = entry.integerField(3)
       home = entry.field(5).isEmpty ? "/" : entry.field(5)
     } else if let number = Int(name) {
       userID = number
@@ -32,18 +32,18 @@ public struct UserIdentity: Sendable, Equatable {
       throw .user(name)
     }
     if parts.count > 1, !parts[1].isEmpty {
-      groupID = try UserIdentity.group(parts[1], in: files)
-    } else if let known = AccountFile.users(files).entry(name)?.name {
-      groups = AccountFile.groups(files).entries.filter { $0.members.contains(known) }.map { $0.number(2) }
+      groupID = try UserIdentity.resolveGroupID(parts[1], in: files)
+    } else if let known = AccountFile.readPasswdFile(files).findEntry(name)?.name {
+      groups = AccountFile.readGroupFile(files).entries.filter { $0.members.contains(known) }.map { $0.integerField(2) }
     }
   }
 
   /// Returns the name for a user ID from `/etc/passwd`, or the ID as text if it is not listed.
-  public static func name(of user: Int, in files: FileTree) -> String { AccountFile.users(files).displayName(user) }
+  public static func userName(of user: Int, in files: FileTree) -> String { AccountFile.readPasswdFile(files).displayName(user) }
 
   /// Resolves a group name or number to a group ID.
-  public static func group(_ text: String, in files: FileTree) throws(UnknownAccountError) -> Int {
-    if let entry = AccountFile.groups(files).entry(text) { return entry.number(2) }
+  public static func resolveGroupID(_ text: String, in files: FileTree) throws(UnknownAccountError) -> Int {
+    if let entry = AccountFile.readGroupFile(files).findEntry(text) { return entry.integerField(2) }
     guard let number = Int(text) else { throw .group(text) }
     return number
   }
@@ -66,13 +66,13 @@ struct AccountFile {
     /// For a group, the users who have it as a supplementary group.
     var members: [String] { field(3).split(separator: ",").map(String.init) }
     func field(_ place: Int) -> String { place < fields.count ? fields[place] : "" }
-    func number(_ place: Int) -> Int { Int(field(place)) ?? 0 }
+    func integerField(_ place: Int) -> Int { Int(field(place)) ?? 0 }
   }
 
   let entries: [Entry]
 
-  static func users(_ files: FileTree) -> AccountFile { AccountFile(files.text("/etc/passwd") ?? "") }
-  static func groups(_ files: FileTree) -> AccountFile { AccountFile(files.text("/etc/group") ?? "") }
+  static func readPasswdFile(_ files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/passwd") ?? "") }
+  static func readGroupFile(_ files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/group") ?? "") }
 
   private init(_ text: String) {
     entries = text.split(separator: "\n").map { line in
@@ -81,20 +81,20 @@ struct AccountFile {
   }
 
   /// Returns the entry with this name or, failing that, with this numeric ID.
-  func entry(_ text: String) -> Entry? {
-    entries.first { $0.name == text } ?? Int(text).flatMap { number in name(of: number) }
+  func findEntry(_ text: String) -> Entry? {
+    entries.first { $0.name == text } ?? Int(text).flatMap { number in entryForID(of: number) }
   }
 
   /// Returns the name for an ID, or the ID as text if it has no name.
-  func displayName(_ number: some BinaryInteger) -> String { name(of: Int(number))?.name ?? String(number) }
+  func displayName(_ number: some BinaryInteger) -> String { entryForID(of: Int(number))?.name ?? String(number) }
 
   /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
-  func number(of text: String) -> UInt32? {
-    UInt32(text) ?? entry(text).map { UInt32(clamping: $0.number(2)) } ?? (text == "root" ? 0 : nil)
+  func numericID(of text: String) -> UInt32? {
+    UInt32(text) ?? findEntry(text).map { UInt32(clamping: $0.integerField(2)) } ?? (text == "root" ? 0 : nil)
   }
 
   /// Returns the entry for an ID. Root exists even without account files.
-  func name(of number: Int) -> Entry? {
+  func entryForID(of number: Int) -> Entry? {
     entries.first { $0.field(2) == String(number) }
       ?? (number == 0 ? Entry(fields: ["root", "x", "0", "0", "root", "/root"]) : nil)
   }

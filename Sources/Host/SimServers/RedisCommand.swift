@@ -63,7 +63,7 @@ struct RedisRequest {
 
   func integer(_ place: Int) throws(RedisError) -> Int {
     guard place < words.count else { throw .syntax }
-    guard let number = RedisReader.number(words[place]) else { throw .notInteger }
+    guard let number = RedisProtocolParser.parseInteger(words[place]) else { throw .notInteger }
     return number
   }
 

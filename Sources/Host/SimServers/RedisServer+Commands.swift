@@ -118,7 +118,7 @@ extension RedisServer {
     let keys = request.words.indices.dropFirst().dropLast().map { request.key($0) }
     let isLeft = request.name == "blpop"
     for key in keys {
-      if let value = try store.pop(key, left: isLeft, at: request.now) { return .list([key.bytes, value]) }
+      if let value = try store.pop(key, left: isLeft, at: request.now) { return .bulkArray([key.bytes, value]) }
     }
     if !mayWait { return .nullArray }
     let deadline = seconds == 0 ? nil : request.now + .nanoseconds(Int64(seconds * 1e9))
@@ -139,7 +139,7 @@ extension RedisServer {
         continue
       }
       waiters.remove(at: index)
-      out.post(.send(waiter.socket, RedisReply.list([key.bytes, value]).bytes))
+      out.post(.send(waiter.socket, RedisReply.bulkArray([key.bytes, value]).bytes))
       // The client's queued commands may push entries for others; `runQueuedCommands` then searches again.
       runQueuedCommands(waiter.socket, in: context, at: now, into: &out)
     }

@@ -57,7 +57,7 @@ extension RedisServer {
       let found = settings.filter { setting in
         request.words.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), $0) }
       }
-      return .list(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
+      return .bulkArray(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
     case ("config", "SET"):
       let texts = request.words.dropFirst(2).map { String(decoding: $0, as: UTF8.self).lowercased() }
       if texts.isEmpty || texts.count % 2 == 1 {

@@ -21,7 +21,7 @@ extension RedisServer {
     case "ping": return [words.count > 1 ? .bulk(words[1]) : .status("PONG")]
     case "echo": return [.bulk(words[1])]
     case "select":
-      guard let number = RedisReader.number(words[1]) else { throw .notInteger }
+      guard let number = RedisProtocolParser.parseInteger(words[1]) else { throw .notInteger }
       guard (0..<16).contains(number) else { throw RedisError("ERR DB index is out of range") }
       clients[existing: socket].database = UInt8(number)
     case "auth": try authenticate(words, socket, in: context)
@@ -54,10 +54,10 @@ extension RedisServer {
       let facts = [
         "server", "redis", "version", RedisServer.version, "proto", "2", "mode", "standalone", "role", "master",
       ]
-      return [.list(facts.map { Array($0.utf8) })]
+      return [.bulkArray(facts.map { Array($0.utf8) })]
     case "time":
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
-      return [.list([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
+      return [.bulkArray([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
     case "config", "command", "client", "object", "debug", "memory":
       return [try runAdminCommand(request, socket, in: context)]
@@ -148,11 +148,11 @@ extension RedisServer {
     var receivers = 0
     for (socket, client) in clients {
       if client.channels.contains(RedisKey(channel)) {
-        out.post(.send(socket, RedisReply.list([Array("message".utf8), channel, message]).bytes))
+        out.post(.send(socket, RedisReply.bulkArray([Array("message".utf8), channel, message]).bytes))
         receivers += 1
       }
       for pattern in client.patterns.keys where RedisRequest.matchesGlob(channel, pattern.bytes) {
-        out.post(.send(socket, RedisReply.list([Array("pmessage".utf8), pattern.bytes, channel, message]).bytes))
+        out.post(.send(socket, RedisReply.bulkArray([Array("pmessage".utf8), pattern.bytes, channel, message]).bytes))
         receivers += 1
       }
     }

@@ -12,7 +12,7 @@ import SimSockets
 struct RedisServer: Sendable {
   struct Client: Sendable {
     var remote: SocketAddress
-    var reader = RedisReader(takesInline: true)
+    var reader = RedisProtocolParser(takesInline: true)
     var database: UInt8 = 0
     var name: [UInt8] = []
     var isAuthenticated = false
@@ -93,13 +93,13 @@ struct RedisServer: Sendable {
     lastSave = now
     guard let bytes = (settings.appendsOnly ? place.read(settings.logPath) : nil) ?? place.read(settings.dumpPath)
     else { return }
-    var reader = RedisReader()
+    var reader = RedisProtocolParser()
     var database: UInt8 = 0
     for case .array(let parts) in (try? reader.parse(bytes)) ?? [] {
       let words = parts.compactMap(\.text)
       guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
       if name == "select", words.count == 2 {
-        database = UInt8(RedisReader.number(words[1]) ?? 0)
+        database = UInt8(RedisProtocolParser.parseInteger(words[1]) ?? 0)
       } else if RedisCommand.all[name]?.acceptsArgumentCount(words.count) == true {
         _ = try? store.run(RedisRequest(name: name, words: words, database: database, now: now))
       }
@@ -162,7 +162,7 @@ extension RedisStore {
   func dump(at now: Instant) -> [UInt8] {
     var bytes: [UInt8] = []
     var database: UInt8 = 0
-    func add(_ name: String, _ words: [[UInt8]]) { RedisReply.list([Array(name.utf8)] + words).write(to: &bytes) }
+    func add(_ name: String, _ words: [[UInt8]]) { RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes) }
     for (key, entry) in entries where entry.expiry.map({ $0 > now }) ?? true {
       if key.database != database {
         database = key.database

@@ -16,11 +16,11 @@ extension RedisStore {
         })
     case "lpop", "rpop":
       let isLeft = request.name == "lpop"
-      if words.count == 2 { return .optional(try pop(request.key(), left: isLeft, at: now)) }
+      if words.count == 2 { return .bulkOrNull(try pop(request.key(), left: isLeft, at: now)) }
       let wanted = try request.integer(2)
       if wanted < 0 { throw RedisError("ERR value is out of range, must be positive") }
       if entry(request.key(), at: now) == nil { return .nullArray }
-      return .list(
+      return .bulkArray(
         try updateCollection(.list, request.key(), at: now) { list throws(RedisError) in
           (0..<min(wanted, list.count)).compactMap { _ in list.pop(left: isLeft) }
         })
@@ -33,7 +33,7 @@ extension RedisStore {
       let list = try read(.list, request.key(), at: now)
       let index = try request.integer(2)
       let place = index < 0 ? index + list.count : index
-      return .optional((0..<list.count).contains(place) ? list[place] : nil)
+      return .bulkOrNull((0..<list.count).contains(place) ? list[place] : nil)
     case "lset":
       let index = try request.integer(2)
       if entry(request.key(), at: now) == nil { throw RedisError("ERR no such key") }
@@ -45,7 +45,7 @@ extension RedisStore {
       return .ok
     case "lrange":
       let list = try read(.list, request.key(), at: now)
-      return .list(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
+      return .bulkArray(list.slice(RedisRequest.range(try request.integer(2), try request.integer(3), of: list.count)))
     case "ltrim":
       let first = try request.integer(2)
       let last = try request.integer(3)
@@ -105,7 +105,7 @@ extension RedisStore {
       let number = try request.integer(3)
       return .integer(
         try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
-          let old = fields[RedisKey(words[2])].map { RedisReader.number($0) } ?? 0
+          let old = fields[RedisKey(words[2])].map { RedisProtocolParser.parseInteger($0) } ?? 0
           guard let old else { throw RedisError("ERR hash value is not an integer") }
           let (sum, overflow) = old.addingReportingOverflow(number)
           if overflow { throw RedisError("ERR increment or decrement would overflow") }
@@ -118,17 +118,17 @@ extension RedisStore {
         try updateCollection(.hash, request.key(), at: now) { fields throws(RedisError) in
           words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
-    case "hget": return .optional(try read(.hash, request.key(), at: now)[RedisKey(words[2])])
+    case "hget": return .bulkOrNull(try read(.hash, request.key(), at: now)[RedisKey(words[2])])
     case "hmget":
       let fields = try read(.hash, request.key(), at: now)
-      return .array(words.dropFirst(2).map { .optional(fields[RedisKey($0)]) })
+      return .array(words.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
     case "hexists": return .integer(try read(.hash, request.key(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "hlen": return .integer(try read(.hash, request.key(), at: now).count)
-    case "hkeys": return .list(try read(.hash, request.key(), at: now).keys.map(\.bytes))
-    case "hvals": return .list(try read(.hash, request.key(), at: now).values)
-    case "hgetall": return .list(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })
+    case "hkeys": return .bulkArray(try read(.hash, request.key(), at: now).keys.map(\.bytes))
+    case "hvals": return .bulkArray(try read(.hash, request.key(), at: now).values)
+    case "hgetall": return .bulkArray(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })
     case "hscan":
-      return .array([.bulk([48]), .list(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })])
+      return .array([.bulk([48]), .bulkArray(try read(.hash, request.key(), at: now).flatMap { [$0.key.bytes, $0.value] })])
     default: return nil
     }
   }
@@ -153,14 +153,14 @@ extension RedisStore {
         })
     case "spop":
       if entry(request.key(), at: now) == nil { return .null }
-      return .optional(
+      return .bulkOrNull(
         try updateCollection(.set, request.key(), at: now) { members throws(RedisError) in
           let first = members.first?.key
           if let first { members[first] = nil }
           return first?.bytes
         })
-    case "smembers": return .list(try read(.set, request.key(), at: now).keys.map(\.bytes))
-    case "sscan": return .array([.bulk([48]), .list(try read(.set, request.key(), at: now).keys.map(\.bytes))])
+    case "smembers": return .bulkArray(try read(.set, request.key(), at: now).keys.map(\.bytes))
+    case "sscan": return .array([.bulk([48]), .bulkArray(try read(.set, request.key(), at: now).keys.map(\.bytes))])
     case "scard": return .integer(try read(.set, request.key(), at: now).count)
     case "sismember": return .integer(try read(.set, request.key(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "smismember":
@@ -176,7 +176,7 @@ extension RedisStore {
         default: for (member, _) in other { result[member] = nil }
         }
       }
-      return .list(result.keys.map(\.bytes))
+      return .bulkArray(result.keys.map(\.bytes))
     default: return nil
     }
   }

@@ -25,7 +25,7 @@ extension RedisStore {
         })
     case "zcard": return .integer(try read(.scores, request.key(), at: now).count)
     case "zscore":
-      return .optional(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
+      return .bulkOrNull(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
     case "zrank", "zrevrank":
       let order = try ranking(request.key(), at: now, backwards: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
@@ -70,7 +70,7 @@ extension RedisStore {
   }
 
   private static func reply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
-    .list(ranked.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
+    .bulkArray(ranked.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
   }
 
   /// Parses a score bound such as `5`, `(5` or `-inf`.

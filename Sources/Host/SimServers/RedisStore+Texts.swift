@@ -7,7 +7,7 @@ extension RedisStore {
     let words = request.words
     let now = request.now
     switch request.name {
-    case "get": return .optional(try text(request.key(), at: now))
+    case "get": return .bulkOrNull(try text(request.key(), at: now))
     case "set": return try setString(request)
     case "setnx":
       if entry(request.key(), at: now) != nil { return .integer(0) }
@@ -21,7 +21,7 @@ extension RedisStore {
     case "getset", "getdel":
       let old = try text(request.key(), at: now)
       if request.name == "getset" { set(request.key(), .text(words[2])) } else { _ = remove(request.key(), at: now) }
-      return .optional(old)
+      return .bulkOrNull(old)
     case "incr": return try increment(1, request)
     case "decr": return try increment(-1, request)
     case "incrby": return try increment(try request.integer(2), request)
@@ -39,7 +39,7 @@ extension RedisStore {
     case "strlen": return .integer(try text(request.key(), at: now)?.count ?? 0)
     case "mget":
       return .array(
-        words.indices.dropFirst().map { place in .optional((try? text(request.key(place), at: now)) ?? nil) })
+        words.indices.dropFirst().map { place in .bulkOrNull((try? text(request.key(place), at: now)) ?? nil) })
     case "mset", "msetnx":
       if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let places = Array(stride(from: 1, to: words.count, by: 2))
@@ -54,7 +54,7 @@ extension RedisStore {
 
   private mutating func increment(_ number: Int, _ request: RedisRequest) throws(RedisError) -> RedisReply {
     let old = try text(request.key(), at: request.now)
-    guard let value = old.map({ RedisReader.number($0) }) ?? 0 else { throw .notInteger }
+    guard let value = old.map({ RedisProtocolParser.parseInteger($0) }) ?? 0 else { throw .notInteger }
     let (sum, overflow) = value.addingReportingOverflow(number)
     if overflow { throw RedisError("ERR increment or decrement would overflow") }
     set(request.key(), .text(Array(String(sum).utf8)), expiry: entries[request.key()]?.expiry)
@@ -87,7 +87,7 @@ extension RedisStore {
     }
     if mustBe && mustNotBe || keepsTime && expiry != nil { throw .syntax }
     let old = entry(request.key(), at: request.now)
-    let answer: RedisReply = givesOld ? .optional(try text(request.key(), at: request.now)) : .ok
+    let answer: RedisReply = givesOld ? .bulkOrNull(try text(request.key(), at: request.now)) : .ok
     if old == nil ? mustBe : mustNotBe { return givesOld ? answer : .null }
     set(request.key(), .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
     return answer
@@ -125,9 +125,9 @@ extension RedisStore {
       set(request.key(2), old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
-      return .list(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
+      return .bulkArray(keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, words[1]) })
     case "scan": return try scan(request)
-    case "randomkey": return .optional(keys(in: request.database, at: now).first?.bytes)
+    case "randomkey": return .bulkOrNull(keys(in: request.database, at: now).first?.bytes)
     case "dbsize": return .integer(keys(in: request.database, at: now).count)
     case "flushdb": flush(request.database)
     case "flushall": flush(nil)
@@ -138,7 +138,7 @@ extension RedisStore {
 
   /// Runs `SCAN`. The cursor is the number of keys already visited.
   private func scan(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    guard let cursor = RedisReader.number(request.words[1]), cursor >= 0 else { throw RedisError("ERR invalid cursor") }
+    guard let cursor = RedisProtocolParser.parseInteger(request.words[1]), cursor >= 0 else { throw RedisError("ERR invalid cursor") }
     var pattern: [UInt8] = [UInt8(ascii: "*")]
     var kind: String?
     var count = 10
@@ -157,6 +157,6 @@ extension RedisStore {
     let found = some.filter {
       RedisRequest.matchesGlob($0.bytes, pattern) && (kind == nil || kind == entries[$0]?.value.kind)
     }
-    return .array([.bulk(Array(String(next).utf8)), .list(found.map(\.bytes))])
+    return .array([.bulk(Array(String(next).utf8)), .bulkArray(found.map(\.bytes))])
   }
 }

@@ -7,19 +7,19 @@ extension ServerDescription {
     let configured: String?
     switch (self, usual) {
     case (.site(let site), _):
-      let variable = site.portOption == "port" ? context.variable("WHOAMI_PORT_NUMBER") : nil
+      let variable = site.portOption == "port" ? context.environmentVariable("WHOAMI_PORT_NUMBER") : nil
       configured =
         site.portOption.flatMap { context.option($0) } ?? variable
-        ?? (site.isRegistry ? context.variable("REGISTRY_HTTP_ADDR") : nil)
+        ?? (site.isRegistry ? context.environmentVariable("REGISTRY_HTTP_ADDR") : nil)
     case (.redis, _): configured = context.redisSetting("port")
     case (.rows, _):
       // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
       let setting = context.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
-      configured = setting.map(String.init) ?? context.optionValue(["p", "port"]) ?? context.variable("PGPORT")
+      configured = setting.map(String.init) ?? context.optionValue(["p", "port"]) ?? context.environmentVariable("PGPORT")
     case (.opaque, 3_306): configured = context.optionValue(["port", "P"])
     case (.opaque, 27_017): configured = context.optionValue(["port"])
     case (.opaque, 11_211): configured = context.optionValue(["p", "port"])
-    case (.opaque, 5_672): configured = context.variable("RABBITMQ_NODE_PORT")
+    case (.opaque, 5_672): configured = context.environmentVariable("RABBITMQ_NODE_PORT")
     case (.worker, _), (.opaque, _): configured = nil
     }
     return configured.flatMap { UInt16($0.split(separator: ":").last ?? "") } ?? usual

@@ -10,12 +10,12 @@ struct ServiceCaller: Sendable {
   private enum Reader: Sendable {
     case web(WebMessageReader)
     /// With `takesLast`, the result is the entry of a `BLPOP` reply, without the list's name.
-    case redis(RedisReader, takesLast: Bool)
+    case redis(RedisProtocolParser, takesLast: Bool)
     case line([UInt8])
   }
 
   private struct Call: Sendable {
-    var host: NameLookup?
+    var host: DNSLookup?
     var port: UInt16
     var addresses: ArraySlice<IPv4Address>
     var question: [UInt8]
@@ -55,7 +55,7 @@ struct ServiceCaller: Sendable {
       usualPort = 6379
       question = RedisReply.array(words.map { .bulk(context.render($0)) }).bytes
       let name = words.first.map { context.renderString($0).uppercased() }
-      reader = .redis(RedisReader(), takesLast: name == "BLPOP" || name == "BRPOP")
+      reader = .redis(RedisProtocolParser(), takesLast: name == "BLPOP" || name == "BRPOP")
     case .rows(let address, let line):
       host = context.renderString(address)
       usualPort = 5432
@@ -71,7 +71,7 @@ struct ServiceCaller: Sendable {
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
     } else {
-      let question = NameLookup(String(name))
+      let question = DNSLookup(String(name))
       // One DNS query serves all calls that are waiting for the same name.
       if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
       began.host = question
@@ -109,7 +109,7 @@ struct ServiceCaller: Sendable {
     case .finished(.own(let number)):
       guard let call = calls[number] else { break }
       out.post(.close(.own(number)))
-      if case .web(var reader) = call.reader, let answer = reader.end() {
+      if case .web(var reader) = call.reader, let answer = reader.finishAtEndOfStream() {
         return [end(number, ServiceCaller.result(answer))]
       }
       return [end(number, nil)]

@@ -6,7 +6,7 @@ import SimSockets
 extension TemplateContext {
   /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
   func writeWhoami(to bytes: inout [UInt8]) {
-    if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
+    if let name = place.option("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
       bytes.append(contentsOf: "Name: \(name)\n".utf8)
     }
     bytes.append(contentsOf: "Hostname: \(place.hostname)\nIP: 127.0.0.1\nIP: ::1\n".utf8)
@@ -36,7 +36,7 @@ extension TemplateContext {
     fields.append("\"url\":\(quoted(request?.target ?? ""))")
     fields.append("\"host\":\(quoted(request?.header("Host") ?? ""))")
     fields.append("\"method\":\(quoted(request?.method ?? ""))")
-    if let name = place.option("name") ?? place.variable("WHOAMI_NAME"), !name.isEmpty {
+    if let name = place.option("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
       fields.append("\"name\":\(quoted(name))")
     }
     fields.append("\"remoteAddr\":\(quoted(remote?.description ?? ""))")

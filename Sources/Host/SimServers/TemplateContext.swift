@@ -75,7 +75,7 @@ struct TemplateContext {
       return bytes.append(optional: request.flatMap { FormText.value(of: name, in: FormText.query(of: $0.target)) })
     case .form(let name): return bytes.append(optional: request.flatMap { FormText.value(of: name, in: $0.body[...]) })
     case .cookie(let name): return bytes.append(optional: request.flatMap { FormText.cookie(name, in: $0) })
-    case .environment(let name): return bytes.append(optional: place.variable(name)?.utf8)
+    case .environment(let name): return bytes.append(optional: place.environmentVariable(name)?.utf8)
     case .argument(let name): return bytes.append(optional: place.option(name)?.utf8)
     case .named(let name): return bytes.append(optional: result(name))
     case .field(let name, let field):

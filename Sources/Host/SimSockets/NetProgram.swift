@@ -22,9 +22,9 @@ extension NetProgram {
 /// A port and protocol on which a program listens.
 public struct ListeningPort: Hashable, Sendable {
   public var number: UInt16
-  public var transport: Transport
+  public var transport: TransportProtocol
 
-  public init(_ number: UInt16, _ transport: Transport = .tcp) {
+  public init(_ number: UInt16, _ transport: TransportProtocol = .tcp) {
     self.number = number
     self.transport = transport
   }
@@ -62,7 +62,7 @@ public struct ProgramContext {
   }
 
   /// Returns the value of an environment variable, or nil if it is not set.
-  public func variable(_ name: String) -> String? {
+  public func environmentVariable(_ name: String) -> String? {
     environment.last { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
   }
 }
@@ -78,9 +78,9 @@ public enum SocketNumber: Hashable, Comparable, Sendable {
 /// An action that a network program asks its driver to perform.
 public enum NetAction: Sendable, Equatable {
   /// Resolves a DNS name. The reply is `.resolved`.
-  case resolve(NameLookup)
+  case resolve(DNSLookup)
   /// Opens a connection. The reply is `.connected` or `.failed`.
-  case dial(SocketNumber, to: SocketAddress, over: Transport = .tcp)
+  case dial(SocketNumber, to: SocketAddress, over: TransportProtocol = .tcp)
   /// Sends bytes on a socket.
   case send(SocketNumber, [UInt8])
   /// Shuts down the sending side of a socket. Data from the peer is still delivered.
@@ -125,7 +125,7 @@ public enum NetEvent: Sendable, Equatable {
   /// The program received a catchable signal, such as 2 (SIGINT) or 15 (SIGTERM).
   case signal(Int)
   /// A DNS query was answered.
-  case resolved(NameLookup, NameAnswer)
+  case resolved(DNSLookup, DNSLookupResult)
   /// An outgoing connection was established.
   case connected(SocketNumber)
   /// An outgoing connection attempt failed.
@@ -145,7 +145,7 @@ public enum NetEvent: Sendable, Equatable {
 }
 
 /// The protocol of a connection.
-public enum Transport: UInt8, Hashable, Comparable, Sendable {
+public enum TransportProtocol: UInt8, Hashable, Comparable, Sendable {
   case tcp
   /// UDP. A socket is "connected" immediately, and each send is one datagram.
   case udp
@@ -171,7 +171,7 @@ public enum Transport: UInt8, Hashable, Comparable, Sendable {
   }
 
   /// Orders TCP before UDP before SCTP.
-  public static func < (a: Transport, b: Transport) -> Bool { a.rawValue < b.rawValue }
+  public static func < (a: TransportProtocol, b: TransportProtocol) -> Bool { a.rawValue < b.rawValue }
 }
 
 /// The reason why a connection attempt failed.
@@ -185,7 +185,7 @@ public enum ConnectFailure: Sendable, Hashable {
 }
 
 /// A DNS query.
-public struct NameLookup: Sendable, Hashable {
+public struct DNSLookup: Sendable, Hashable {
   /// The type of lookup.
   public enum Kind: Sendable, Hashable {
     /// An address lookup as by `getaddrinfo`: the hosts file first, then DNS.
@@ -210,7 +210,7 @@ public struct NameLookup: Sendable, Hashable {
 }
 
 /// The result of a DNS query.
-public enum NameAnswer: Sendable, Hashable {
+public enum DNSLookupResult: Sendable, Hashable {
   /// The addresses, in response order.
   case addresses([IPv4Address])
   /// The names from a reverse lookup.

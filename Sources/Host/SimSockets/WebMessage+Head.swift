@@ -16,7 +16,7 @@ extension WebMessage {
         guard WebMessage.isValidStartLine(line, isAnswer: isAnswer) else { throw .notHTTP }
         start = String(decoding: line, as: UTF8.self)
       } else if end > offset {
-        guard let header = WebMessage.header(line) else { throw .malformed }
+        guard let header = WebMessage.parseHeaderLine(line) else { throw .malformed }
         headers.append(header)
       }
       offset = next
@@ -33,7 +33,7 @@ extension WebMessage {
     return line.count == target + 9 && line[(target + 1)...].starts(with: "HTTP/1.".utf8)
   }
 
-  private static func header(_ line: UnsafeBufferPointer<UInt8>) -> Header? {
+  private static func parseHeaderLine(_ line: UnsafeBufferPointer<UInt8>) -> Header? {
     guard let colon = line.firstIndex(of: 58), colon > 0, !line[..<colon].contains(where: { $0 <= 32 || $0 == 127 })
     else { return nil }
     var start = colon + 1

@@ -29,13 +29,13 @@ public struct WebMessage: Hashable, Sendable {
 
   /// Returns the value of the first header with this name, ignoring case; nil if there is none.
   public func header(_ name: String) -> String? {
-    for header in headers where header.name.isHeader(name) { return header.value }
+    for header in headers where header.name.equalsHeaderName(name) { return header.value }
     return nil
   }
 
   /// Returns whether a comma-separated header, such as `Connection`, contains a token.
   public func hasToken(_ word: String, in name: String) -> Bool {
-    for header in headers where header.name.isHeader(name) {
+    for header in headers where header.name.equalsHeaderName(name) {
       for part in header.value.utf8.split(separator: UInt8(ascii: ",")) {
         let bare = part.drop { $0 == 32 || $0 == 9 }.prefix { $0 != 32 && $0 != 9 && $0 != UInt8(ascii: ";") }
         if bare.equalsIgnoringCase(word.utf8) { return true }
@@ -119,7 +119,7 @@ public enum WebMessageError: Error, Hashable, Sendable {
 
 extension String {
   /// Returns whether two header names are equal, ignoring case.
-  fileprivate func isHeader(_ name: String) -> Bool { utf8.equalsIgnoringCase(name.utf8) }
+  fileprivate func equalsHeaderName(_ name: String) -> Bool { utf8.equalsIgnoringCase(name.utf8) }
 }
 
 extension Collection<UInt8> {

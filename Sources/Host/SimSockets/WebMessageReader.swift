@@ -67,10 +67,10 @@ public struct WebMessageReader: Sendable {
   /// the result is empty.
   public mutating func parse(_ bytes: [UInt8]) throws(WebMessageError) -> [WebMessage] {
     if let failure { throw failure }
-    add(bytes)
+    appendToBuffer(bytes)
     var messages: [WebMessage] = []
     do throws(WebMessageError) {
-      reading: while let part = try next() {
+      reading: while let part = try parseNextPart() {
         switch part {
         case .head(let head): message = head
         // A body that arrived in one piece is not copied.
@@ -87,7 +87,7 @@ public struct WebMessageReader: Sendable {
       failure = error
       if messages.isEmpty { throw error }
     }
-    dropRead()
+    releaseConsumedBuffer()
     return messages
   }
 
@@ -95,15 +95,15 @@ public struct WebMessageReader: Sendable {
   /// callers that print a truncated or endless body, or only count its bytes.
   public mutating func parseParts(_ bytes: [UInt8]) -> [Part] {
     if failure != nil { return [] }
-    add(bytes)
+    appendToBuffer(bytes)
     var parts: [Part] = []
     do throws(WebMessageError) {
-      while let part = try next() {
+      while let part = try parseNextPart() {
         if part == .end, isInterim { continue }
         parts.append(part)
         if part == .end { break }
       }
-      dropRead()
+      releaseConsumedBuffer()
     } catch {
       failure = error
       parts.append(.failure(error))
@@ -113,7 +113,7 @@ public struct WebMessageReader: Sendable {
 
   /// Marks the connection as closed. Returns the response whose body ends with the connection, or nil if there is none
   /// or it was cut off.
-  public mutating func end() -> WebMessage? {
+  public mutating func finishAtEndOfStream() -> WebMessage? {
     defer { stage = .over }
     return stage == .untilEnd ? message : nil
   }
@@ -157,7 +157,7 @@ public struct WebMessageReader: Sendable {
 
   // MARK: Parsing
 
-  private mutating func add(_ bytes: [UInt8]) {
+  private mutating func appendToBuffer(_ bytes: [UInt8]) {
     if readOffset == buffer.count {
       buffer = bytes
       readOffset = 0
@@ -169,7 +169,7 @@ public struct WebMessageReader: Sendable {
     }
   }
 
-  private mutating func dropRead() {
+  private mutating func releaseConsumedBuffer() {
     if readOffset == buffer.count {
       buffer = []
       readOffset = 0
@@ -177,7 +177,7 @@ public struct WebMessageReader: Sendable {
   }
 
   /// Parses the next part. Returns nil if more input is needed.
-  private mutating func next() throws(WebMessageError) -> Part? {
+  private mutating func parseNextPart() throws(WebMessageError) -> Part? {
     while true {
       switch stage {
       case .head:
@@ -192,8 +192,8 @@ public struct WebMessageReader: Sendable {
           && readOffset == buffer.count
         return .head(head)
       case .body(let missing):
-        if missing == 0 { return finish() }
-        guard let piece = takePiece(missing) else { return nil }
+        if missing == 0 { return finishMessage() }
+        guard let piece = takeBodyBytes(missing) else { return nil }
         stage = .body(missing: missing - piece.count)
         return .body(piece)
       case .chunkSize:
@@ -205,7 +205,7 @@ public struct WebMessageReader: Sendable {
         if size > bodyLimit - bodySize { throw .bodyTooLarge }
         stage = size == 0 ? .trailer : .chunk(missing: size)
       case .chunk(let missing):
-        guard let piece = takePiece(missing) else { return nil }
+        guard let piece = takeBodyBytes(missing) else { return nil }
         stage = missing == piece.count ? .chunkEnd : .chunk(missing: missing - piece.count)
         return .body(piece)
       case .chunkEnd:
@@ -214,21 +214,21 @@ public struct WebMessageReader: Sendable {
         stage = .chunkSize
       case .trailer:
         guard let line = try takeLine() else { return nil }
-        if line.isEmpty { return finish() }
-      case .untilEnd: return takePiece(.max).map { .body($0) }
+        if line.isEmpty { return finishMessage() }
+      case .untilEnd: return takeBodyBytes(.max).map { .body($0) }
       case .over: return nil
       }
     }
   }
 
-  private mutating func finish() -> Part {
+  private mutating func finishMessage() -> Part {
     expectsContinue = false
     stage = status == 101 ? .over : .head
     return .end
   }
 
   /// Consumes up to `missing` body bytes. Returns nil if none are buffered.
-  private mutating func takePiece(_ missing: Int) -> ArraySlice<UInt8>? {
+  private mutating func takeBodyBytes(_ missing: Int) -> ArraySlice<UInt8>? {
     let count = min(missing, buffer.count - readOffset)
     if count == 0 { return nil }
     defer { readOffset += count }
@@ -274,7 +274,7 @@ extension WebMessageReader {
   private mutating func takeHead() throws(WebMessageError) -> WebMessage? {
     // Skip empty lines before a request: RFC 9112, 2.2.
     while readOffset < buffer.count, buffer[readOffset] == 13 || buffer[readOffset] == 10 { readOffset += 1 }
-    guard let end = headEnd() else {
+    guard let end = findEndOfHead() else {
       if buffer.count - readOffset > headLimit { throw .headTooLarge }
       // Fail early if the response cannot begin with `HTTP/`.
       if isAnswer, !zip(buffer[readOffset...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
@@ -291,7 +291,7 @@ extension WebMessageReader {
   }
 
   /// Returns the offset after the empty line that ends the head; nil if that line has not arrived.
-  private mutating func headEnd() -> Int? {
+  private mutating func findEndOfHead() -> Int? {
     let start = readOffset
     let found: Int? = buffer.withUnsafeBufferPointer { bytes in
       var index = max(start, searched)

@@ -19,7 +19,7 @@ public struct CommandServer: Sendable {
     guard let first = words.first else { return nil }
     let name = LocalImage.baseName(first)
     let rest = Array(words.dropFirst())
-    func path(_ word: String?) -> String { FileTree.absolute(word ?? ".", from: directory) }
+    func path(_ word: String?) -> String { FileTree.absolutePath(word ?? ".", from: directory) }
     switch name {
     case "httpd":
       let port = value(of: ["-p"], in: rest).flatMap(parsePort) ?? 80

@@ -4,7 +4,7 @@ import SimSockets
 /// A port of a container: number and protocol.
 public struct ContainerPort: Hashable, Comparable, Sendable {
   /// The transport protocol.
-  public typealias Transport = SimSockets.Transport
+  public typealias Transport = SimSockets.TransportProtocol
 
   public var number: UInt16
   public var transport: Transport

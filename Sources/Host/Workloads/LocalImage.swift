@@ -61,13 +61,13 @@ public struct LocalImage: Sendable {
 
   /// Resolves a command argument to an absolute path, relative to the image's working directory.
   func path(_ word: String) -> String {
-    FileTree.absolute(word, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
+    FileTree.absolutePath(word, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
   }
 
   /// Returns the file that a command argument names, searching the working directory and then `PATH`.
   func file(_ word: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
-    let path = files.exists(path(word)) ? path(word) : files.program(named: word, on: search) ?? path(word)
+    let path = files.exists(path(word)) ? path(word) : files.findProgram(named: word, on: search) ?? path(word)
     return (try? files.read(path)).map { (path, $0) }
   }
 }

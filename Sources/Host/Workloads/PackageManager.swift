@@ -10,7 +10,7 @@ public enum PackageManager {
 
   /// Returns the packages that have been installed in a container.
   public static func installed(in files: FileTree) -> [String] {
-    (files.text(listPath) ?? "").split(separator: "\n").map(String.init)
+    (files.readText(listPath) ?? "").split(separator: "\n").map(String.init)
   }
 
   public static func hasInstalled(_ tool: String, in files: FileTree) -> Bool {

@@ -35,7 +35,7 @@ extension Persona {
   /// Returns the simulation of a script that a shell passes to an interpreter. The main command serves; others exit.
   func program(ofScriptIn command: ExternalCommand, _ files: FileTree, isMain: Bool) -> Shared<Program>? {
     guard let script = script(in: command.arguments) else { return nil }
-    let path = FileTree.absolute(script, from: command.directory)
+    let path = FileTree.absolutePath(script, from: command.directory)
     if !isMain, files.exists(path) { return Shared(Program(ending: .exit(0), onStop: .none)) }
     return program(ofScript: path, isThere: files.exists(path))
   }
@@ -58,7 +58,7 @@ extension Persona {
   /// Returns the simulation of a binary file that was added to the image and is invoked by its path.
   func program(inFile command: ExternalCommand, _ files: FileTree) -> Shared<Program>? {
     guard let word = command.arguments.first, word.includes("/"),
-      case .file(let bytes)? = files.entry(FileTree.absolute(word, from: command.directory))?.content,
+      case .file(let bytes)? = files.entry(FileTree.absolutePath(word, from: command.directory))?.content,
       FileTree.isBinary(bytes)
     else { return nil }
     return command.isLast ? fallbackProgram : Shared(Program(ending: .exit(0), onStop: .none))

@@ -19,13 +19,13 @@ public enum ProcessInput: Sendable {
   /// Stdin reached end of file.
   case endOfInput
   /// An external command that the process started wrote output.
-  case wrote(ExternalID, OutputStream, [UInt8])
+  case wrote(ExternalProcessID, OutputStream, [UInt8])
   /// An external command wants to read its stdin.
-  case wantsInput(ExternalID)
+  case wantsInput(ExternalProcessID)
   /// An external command exited.
-  case ended(ExternalID, Int32)
+  case ended(ExternalProcessID, Int32)
   /// An external command does not exist.
-  case notFound(ExternalID)
+  case notFound(ExternalProcessID)
   /// The container is out of memory and this process uses the most, so its largest subprocess is killed.
   case outOfMemory
 }
@@ -41,13 +41,13 @@ public enum ProcessAction: Sendable, Equatable {
   /// Exits with this code.
   case exit(Int32)
   /// Runs an external command that needs more than the process and its files, such as `ping` or `ps`.
-  case run(ExternalID, ExternalCommand)
+  case run(ExternalProcessID, ExternalCommand)
   /// Sends stdin data to an external command that requested it.
-  case feed(ExternalID, [UInt8])
+  case feed(ExternalProcessID, [UInt8])
   /// Closes an external command's stdin.
-  case endFeed(ExternalID)
+  case endFeed(ExternalProcessID)
   /// Sends a signal to an external command.
-  case signal(ExternalID, Signal)
+  case signal(ExternalProcessID, Signal)
 }
 
 /// The environment, identity and limits with which a process starts.
@@ -108,7 +108,7 @@ public struct Process: Sendable {
   private struct EmbeddedShell: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
-    var programs: SortedMap<ExternalID, ProgramRun> = [:]
+    var programs: SortedMap<ExternalProcessID, ProgramRun> = [:]
     let persona: Shared<Persona>
   }
 
@@ -243,7 +243,7 @@ public struct Process: Sendable {
       if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
       commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &actions)
-      if commands[0].shell.takeOutOfMemory() { out.post(.ranOutOfMemory) }
+      if commands[0].shell.takeOOMKillFlag() { out.post(.ranOutOfMemory) }
       for action in actions.drain() {
         switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
@@ -266,7 +266,7 @@ public struct Process: Sendable {
   }
 
   private mutating func startProgram(
-    _ id: ExternalID, _ command: ExternalCommand, in files: FileTree, at now: Instant
+    _ id: ExternalProcessID, _ command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
     let persona = commands[0].persona.value.installing(PackageManager.installed(in: files))
     let words = command.arguments
@@ -281,7 +281,7 @@ public struct Process: Sendable {
     return true
   }
 
-  private mutating func signal(_ signal: Signal, to id: ExternalID, isInit: Bool, at now: Instant) -> [ShellInput]? {
+  private mutating func signal(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant) -> [ShellInput]? {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
@@ -303,7 +303,7 @@ public struct Process: Sendable {
     return []
   }
 
-  private mutating func inputs(from out: Outbox<ProcessAction>, of id: ExternalID) -> [ShellInput] {
+  private mutating func inputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID) -> [ShellInput] {
     out.actions.compactMap { order in
       switch order {
       case .write(let stream, let bytes): return .wrote(id, stream == .output ? .output : .error, bytes)

@@ -137,7 +137,7 @@ package final class LabRunner {
   @discardableResult
   package func write(_ file: LabFile) -> String? {
     let session = prompts.session(at: file.place)
-    let path = FileTree.absolute(file.path, from: session.directory)
+    let path = FileTree.absolutePath(file.path, from: session.directory)
     let text = bindings(for: file.text).substituted(file.text)
     if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
     progress?.record(.file(file), nil)

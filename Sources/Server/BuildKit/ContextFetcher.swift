@@ -102,7 +102,7 @@ final class ContextFetcher {
 }
 
 /// Normalises a relative path by removing `.`, `..` and redundant slashes.
-private func normalised(_ path: String) -> String { String(FileTree.normalized("/" + path).dropFirst()) }
+private func normalised(_ path: String) -> String { String(FileTree.normalizedPath("/" + path).dropFirst()) }
 
 extension TarArchive {
   /// Returns a file's content, following symbolic links.

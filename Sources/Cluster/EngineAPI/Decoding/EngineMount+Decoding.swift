@@ -48,7 +48,7 @@ extension EngineMount {
     }
     if details.subpath.isEmpty { return nil }
     if source.isEmpty { return "must not set Subpath when using anonymous volumes" }
-    let isInside = (FileTree.absolute(details.subpath, from: "/_data") + "/").hasPrefix("/_data/")
+    let isInside = (FileTree.absolutePath(details.subpath, from: "/_data") + "/").hasPrefix("/_data/")
     return isInside ? nil : "subpath must be a relative path within the volume"
   }
 

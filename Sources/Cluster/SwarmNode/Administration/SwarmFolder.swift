@@ -90,7 +90,7 @@ extension SwarmNode {
     let edited = editedPaths
     for path in SwarmFolder.files where !edited.contains(path) {
       guard let bytes = contents(of: path, identity) else { continue }
-      try? files.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+      try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
       try? files.write(path, bytes, mode: 0o600, at: .zero)
     }
     return files

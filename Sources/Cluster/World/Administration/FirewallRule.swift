@@ -52,7 +52,7 @@ struct FirewallRule: Equatable {
 
 extension FileTree {
   func firewallRules(at path: String) -> [FirewallRule]? {
-    text(path)?.split(whereSeparator: \.isNewline).compactMap { line in
+    readText(path)?.split(whereSeparator: \.isNewline).compactMap { line in
       let words = line.split(separator: " ").map(String.init)
       return words.count == 3 ? FirewallRule(action: words[0], target: words[1], source: words[2]) : nil
     }

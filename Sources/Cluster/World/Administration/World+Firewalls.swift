@@ -41,7 +41,7 @@ extension World {
     let opened = new.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
       guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }
-      let closed = [Transport.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
+      let closed = [TransportProtocol.tcp, .udp].filter { active.fault.closes(port, of: host, over: $0) }
       let left = closed.filter { transport in !opened.contains { $0.covers(port, datagrams: transport == .udp) } }
       if left == closed { continue }
       applyFault(.healFault(active.id))
@@ -76,7 +76,7 @@ extension World {
     changeFiles(of: host) { files in
       try? files.remove(path, recursive: true)
       guard let text else { return }
-      try? files.makeDirectory(FileTree.directory(of: path), parents: true, at: now)
+      try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
       try? files.write(path, Array(text.utf8), at: now)
     }
   }

@@ -96,7 +96,7 @@ extension Fault: Archivable {
     case .blockPort, .rejectPort, .unblockPort:
       let port = UInt16(truncatingIfNeeded: amount)
       let protocolNumber = UInt8(truncatingIfNeeded: amount >> 16)
-      let transport = protocolNumber == 0 ? nil : Transport(rawValue: protocolNumber - 1)
+      let transport = protocolNumber == 0 ? nil : TransportProtocol(rawValue: protocolNumber - 1)
       let make = kind == .blockPort ? Fault.blockPort : kind == .rejectPort ? Fault.rejectPort : Fault.unblockPort
       self = make(first, port, transport)
     case .slow: self = .slow(first, .nanoseconds(amount))

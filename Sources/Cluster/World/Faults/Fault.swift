@@ -30,11 +30,11 @@ public enum Fault: Sendable, Equatable {
   /// All traffic between the two groups of nodes is dropped.
   case partition([HostID], [HostID])
   /// Traffic to this port of the node, and from the node to this port of others, is dropped. A nil protocol means all.
-  case blockPort(HostID, UInt16, over: Transport? = nil)
+  case blockPort(HostID, UInt16, over: TransportProtocol? = nil)
   /// Like `blockPort`, but connection attempts fail immediately.
-  case rejectPort(HostID, UInt16, over: Transport? = nil)
+  case rejectPort(HostID, UInt16, over: TransportProtocol? = nil)
   /// The port can be reached again.
-  case unblockPort(HostID, UInt16, over: Transport? = nil)
+  case unblockPort(HostID, UInt16, over: TransportProtocol? = nil)
   /// All traffic to and from the node is delayed by this duration in each direction.
   case slow(HostID, Duration)
   /// This percentage of the node's messages is lost and retransmitted later.
@@ -119,7 +119,7 @@ public enum Fault: Sendable, Equatable {
   }
 
   /// Returns whether this fault closes the node's port for the given protocol.
-  func closes(_ port: UInt16, of host: HostID, over transport: Transport) -> Bool {
+  func closes(_ port: UInt16, of host: HostID, over transport: TransportProtocol) -> Bool {
     switch self {
     case .blockPort(host, port, let blocked), .rejectPort(host, port, let blocked):
       blocked == nil || blocked == transport

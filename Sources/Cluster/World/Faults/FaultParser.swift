@@ -126,10 +126,10 @@ public enum FaultParser {
 
   /// Parses `NODES PORT[/udp]`, and returns one fault per node.
   private static func portFaults(
-    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets, make: (HostID, UInt16, Transport?) -> Fault
+    _ verb: FaultVerb, _ words: [String], _ targets: inout FaultTargets, make: (HostID, UInt16, TransportProtocol?) -> Fault
   ) throws(ParseError) -> [Fault] {
     let parts = (words.last ?? "").split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-    let transport = parts.count == 2 ? Transport(name: parts[1]) : nil
+    let transport = parts.count == 2 ? TransportProtocol(name: parts[1]) : nil
     guard words.count >= 2, let port = UInt16(parts[0]), parts.count == 1 || transport != nil else {
       throw misused(verb)
     }

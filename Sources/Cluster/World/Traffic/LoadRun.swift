@@ -49,7 +49,7 @@ struct LoadRun: NetProgram {
       if let known = IPv4Address(plan.host) {
         begin(at: known, now, &out)
       } else {
-        out.post(.resolve(NameLookup(plan.host)))
+        out.post(.resolve(DNSLookup(plan.host)))
       }
     case .resolved(_, .addresses(let found)) where !found.isEmpty: begin(at: found[0], now, &out)
     case .resolved:
@@ -65,7 +65,7 @@ struct LoadRun: NetProgram {
     case .received(let socket, let bytes): handleReceived(bytes, on: socket, at: now, &out)
     case .finished(let socket):
       guard case .own(let number) = socket, var shot = pending[number] else { return }
-      finishRequest(socket, shot.reader.end().map { $0.start } ?? "cut off", at: now, &out)
+      finishRequest(socket, shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, &out)
     case .reset(let socket): finishRequest(socket, "connection reset", at: now, &out)
     case .failed(let socket, let failure):
       finishRequest(

@@ -118,7 +118,7 @@ struct Flow: Sendable {
   /// Where the caller connects from.
   let origin: Origin
   let target: SocketAddress
-  let transport: Transport
+  let transport: TransportProtocol
   /// The end that opened the connection.
   let caller: FlowEnd
   /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
@@ -173,7 +173,7 @@ struct NetworkPath: Sendable, Equatable {
     var from: HostID
     var to: HostID
     var port: UInt16
-    var transport: Transport
+    var transport: TransportProtocol
     /// The overlay network that this link tunnels; nil for a direct link.
     var overlay: EngineNetworkID?
   }
@@ -186,7 +186,7 @@ struct NetworkPath: Sendable, Equatable {
 
   var balanced: NetworkPath { NetworkPath(legs: legs, entrance: entrance, isBalanced: true) }
 
-  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: Transport) -> NetworkPath {
+  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
     var way = self
     if from != to { way.legs.append(Leg(from: from, to: to, port: port, transport: transport)) }
     return way

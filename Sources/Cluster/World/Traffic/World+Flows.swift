@@ -46,7 +46,7 @@ extension World {
   // MARK: Making a connection
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
-  mutating func open(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: Transport) {
+  mutating func open(_ caller: FlowEnd, from origin: Origin, to target: SocketAddress, over transport: TransportProtocol) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
     traffic.flows[id] = Flow(origin: origin, target: target, transport: transport, caller: caller)

@@ -33,7 +33,7 @@ extension World {
       } catch {
         return failHostCommand(id, "load: \(error.reason)", code: 64)
       }
-    } else if let tool = NetTool.program(for: words, flavor: .debian, isTerminal: true) {
+    } else if let tool = NetTool.makeProgram(for: words, flavor: .debian, isTerminal: true) {
       machine = tool
     } else {
       return failHostCommand(id, "\(words.first ?? ""): command not found", code: 127)

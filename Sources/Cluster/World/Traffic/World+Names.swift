@@ -8,7 +8,7 @@ import SwarmNode
 /// Simulates DNS resolution and ping.
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
-  mutating func resolve(_ question: NameLookup, from origin: Origin) -> (NameAnswer, after: Duration) {
+  mutating func resolve(_ question: DNSLookup, from origin: Origin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = effectiveOrigin(origin)
@@ -71,8 +71,8 @@ extension World {
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
   /// name that does not resolve gives a server failure instead of "unknown name".
   private mutating func resolveExternally(
-    _ question: NameLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
-  ) -> (NameAnswer, after: Duration) {
+    _ question: DNSLookup, from origin: Origin, _ quick: Duration, isRefused: Bool
+  ) -> (DNSLookupResult, after: Duration) {
     guard let address = World.outsideAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, quick)
     }

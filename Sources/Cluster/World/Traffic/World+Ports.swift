@@ -11,7 +11,7 @@ import Workloads
 /// A port on which a node accepts traffic for a container or service.
 public struct NodePort: Hashable, Comparable, Sendable {
   public var number: UInt16
-  public var transport: Transport
+  public var transport: TransportProtocol
   /// The node address that the port is bound to; `0.0.0.0` for all addresses.
   public var address: IPv4Address
 
@@ -39,7 +39,7 @@ extension World {
   }
 
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
-  public mutating func destination(of port: SocketAddress, over transport: Transport, at host: HostID) -> String? {
+  public mutating func destination(of port: SocketAddress, over transport: TransportProtocol, at host: HostID) -> String? {
     for record in self[host].engine.networks where record.isIngress {
       let picture = networkView(of: record.id, at: host)
       if let task = picture.tasks(behind: port.port, over: transport)?.rotation.places.first {

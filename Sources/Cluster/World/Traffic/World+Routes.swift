@@ -41,7 +41,7 @@ extension World {
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
 
-  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: Transport) -> RouteResult {
+  mutating func route(_ origin: Origin, to target: SocketAddress, over transport: TransportProtocol) -> RouteResult {
     switch effectiveOrigin(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
@@ -64,7 +64,7 @@ extension World {
     return origin
   }
 
-  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: Transport)
+  private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: TransportProtocol)
     -> RouteResult
   {
     if target.ip.isLoopback || target.ip == address(of: host) {
@@ -88,7 +88,7 @@ extension World {
 
   /// Routes from a machine to an ordinary container that shares a network with it on the laptop's Docker engine.
   private mutating func routeOnLaptop(
-    from host: HostID, to target: SocketAddress, over transport: Transport
+    from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> RouteResult? {
     for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
@@ -110,7 +110,7 @@ extension World {
   // MARK: From a container
 
   private mutating func routeFromContainer(
-    _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: Transport
+    _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> RouteResult {
     guard let container = self[host].engine.namespace(of: id) else { return .silence }
     let own = container.endpoints.compactMap(\.address)
@@ -150,7 +150,7 @@ extension World {
   /// Routes to a virtual IP, or directly to a container, over an overlay network.
   private mutating func routeOnOverlay(
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
-    over transport: Transport
+    over transport: TransportProtocol
   ) -> RouteResult {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
@@ -179,7 +179,7 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: Transport, from source: IPv4Address,
+    to place: NetworkView.KnownEndpoint, _ port: UInt16, over transport: TransportProtocol, from source: IPv4Address,
     on host: HostID,
     _ way: NetworkPath
   ) -> RouteResult {
@@ -192,7 +192,7 @@ extension World {
 
   /// Routes to a container on one of a machine's local networks.
   private mutating func routeToLocalContainer(
-    _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: Transport,
+    _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: TransportProtocol,
     from source: IPv4Address
   ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
@@ -200,7 +200,7 @@ extension World {
   }
 
   private mutating func listener(
-    on container: ContainerID, _ number: UInt16, over transport: Transport, at host: HostID, from source: IPv4Address,
+    on container: ContainerID, _ number: UInt16, over transport: TransportProtocol, at host: HostID, from source: IPv4Address,
     _ way: NetworkPath
   ) -> RouteResult {
     if let machine = machine(container, on: host) {
@@ -216,7 +216,7 @@ extension World {
 
   /// Routes to a machine's port: a routing mesh port, a container's published port, or the machine's own port.
   private mutating func routeToHostPort(
-    _ host: HostID, at target: SocketAddress, over transport: Transport, from source: IPv4Address, _ way: NetworkPath
+    _ host: HostID, at target: SocketAddress, over transport: TransportProtocol, from source: IPv4Address, _ way: NetworkPath
   ) -> RouteResult {
     if !isOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,

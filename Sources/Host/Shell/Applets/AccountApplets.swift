@@ -15,9 +15,9 @@ enum AccountApplets {
 
     init(_ arguments: [String]) {
       var reader = OptionReader(arguments)
-      while let option = reader.next() {
+      while let option = reader.nextOption() {
         let (name, value) = splitAssignment(option)
-        options[name] = value ?? (ParsedArguments.withValue.contains(name) ? reader.value() : "")
+        options[name] = value ?? (ParsedArguments.withValue.contains(name) ? reader.takeOptionValue() : "")
       }
       operands = reader.operands
     }
@@ -27,34 +27,34 @@ enum AccountApplets {
     /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
     func firstUnusedID(in file: AccountFile) -> UInt32 {
       var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
-      while file.name(of: Int(number)) != nil { number += 1 }
+      while file.entryForID(of: Int(number)) != nil { number += 1 }
       return number
     }
   }
 
-  static func addGroup(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func addGroup(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     let words = ParsedArguments(call.arguments)
-    let groups = AccountFile.groups(call.files)
+    let groups = AccountFile.readGroupFile(call.files)
     guard let name = words.operands.first else { return call.fail("missing operand") }
     if words.operands.count > 1 { return addToGroups(name, to: [words.operands[1]], &call) }
-    if groups.entry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
+    if groups.findEntry(name) != nil { return words["f"] == nil ? call.fail("group '\(name)' in use") : .done(0) }
     let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: groups)
-    return rewrite("/etc/group", &call) { $0 + ["\(name):x:\(number):"] }
+    return rewriteFileLines("/etc/group", &call) { $0 + ["\(name):x:\(number):"] }
   }
 
-  static func addUser(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func addUser(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     let words = ParsedArguments(call.arguments)
     let isShadows = call.name == "useradd"
-    let users = AccountFile.users(call.files)
-    let groups = AccountFile.groups(call.files)
+    let users = AccountFile.readPasswdFile(call.files)
+    let groups = AccountFile.readGroupFile(call.files)
     guard let name = words.operands.first else { return call.fail("missing operand") }
-    if words.operands.count > 1, users.entry(name) != nil { return addToGroups(name, to: [words.operands[1]], &call) }
-    if users.entry(name) != nil { return call.fail("user '\(name)' in use") }
+    if words.operands.count > 1, users.findEntry(name) != nil { return addToGroups(name, to: [words.operands[1]], &call) }
+    if users.findEntry(name) != nil { return call.fail("user '\(name)' in use") }
     let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: users)
     let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
-    let known = groups.number(of: asked ?? name)
+    let known = groups.numericID(of: asked ?? name)
     if let asked, known == nil { return call.fail("unknown group \(asked)") }
-    let group = known ?? (groups.name(of: Int(number)) == nil ? number : words.firstUnusedID(in: groups))
+    let group = known ?? (groups.entryForID(of: Int(number)) == nil ? number : words.firstUnusedID(in: groups))
     let home = words["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
     do throws(FileError) {
       let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
@@ -71,10 +71,10 @@ enum AccountApplets {
     return addToGroups(name, to: others.split(separator: ",").map(String.init), &call)
   }
 
-  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.Call) -> Applet.StartResult {
-    let groups = AccountFile.groups(call.files)
-    if let unknown = names.first(where: { groups.entry($0) == nil }) { return call.fail("unknown group \(unknown)") }
-    return rewrite("/etc/group", &call) { lines in
+  private static func addToGroups(_ user: String, to names: [String], _ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let groups = AccountFile.readGroupFile(call.files)
+    if let unknown = names.first(where: { groups.findEntry($0) == nil }) { return call.fail("unknown group \(unknown)") }
+    return rewriteFileLines("/etc/group", &call) { lines in
       lines.map { line in
         guard names.contains(where: { line.hasPrefix($0 + ":") }) else { return line }
         return line.hasSuffix(":") ? line + user : "\(line),\(user)"
@@ -85,10 +85,10 @@ enum AccountApplets {
   /// Runs Apache's `htpasswd`, with the password given as an argument.
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
-  static func setPassword(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runHtpasswd(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
-    while let letter = reader.next() { if letter == "C" { _ = reader.value() } else { letters.append(letter) } }
+    while let letter = reader.nextOption() { if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) } }
     let words = reader.operands
     guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
       return call.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", 2)
@@ -97,15 +97,15 @@ enum AccountApplets {
     let line = "\(user):{SHA}\(Base64.text(SHA1.digest(words[words.count - 1].utf8)))"
     if letters.contains("n") { return PrintApplets.printConstant(line + "\n", &call) }
     call.sink.writeError("Adding password for user \(user)")
-    return rewrite(call.absolute(words[0]), &call) { lines in
+    return rewriteFileLines(call.absolutePath(words[0]), &call) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
     }
   }
 
-  private static func rewrite(
-    _ path: String, _ call: inout Applet.Call, _ change: ([String]) -> [String]
+  private static func rewriteFileLines(
+    _ path: String, _ call: inout Applet.AppletInvocation, _ change: ([String]) -> [String]
   ) -> Applet.StartResult {
-    let lines = change((call.files.text(path) ?? "").split(separator: "\n").map(String.init))
+    let lines = change((call.files.readText(path) ?? "").split(separator: "\n").map(String.init))
     do throws(FileError) {
       try call.files.write(path, lines.flatMap { ($0 + "\n").utf8 }, at: call.now)
       return .done(0)

@@ -15,12 +15,12 @@ enum Applet: String, CaseIterable, Sendable {
   static let names: [String] = allCases.map(\.rawValue)
 
   /// The arguments, environment and file system that an applet is started with.
-  struct Call {
+  struct AppletInvocation {
     var name: String
     /// The arguments after the command name.
     var arguments: [String]
     var directory: String
-    var variables: Variables
+    var variables: ShellVariables
     var now: Instant
     var zeroSeconds: Int64
     var user: UserIdentity
@@ -29,7 +29,7 @@ enum Applet: String, CaseIterable, Sendable {
     var terminals: Set<Int> = []
     var sink = AppletOutput()
 
-    func absolute(_ path: String) -> String { FileTree.absolute(path, from: directory) }
+    func absolutePath(_ path: String) -> String { FileTree.absolutePath(path, from: directory) }
 
     /// Writes `name: message` to standard error and returns a result with the exit status.
     mutating func fail(_ message: String, _ status: Int = 1) -> StartResult {
@@ -42,97 +42,97 @@ enum Applet: String, CaseIterable, Sendable {
   enum StartResult {
     /// The applet has finished with this exit status.
     case done(Int)
-    case filter(any Filter, [String])
+    case filter(any StreamFilter, [String])
     /// The applet opens its own input and output files, as `dd` does.
-    case copy(CopyFilter, from: CopyFilter.FileLocation?, to: CopyFilter.FileLocation?)
+    case copy(BlockCopyFilter, from: BlockCopyFilter.FileLocation?, to: BlockCopyFilter.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])
     /// Another command runs in the applet's place, optionally with different variables, as with `env`.
-    case run([String], Variables?)
+    case run([String], ShellVariables?)
   }
 
-  func start(_ call: inout Call) -> StartResult {
+  func start(_ call: inout AppletInvocation) -> StartResult {
     switch self {
     case .addgroup, .groupadd: AccountApplets.addGroup(&call)
     case .adduser, .useradd: AccountApplets.addUser(&call)
-    case .htpasswd: AccountApplets.setPassword(&call)
-    case .sysctl: SystemApplets.sysctl(&call)
-    case .sudo: SystemApplets.sudo(&call)
+    case .htpasswd: AccountApplets.runHtpasswd(&call)
+    case .sysctl: SystemApplets.runSysctl(&call)
+    case .sudo: SystemApplets.runSudo(&call)
     case .tar: TarApplet.start(&call)
-    case .watch: SystemApplets.watch(&call)
-    case .awk: Awk.start(&call)
+    case .watch: SystemApplets.runWatch(&call)
+    case .awk: AwkFilter.start(&call)
     case .base64: Base64Filter.start(&call)
-    case .basename: PathApplets.basename(&call)
+    case .basename: PathApplets.runBasename(&call)
     case .bracket, .test: TestApplet.start(&call)
     case .cat: CatFilter.start(&call)
-    case .chmod: FileApplets.chmod(&call)
-    case .chown: FileApplets.chown(&call)
+    case .chmod: FileApplets.runChmod(&call)
+    case .chown: FileApplets.runChown(&call)
     case .column: ColumnFilter.start(&call)
     case .sync: .done(0)
-    case .cp: FileApplets.copy(&call)
+    case .cp: FileApplets.runCp(&call)
     case .cut: CutFilter.start(&call)
     case .date: DateApplet.start(&call)
-    case .dd: CopyFilter.start(&call)
-    case .dirname: PathApplets.dirname(&call)
-    case .echo: PrintApplets.echo(&call)
+    case .dd: BlockCopyFilter.start(&call)
+    case .dirname: PathApplets.runDirname(&call)
+    case .echo: PrintApplets.runEcho(&call)
     case .egrep, .fgrep, .grep: GrepFilter.start(&call)
-    case .env: PrintApplets.env(&call)
+    case .env: PrintApplets.runEnv(&call)
     case .envsubst: .filter(EnvsubstFilter(call), [])
     case .expr: ExprApplet.start(&call)
     case .find: FindApplet.start(&call)
     case .head: HeadFilter.start(&call)
-    case .id: PrintApplets.id(&call)
-    case .ln: FileApplets.link(&call)
+    case .id: PrintApplets.runId(&call)
+    case .ln: FileApplets.runLn(&call)
     case .ls: ListApplet.start(&call)
     case .md5sum: call.fail("not simulated; use sha256sum")
-    case .mkdir: FileApplets.makeDirectory(&call)
-    case .mktemp: FileApplets.makeTemporary(&call)
-    case .mv: FileApplets.move(&call)
+    case .mkdir: FileApplets.runMkdir(&call)
+    case .mktemp: FileApplets.runMktemp(&call)
+    case .mv: FileApplets.runMv(&call)
     case .nl: LineNumberFilter.start(&call)
     case .nproc: PrintApplets.printConstant("2", &call)
     case .paste: PasteFilter.start(&call)
-    case .printenv: PrintApplets.printenv(&call)
-    case .printf: Printf.start(&call)
-    case .readlink, .realpath: PathApplets.realpath(&call)
+    case .printenv: PrintApplets.runPrintenv(&call)
+    case .printf: PrintfApplet.start(&call)
+    case .readlink, .realpath: PathApplets.runRealpath(&call)
     case .rev: .filter(ReverseFilter(), call.arguments)
-    case .rm: FileApplets.remove(&call)
-    case .rmdir: FileApplets.removeDirectory(&call)
-    case .sed: Sed.start(&call)
+    case .rm: FileApplets.runRm(&call)
+    case .rmdir: FileApplets.runRmdir(&call)
+    case .sed: SedFilter.start(&call)
     case .seq: SequenceFilter.start(&call)
-    case .sha256sum: .filter(DigestFilter(), call.arguments)
-    case .sleep: Applet.sleep(&call)
+    case .sha256sum: .filter(SHA256SumFilter(), call.arguments)
+    case .sleep: Applet.runSleep(&call)
     case .sort: SortFilter.start(&call)
-    case .stat: FileApplets.stat(&call)
+    case .stat: FileApplets.runStat(&call)
     case .tac: .filter(TacFilter(), call.arguments)
     case .tail: TailFilter.start(&call)
     case .tee: TeeFilter.start(&call)
-    case .touch: FileApplets.touch(&call)
+    case .touch: FileApplets.runTouch(&call)
     case .tr: TranslateFilter.start(&call)
     case .tty:
       call.terminals.contains(0)
         ? PrintApplets.printConstant("/dev/pts/0", &call) : PrintApplets.printConstant("not a tty", &call, status: 1)
-    case .uname: PrintApplets.uname(&call)
+    case .uname: PrintApplets.runUname(&call)
     case .uniq: UniqFilter.start(&call)
-    case .usleep: Applet.microsleep(&call)
+    case .usleep: Applet.runUsleep(&call)
     case .wc: WordCountFilter.start(&call)
-    case .whoami: PrintApplets.whoami(&call)
+    case .whoami: PrintApplets.runWhoami(&call)
     case .xargs: XargsFilter.start(&call)
     case .yes: .yes(Array(((call.arguments.isEmpty ? "y" : call.arguments.joined(separator: " ")) + "\n").utf8))
     }
   }
 
-  private static func sleep(_ call: inout Call) -> StartResult {
+  private static func runSleep(_ call: inout AppletInvocation) -> StartResult {
     if call.arguments.isEmpty { return call.fail("missing operand") }
     var total = Duration.zero
     for word in call.arguments {
-      guard let duration = duration(word) else { return call.fail("invalid number '\(word)'") }
+      guard let duration = parseSleepDuration(word) else { return call.fail("invalid number '\(word)'") }
       if duration == .forever { return .sleep(.forever) }
       total += duration
     }
     return .sleep(total)
   }
 
-  private static func microsleep(_ call: inout Call) -> StartResult {
+  private static func runUsleep(_ call: inout AppletInvocation) -> StartResult {
     guard let word = call.arguments.first else { return .sleep(.zero) }
     guard let count = Int64(word), count >= 0, count < 4_294_967_296 else {
       return call.fail("invalid number '\(word)'")
@@ -141,7 +141,7 @@ enum Applet: String, CaseIterable, Sendable {
   }
 
   /// Parses a duration as `sleep` does: seconds, or a number with `s`, `m`, `h` or `d`. Fractions are allowed.
-  static func duration(_ text: String) -> Duration? {
+  static func parseSleepDuration(_ text: String) -> Duration? {
     if text == "infinity" || text == "inf" { return .forever }
     let bare = text.last.map { "smhd".contains($0) } == true ? String(text.dropLast()) : text
     let scale: Int64 =
@@ -163,7 +163,7 @@ enum Applet: String, CaseIterable, Sendable {
   /// Parses a byte count as `head -c` and `dd` do: `100`, `4k`, `1M`, `10MB`. Returns nil for invalid text.
   ///
   /// Source: busybox `libbb/xatonum.c` (`bkm_suffixes`, `cwbkMG_suffixes`).
-  static func size(_ text: String) -> Int? {
+  static func parseByteCount(_ text: String) -> Int? {
     let letters = text.drop { $0.isNumber || $0 == "-" || $0 == "+" }
     let units = [
       "": 1, "c": 1, "w": 2, "b": 512, "k": 1 << 10, "K": 1 << 10, "m": 1 << 20, "M": 1 << 20, "g": 1 << 30,
@@ -191,7 +191,7 @@ struct OptionReader {
   }
 
   /// Returns the next option, as a letter or a long name with its dashes, or nil when only operands are left.
-  mutating func next() -> String? {
+  mutating func nextOption() -> String? {
     if let letter = letters.popFirst() { return String(letter) }
     while !hasEnded, let word = words.popFirst() {
       if word == "--" { break }
@@ -208,7 +208,7 @@ struct OptionReader {
   }
 
   /// Returns the value of the option just read: the rest of its argument, or else the next argument.
-  mutating func value() -> String? {
+  mutating func takeOptionValue() -> String? {
     if !letters.isEmpty {
       defer { letters = "" }
       return String(letters)

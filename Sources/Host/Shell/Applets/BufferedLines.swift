@@ -4,16 +4,16 @@ struct BufferedLines: Sendable {
   /// The memory use in bytes, including the overhead of each slice.
   private(set) var bufferedByteCount = 0
 
-  private static func size(_ line: ArraySlice<UInt8>) -> Int { line.count + MemoryLayout<ArraySlice<UInt8>>.size }
+  private static func memoryFootprint(_ line: ArraySlice<UInt8>) -> Int { line.count + MemoryLayout<ArraySlice<UInt8>>.size }
 
   mutating func append(_ line: ArraySlice<UInt8>) {
     lines.append(line)
-    bufferedByteCount += BufferedLines.size(line)
+    bufferedByteCount += BufferedLines.memoryFootprint(line)
   }
 
   mutating func takeLast() -> ArraySlice<UInt8>? {
     guard let line = lines.popLast() else { return nil }
-    bufferedByteCount -= BufferedLines.size(line)
+    bufferedByteCount -= BufferedLines.memoryFootprint(line)
     return line
   }
 }

@@ -2,11 +2,11 @@ import Crypto
 import SimBase
 
 /// The `sha256sum` applet.
-struct DigestFilter: Filter {
+struct SHA256SumFilter: StreamFilter {
   private var digest = SHA256()
   private var source = "-"
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     self.source = source
     digest = SHA256()
   }
@@ -23,7 +23,7 @@ struct DigestFilter: Filter {
 }
 
 /// The `base64` applet.
-struct Base64Filter: Filter {
+struct Base64Filter: StreamFilter {
   private var decodes = false
   private var width = 76
   /// Input that is buffered until there is a whole block to encode or decode.
@@ -37,13 +37,13 @@ struct Base64Filter: Filter {
 
   private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = Base64Filter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "d", "D", "--decode": filter.decodes = true
-      case "w": filter.width = reader.value().flatMap { Int($0) } ?? 76
+      case "w": filter.width = reader.takeOptionValue().flatMap { Int($0) } ?? 76
       default: return call.fail("invalid option -- '\(option)'")
       }
     }

@@ -14,14 +14,14 @@ struct ColumnFilter: LineFilter {
   private var printed = 0
   private var heldInRows = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = ColumnFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "t", "--table": filter.isTable = true
-      case "s": filter.separators = Array((reader.value() ?? "").utf8)
-      case "o": filter.gap = Array((reader.value() ?? "").utf8)
+      case "s": filter.separators = Array((reader.takeOptionValue() ?? "").utf8)
+      case "o": filter.gap = Array((reader.takeOptionValue() ?? "").utf8)
       default: return call.fail("invalid option -- '\(option)'")
       }
     }
@@ -38,14 +38,14 @@ struct ColumnFilter: LineFilter {
       ?? line.split { $0 == 32 || $0 == 9 }
     for (column, field) in fields.enumerated() {
       if column == widths.count { widths.append(0) }
-      widths[column] = max(widths[column], width(field))
+      widths[column] = max(widths[column], displayWidth(field))
     }
     rows.append(fields)
     heldInRows += line.count + fields.count * MemoryLayout<ArraySlice<UInt8>>.size
     sink.work += fields.count * WorkBudget.perLine
   }
 
-  private func width(_ field: ArraySlice<UInt8>) -> Int { String(decoding: field, as: UTF8.self).count }
+  private func displayWidth(_ field: ArraySlice<UInt8>) -> Int { String(decoding: field, as: UTF8.self).count }
 
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
     while printed < rows.count, !sink.isOverBudget {
@@ -53,7 +53,7 @@ struct ColumnFilter: LineFilter {
       for (column, field) in row.enumerated() {
         sink.out += field
         if column + 1 == row.count { break }
-        sink.out += [UInt8](repeating: 32, count: widths[column] - width(field)) + gap
+        sink.out += [UInt8](repeating: 32, count: widths[column] - displayWidth(field)) + gap
       }
       sink.out.append(newlineByte)
       sink.work += row.count * WorkBudget.perLine

@@ -5,7 +5,7 @@ import SimBase
 /// **Differs from Docker:** copying takes no time; the reported speed is always one gigabyte a second.
 ///
 /// Source: busybox `coreutils/dd.c`.
-struct CopyFilter: Filter {
+struct BlockCopyFilter: StreamFilter {
   /// A file and offset that `dd` uses instead of standard input or output.
   struct FileLocation: Sendable {
     var path: String
@@ -18,12 +18,12 @@ struct CopyFilter: Filter {
   /// The number of bytes still to copy.
   private var left = Int.max
   private var total = 0
-  private var report = Report.all
+  private var report = ReportLevel.all
 
-  private enum Report { case all, records, none }
+  private enum ReportLevel { case all, records, none }
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
-    var filter = CopyFilter()
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var filter = BlockCopyFilter()
     var source = String?.none
     var target = String?.none
     var count = Int?.none
@@ -38,17 +38,17 @@ struct CopyFilter: Filter {
       case "if": source = value
       case "of": target = value
       case "bs", "ibs", "obs":
-        size = Applet.size(value)
+        size = Applet.parseByteCount(value)
         filter.blockSize = size ?? 0
         if filter.blockSize < 1 { size = nil }
       case "count":
-        size = Applet.size(value)
+        size = Applet.parseByteCount(value)
         count = size
       case "skip":
-        size = Applet.size(value)
+        size = Applet.parseByteCount(value)
         skips = size ?? 0
       case "seek":
-        size = Applet.size(value)
+        size = Applet.parseByteCount(value)
         seeks = size ?? 0
       case "conv": if value.split(separator: ",").contains("notrunc") { truncates = false }
       case "status":
@@ -62,28 +62,28 @@ struct CopyFilter: Filter {
       }
       guard let size, size >= 0 else { return call.fail("invalid number '\(value)'") }
     }
-    func bytes(_ blocks: Int) -> Int {
+    func byteCountOfBlocks(_ blocks: Int) -> Int {
       let (bytes, isTooLarge) = blocks.multipliedReportingOverflow(by: filter.blockSize)
       return isTooLarge ? .max : bytes
     }
-    if let count { filter.left = bytes(count) }
-    filter.skips = bytes(skips)
-    let from = source.map { FileLocation(path: call.absolute($0), offset: 0) }
-    let to = target.map { FileLocation(path: call.absolute($0), offset: bytes(seeks)) }
+    if let count { filter.left = byteCountOfBlocks(count) }
+    filter.skips = byteCountOfBlocks(skips)
+    let from = source.map { FileLocation(path: call.absolutePath($0), offset: 0) }
+    let to = target.map { FileLocation(path: call.absolutePath($0), offset: byteCountOfBlocks(seeks)) }
     do throws(FileError) {
       if let from, !from.path.hasPrefix("/dev/") { _ = try call.files.read(from.path) }
     } catch {
       return call.fail("can't open '\(source ?? "")': \(error.message)")
     }
     do throws(FileError) {
-      if let to, !to.path.hasPrefix("/dev/") { try open(to, truncates: truncates, &call) }
+      if let to, !to.path.hasPrefix("/dev/") { try prepareOutputFile(to, truncates: truncates, &call) }
     } catch {
       return call.fail("can't open '\(target ?? "")': \(error.message)")
     }
     return .copy(filter, from: from, to: to)
   }
 
-  private static func open(_ target: FileLocation, truncates: Bool, _ call: inout Applet.Call) throws(FileError) {
+  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, _ call: inout Applet.AppletInvocation) throws(FileError) {
     let before = call.files.exists(target.path) ? try call.files.read(target.path) : []
     if truncates || !call.files.exists(target.path) {
       try call.files.write(target.path, Array(before.prefix(target.offset)), at: call.now)
@@ -108,8 +108,8 @@ struct CopyFilter: Filter {
     if report == .records { return 0 }
     let seconds = Double(total) / 1_000_000_000
     sink.writeError(
-      "\(total) bytes (\(CopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.fixed(seconds, 6)) seconds, "
-        + "\(CopyFilter.humanReadableSize(total == 0 ? 0 : 1_000_000_000))B/s")
+      "\(total) bytes (\(BlockCopyFilter.humanReadableSize(total))B) copied, \(DecimalFormatter.formatFixed(seconds, 6)) seconds, "
+        + "\(BlockCopyFilter.humanReadableSize(total == 0 ? 0 : 1_000_000_000))B/s")
     return 0
   }
 

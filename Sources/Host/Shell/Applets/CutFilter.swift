@@ -2,27 +2,27 @@ import SimBase
 
 /// The `cut` applet.
 struct CutFilter: LineFilter {
-  private enum Unit { case bytes, fields }
+  private enum SelectionUnit { case bytes, fields }
 
   var pendingInput = ByteQueue()
-  private var unit = Unit.fields
+  private var unit = SelectionUnit.fields
   private var ranges: [ClosedRange<Int>] = []
   private var delimiter = UInt8(ascii: "\t")
   private var outputDelimiter: [UInt8]?
   private var onlyDelimited = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CutFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "c", "b", "f":
         filter.unit = option == "f" ? .fields : .bytes
-        guard let ranges = CutFilter.ranges(reader.value() ?? "") else {
+        guard let ranges = CutFilter.parseRanges(reader.takeOptionValue() ?? "") else {
           return call.fail("invalid range")
         }
         filter.ranges = ranges
-      case "d": filter.delimiter = reader.value()?.utf8.first ?? 0
+      case "d": filter.delimiter = reader.takeOptionValue()?.utf8.first ?? 0
       case "s": filter.onlyDelimited = true
       default:
         guard option.hasPrefix("--output-delimiter=") else { return call.fail("invalid option -- '\(option)'") }
@@ -33,7 +33,7 @@ struct CutFilter: LineFilter {
     return .filter(filter, reader.operands)
   }
 
-  private static func ranges(_ text: String) -> [ClosedRange<Int>]? {
+  private static func parseRanges(_ text: String) -> [ClosedRange<Int>]? {
     var ranges: [ClosedRange<Int>] = []
     for part in text.split(separator: ",") {
       let ends = part.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)

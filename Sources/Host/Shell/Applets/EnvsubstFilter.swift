@@ -7,7 +7,7 @@ struct EnvsubstFilter: LineFilter {
   /// The variables to substitute, from the first argument; nil substitutes all.
   private let wanted: [String]?
 
-  init(_ call: Applet.Call) {
+  init(_ call: Applet.AppletInvocation) {
     environment = call.variables.environment
     wanted = call.arguments.first.map { $0.matches(of: /\$\{?([A-Za-z_]\w*)/).map { String($0.1) } }
   }

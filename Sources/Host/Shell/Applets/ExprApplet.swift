@@ -9,10 +9,10 @@ struct ExprApplet {
   /// The number of open parentheses.
   private var depth = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var expr = ExprApplet(words: call.arguments)
     do throws(EvaluationError) {
-      let value = try expr.evaluateLevel(0)
+      let value = try expr.evaluatePrecedenceLevel(0)
       if expr.at < expr.words.count { throw EvaluationError(message: "syntax error") }
       call.sink.print(value)
       return .done(value.isEmpty || value == "0" ? 1 : 0)
@@ -27,13 +27,13 @@ struct ExprApplet {
     ["|"], ["&"], ["=", "==", "!=", "<", "<=", ">", ">="], ["+", "-"], ["*", "/", "%"], [":"],
   ]
 
-  private mutating func evaluateLevel(_ number: Int) throws(EvaluationError) -> String {
+  private mutating func evaluatePrecedenceLevel(_ number: Int) throws(EvaluationError) -> String {
     if number == ExprApplet.levels.count { return try evaluatePrimary() }
-    var left = try evaluateLevel(number + 1)
+    var left = try evaluatePrecedenceLevel(number + 1)
     while at < words.count, ExprApplet.levels[number].contains(words[at]) {
       let sign = words[at]
       at += 1
-      left = try apply(sign, left, try evaluateLevel(number + 1))
+      left = try applyOperator(sign, left, try evaluatePrecedenceLevel(number + 1))
     }
     return left
   }
@@ -50,22 +50,22 @@ struct ExprApplet {
     depth += 1
     defer { depth -= 1 }
     if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
-    let value = try evaluateLevel(0)
+    let value = try evaluatePrecedenceLevel(0)
     guard at < words.count, words[at] == ")" else { throw EvaluationError(message: "syntax error") }
     at += 1
     return value
   }
 
-  private func apply(_ sign: String, _ a: String, _ b: String) throws(EvaluationError) -> String {
-    func truth(_ text: String) -> Bool { !text.isEmpty && text != "0" }
+  private func applyOperator(_ sign: String, _ a: String, _ b: String) throws(EvaluationError) -> String {
+    func isTruthy(_ text: String) -> Bool { !text.isEmpty && text != "0" }
     switch sign {
-    case "|": return truth(a) ? a : b
-    case "&": return truth(a) && truth(b) ? a : "0"
+    case "|": return isTruthy(a) ? a : b
+    case "&": return isTruthy(a) && isTruthy(b) ? a : "0"
     case ":":
       guard let regex = try? PosixRegex(b, isExtended: false) else { throw EvaluationError(message: "bad regex") }
       let match = regex.firstMatch(in: Array(a.utf8)).flatMap { $0.range.lowerBound == 0 ? $0 : nil }
       if regex.groupCount > 0 {
-        let group = match.flatMap { $0.group(1) }
+        let group = match.flatMap { $0.captureRange(1) }
         return group.map { String(decoding: Array(a.utf8)[$0], as: UTF8.self) } ?? ""
       }
       return String(match.map { $0.range.count } ?? 0)

@@ -33,7 +33,7 @@ struct FileWrite: Sendable {
 /// An applet (built-in utility) that processes a stream of input bytes incrementally.
 ///
 /// A filter must stop once `AppletOutput.isOverBudget` is true, and continue when `resume` is called.
-protocol Filter: Sendable {
+protocol StreamFilter: Sendable {
   /// Whether the filter needs no more input, as when `head` has printed its lines.
   var needsNoMoreInput: Bool { get }
   /// Whether the filter has unprocessed input. If so, `resume` is called before the filter gets more input.
@@ -41,11 +41,11 @@ protocol Filter: Sendable {
   /// The number of bytes that the filter holds in memory.
   var bufferedByteCount: Int { get }
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
-  func follows(afterOpening opened: Int) -> Bool
+  func followsFiles(afterOpening opened: Int) -> Bool
   /// Prints bytes appended to a followed file. `isNext` is true if the previous bytes came from another file.
-  mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput)
+  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput)
   /// Starts a new input file. Standard input is named `-`.
-  mutating func begin(_ source: String, _ sink: inout AppletOutput)
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput)
   mutating func processInput(_ bytes: [UInt8], _ sink: inout AppletOutput)
   /// Continues processing buffered input.
   mutating func resume(_ sink: inout AppletOutput)
@@ -57,13 +57,13 @@ protocol Filter: Sendable {
   mutating func takeCommands(isLast: Bool) -> [[String]]
 }
 
-extension Filter {
+extension StreamFilter {
   var needsNoMoreInput: Bool { false }
   var hasPendingInput: Bool { false }
   var bufferedByteCount: Int { 0 }
-  func follows(afterOpening opened: Int) -> Bool { false }
-  mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {}
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {}
+  func followsFiles(afterOpening opened: Int) -> Bool { false }
+  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {}
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {}
   mutating func resume(_ sink: inout AppletOutput) {}
   mutating func endSource(_ sink: inout AppletOutput) {}
   mutating func finish(_ sink: inout AppletOutput) -> Int? { 0 }
@@ -71,7 +71,7 @@ extension Filter {
 }
 
 /// A filter that works line by line.
-protocol LineFilter: Filter {
+protocol LineFilter: StreamFilter {
   /// Buffered input: an incomplete line, or lines that are not yet processed.
   var pendingInput: ByteQueue { get set }
   /// Processes one line, given without its newline. Only the last line of a file can have `hasEnd` false.

@@ -1,10 +1,10 @@
 import SimBase
 
 /// The state of a running filter applet and its input files.
-struct FilterRun: Sendable {
+struct RunningFilter: Sendable {
   /// The applet's name, for error messages.
   var name: String
-  var filter: any Filter
+  var filter: any StreamFilter
   /// Paths; `-` is standard input.
   var sources: [String]
   var next = 0
@@ -23,7 +23,7 @@ struct FilterRun: Sendable {
   /// The source that most recently supplied bytes.
   var last = ""
 
-  init(name: String, _ filter: any Filter, sources: [String]) {
+  init(name: String, _ filter: any StreamFilter, sources: [String]) {
     self.name = name
     self.filter = filter
     self.sources = sources.isEmpty ? ["-"] : sources
@@ -54,20 +54,20 @@ struct FilterRun: Sendable {
 extension ShellProcess {
   /// Starts the applet named by the first argument. Returns false if there is no such applet.
   mutating func startApplet(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Bool {
-    guard let applet = applet(named: arguments[0]) else { return false }
-    var call = Applet.Call(
+    guard let applet = findApplet(named: arguments[0]) else { return false }
+    var call = Applet.AppletInvocation(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
       variables: task.variables, now: context.now, zeroSeconds: configuration.zeroSeconds, user: configuration.user,
-      files: FileTree.none, terminals: configuration.hasTerminal ? terminals(of: task) : [])
+      files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
     swap(&call.files, &context.files)
     let start = applet.start(&call)
     swap(&call.files, &context.files)
-    let isWritten = flush(call.sink, of: arguments[0], &task, &context)
+    let isWritten = flushAppletOutput(call.sink, of: arguments[0], &task, &context)
     if case .ended? = task.wait { return true }
     switch start {
-    case .done(let status): complete(&task, isWritten ? status : max(status, 1), &context)
+    case .done(let status): completeCommand(&task, isWritten ? status : max(status, 1), &context)
     case .filter(let filter, let sources):
-      task.filter = FilterRun(name: arguments[0], filter, sources: sources)
+      task.filter = RunningFilter(name: arguments[0], filter, sources: sources)
       task.frames.append(.filter)
     case .copy(let filter, let source, let target):
       var saved: [SavedDescriptor] = []
@@ -76,10 +76,10 @@ extension ShellProcess {
         let file =
           openDevice(place.path, task)
           ?? openFiles.add(.file(path: place.path, offset: place.offset, appends: false))
-        replace(descriptor, file, &task, &saved)
+        replaceDescriptor(descriptor, file, &task, &saved)
       }
       task.frames.append(.restoreDescriptors(saved))
-      task.filter = FilterRun(name: arguments[0], filter, sources: [])
+      task.filter = RunningFilter(name: arguments[0], filter, sources: [])
       task.frames.append(.filter)
     case .sleep(let duration):
       task.frames.append(.status(0))
@@ -88,7 +88,7 @@ extension ShellProcess {
     case .run(let command, let variables):
       if let variables {
         let names = Set(task.variables.all.map(\.name) + variables.all.map(\.name)).sorted()
-        let saved = names.map { SavedVariable(name: $0, variable: task.variables.saved($0)) }
+        let saved = names.map { SavedVariable(name: $0, variable: task.variables.snapshotOfVariable($0)) }
         task.frames.append(.restoreVariables(saved))
         task.variables = variables
       }
@@ -97,13 +97,13 @@ extension ShellProcess {
     return true
   }
 
-  func applet(named name: String) -> Applet? {
+  func findApplet(named name: String) -> Applet? {
     Applet(rawValue: name).flatMap { $0 != .sudo || configuration.isMachine ? $0 : nil }
   }
 
   /// Returns the task's standard file descriptors that are connected to the shell's terminal.
-  private func terminals(of task: ShellTask) -> Set<Int> {
-    Set((0...2).filter { task.descriptors[$0].map(openFiles.isStandard) ?? false })
+  private func terminalDescriptors(of task: ShellTask) -> Set<Int> {
+    Set((0...2).filter { task.descriptors[$0].map(openFiles.isStandardStream) ?? false })
   }
 
   /// Runs the task's filter for one time slice, reading more input if needed, and writes its output.
@@ -111,18 +111,18 @@ extension ShellProcess {
     guard var run = task.filter else { return }
     task.filter = nil
     var sink = AppletOutput()
-    var wait: ShellTask.Wait?
+    var wait: ShellTask.TaskWaitCondition?
     var status: Int?
     let hasReadAll = run.next == run.sources.count
-    if hasReadAll, run.filter.follows(afterOpening: run.opened) {
-      follow(&run, task, context, &sink)
+    if hasReadAll, run.filter.followsFiles(afterOpening: run.opened) {
+      pollFollowedFiles(&run, task, context, &sink)
       let hasFiles = run.lengths.contains { $0 != nil }
       wait = .until(hasFiles ? context.now + .seconds(1) : .distantFuture)
     } else if run.filter.needsNoMoreInput || hasReadAll {
       closeDevice(&run)
       if run.opened == 0, run.name == "tail" { sink.writeError("tail: no files") }
       status = run.filter.finish(&sink).map { max($0, run.status) }
-    } else if let file = read(&run, task, &context, &sink) {
+    } else if let file = readFilterInput(&run, task, &context, &sink) {
       wait = .readable(file)
     }
     let commands = run.filter.takeCommands(isLast: status != nil)
@@ -132,22 +132,22 @@ extension ShellProcess {
       task.frames.append(.filter)
       task.wait = wait
     }
-    guard flush(sink, of: name, &task, &context) else {
-      if status == nil && commands.isEmpty { unwind(&task, to: task.frames.count - 1) }
+    guard flushAppletOutput(sink, of: name, &task, &context) else {
+      if status == nil && commands.isEmpty { unwindFrames(&task, to: task.frames.count - 1) }
       task.wait = nil
-      return complete(&task, 1, &context)
+      return completeCommand(&task, 1, &context)
     }
     if case .ended? = task.wait { return }
     if !commands.isEmpty {
-      task.frames.append(.xargs(XargsRun(commands, of: run, readsOn: status == nil)))
+      task.frames.append(.xargs(XargsBatch(commands, of: run, readsOn: status == nil)))
     } else if let status {
-      complete(&task, status, &context)
+      completeCommand(&task, status, &context)
     }
   }
 
   /// Passes the next input to a filter. Returns the open file to wait for if no input is available yet.
-  private mutating func read(
-    _ run: inout FilterRun, _ task: ShellTask, _ context: inout ShellContext, _ sink: inout AppletOutput
+  private mutating func readFilterInput(
+    _ run: inout RunningFilter, _ task: ShellTask, _ context: inout ShellContext, _ sink: inout AppletOutput
   ) -> Int? {
     let source = run.sources[run.next]
     if run.filter.hasPendingInput || !run.unread.isEmpty || run.isAtEnd {
@@ -156,11 +156,11 @@ extension ShellProcess {
     }
     if !run.hasBegun, source.hasPrefix("/dev/") { run.device = openDevice(source, task) }
     guard source == "-" || run.device != nil else {
-      open(source, &run, task, context, &sink)
+      openFilterSource(source, &run, task, context, &sink)
       return nil
     }
     if !run.hasBegun {
-      run.filter.begin(source, &sink)
+      run.filter.beginSource(source, &sink)
       run.opened += 1
     }
     run.hasBegun = true
@@ -178,18 +178,18 @@ extension ShellProcess {
     return nil
   }
 
-  private mutating func closeDevice(_ run: inout FilterRun) {
+  private mutating func closeDevice(_ run: inout RunningFilter) {
     if let device = run.device { openFiles.release(device) }
     run.device = nil
   }
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
-  private func open(
-    _ source: String, _ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
+  private func openFilterSource(
+    _ source: String, _ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput
   ) {
     do throws(FileError) {
-      let bytes = try context.files.read(task.absolute(source))
-      run.filter.begin(source, &sink)
+      let bytes = try context.files.read(task.absolutePath(source))
+      run.filter.beginSource(source, &sink)
       run.opened += 1
       run.last = source
       run.unread = ByteQueue(bytes)
@@ -206,22 +206,22 @@ extension ShellProcess {
   }
 
   /// Passes newly appended bytes of followed files to the filter. A truncated file is read again from the start.
-  private func follow(_ run: inout FilterRun, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
+  private func pollFollowedFiles(_ run: inout RunningFilter, _ task: ShellTask, _ context: ShellContext, _ sink: inout AppletOutput) {
     let isFirst = run.lengths.isEmpty
     if isFirst { run.lengths = run.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
     for (place, source) in run.sources.enumerated() {
       guard let known = run.lengths[place] else { continue }
-      let bytes = (try? context.files.read(task.absolute(source))) ?? []
+      let bytes = (try? context.files.read(task.absolutePath(source))) ?? []
       run.lengths[place] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
-      run.filter.handleAppended(added, of: source, isNext: run.last != source, &sink)
+      run.filter.processAppendedBytes(added, of: source, isNext: run.last != source, &sink)
       run.last = source
     }
   }
 
   /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
-  private mutating func flush(
+  private mutating func flushAppletOutput(
     _ sink: AppletOutput, of name: String, _ task: inout ShellTask, _ context: inout ShellContext
   ) -> Bool {
     context.work += sink.work
@@ -245,10 +245,10 @@ extension ShellProcess {
   }
 
   /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.
-  mutating func continueXargs(_ run: XargsRun, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func continueXargs(_ run: XargsBatch, _ task: inout ShellTask, _ context: inout ShellContext) {
     var run = run
     if run.next > 0 && task.status != 0 { run.hasFailed = true }
-    if run.next > 0 && task.status == 127 { return complete(&task, 127, &context) }
+    if run.next > 0 && task.status == 127 { return completeCommand(&task, 127, &context) }
     if run.next < run.commands.count {
       let command = run.commands[run.next]
       run.next += 1
@@ -256,25 +256,25 @@ extension ShellProcess {
       task.frames.append(.dispatch(command))
     } else if let before = run.before {
       task.filter = before.value
-      if run.hasFailed { task.filter?.status = XargsRun.failure }
+      if run.hasFailed { task.filter?.status = XargsBatch.failure }
       task.frames.append(.filter)
     } else {
-      complete(&task, run.hasFailed ? XargsRun.failure : 0, &context)
+      completeCommand(&task, run.hasFailed ? XargsBatch.failure : 0, &context)
     }
   }
 }
 
 /// The progress of `xargs` through a batch of commands.
-struct XargsRun: Sendable {
+struct XargsBatch: Sendable {
   var commands: [[String]]
   var next = 0
   var hasFailed: Bool
   /// The `xargs` filter to resume after this batch, if it has more input to read.
-  var before: Shared<FilterRun>?
+  var before: Shared<RunningFilter>?
 
-  init(_ commands: [[String]], of run: FilterRun, readsOn: Bool) {
+  init(_ commands: [[String]], of run: RunningFilter, readsOn: Bool) {
     self.commands = commands
-    hasFailed = run.status == XargsRun.failure
+    hasFailed = run.status == XargsBatch.failure
     before = readsOn ? Shared(run) : nil
   }
 

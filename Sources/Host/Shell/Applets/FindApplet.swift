@@ -2,7 +2,7 @@ import SimBase
 
 /// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var words = call.arguments[...]
     var roots: [String] = []
     while let word = words.first, !word.hasPrefix("-") { _ = (words.removeFirst(), roots.append(word)) }
@@ -26,8 +26,8 @@ enum FindApplet {
     // A stack: the next path to visit is last.
     var waiting = (roots.isEmpty ? ["."] : roots).reversed().map { ($0, 0) }
     while let (word, depth) = waiting.popLast() {
-      let absolute = call.absolute(word)
-      guard let entry = call.files.linkEntry(absolute) else {
+      let absolute = call.absolutePath(word)
+      guard let entry = call.files.entryWithoutFollowingLink(absolute) else {
         call.sink.writeError("find: \(word): No such file or directory")
         status = 1
         continue
@@ -40,7 +40,7 @@ enum FindApplet {
         call.sink.print(word)
       }
       if entry.isDirectory && depth < depths.upperBound {
-        let names = (try? call.files.list(absolute)) ?? []
+        let names = (try? call.files.listDirectory(absolute)) ?? []
         waiting += names.reversed().map { ((word.hasSuffix("/") ? word : word + "/") + $0, depth + 1) }
       }
     }

@@ -25,7 +25,7 @@ struct GrepFilter: LineFilter {
   private var trailing = 0
   private var lastShown = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = GrepFilter()
     var texts: [String] = []
     var isExtended = call.name == "egrep"
@@ -34,7 +34,7 @@ struct GrepFilter: LineFilter {
     var isRecursive = false
     var names: Bool?
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "v": filter.inverts = true
       case "c": filter.counts = true
@@ -52,12 +52,12 @@ struct GrepFilter: LineFilter {
       case "w": filter.wholeWord = true
       case "r", "R": isRecursive = true
       case "e":
-        texts += (reader.value() ?? "").split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-      case "m": filter.most = reader.value().flatMap { Int($0) }
-      case "A": filter.after = reader.value().flatMap { Int($0) } ?? 0
-      case "B": filter.before = reader.value().flatMap { Int($0) } ?? 0
+        texts += (reader.takeOptionValue() ?? "").split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+      case "m": filter.most = reader.takeOptionValue().flatMap { Int($0) }
+      case "A": filter.after = reader.takeOptionValue().flatMap { Int($0) } ?? 0
+      case "B": filter.before = reader.takeOptionValue().flatMap { Int($0) } ?? 0
       case "C":
-        filter.after = reader.value().flatMap { Int($0) } ?? 0
+        filter.after = reader.takeOptionValue().flatMap { Int($0) } ?? 0
         filter.before = filter.after
       default:
         if option.hasPrefix("--color") { continue }
@@ -91,7 +91,7 @@ struct GrepFilter: LineFilter {
     (isQuiet && hasMatched) || (most.map { hits >= $0 } ?? false && trailing == 0 && !counts && !listsNames)
   }
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     self.source = source == "-" ? "(standard input)" : source
     number = 0
     hits = 0
@@ -105,7 +105,7 @@ struct GrepFilter: LineFilter {
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     number += 1
     let bytes = Array(line)
-    let found = matches(bytes)
+    let found = matchingRanges(bytes)
     guard found.isEmpty == inverts, most.map({ hits < $0 }) ?? true else {
       if trailing > 0 {
         trailing -= 1
@@ -130,7 +130,7 @@ struct GrepFilter: LineFilter {
   }
 
   /// Returns the ranges that match in a line. If the options need no positions, a match is one empty range.
-  private func matches(_ bytes: [UInt8]) -> [Range<Int>] {
+  private func matchingRanges(_ bytes: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
     for pattern in patterns {
       if !onlyMatches && !wholeLine && !wholeWord {
@@ -139,7 +139,7 @@ struct GrepFilter: LineFilter {
       }
       for match in pattern.allMatches(in: bytes) {
         if wholeLine && match.range != 0..<bytes.count { continue }
-        if wholeWord && (isWord(bytes, match.range.lowerBound - 1) || isWord(bytes, match.range.upperBound)) {
+        if wholeWord && (isWordCharacter(bytes, match.range.lowerBound - 1) || isWordCharacter(bytes, match.range.upperBound)) {
           continue
         }
         found.append(match.range)
@@ -148,7 +148,7 @@ struct GrepFilter: LineFilter {
     return found.sorted { $0.lowerBound < $1.lowerBound }
   }
 
-  private func isWord(_ bytes: [UInt8], _ at: Int) -> Bool { bytes.indices.contains(at) && isNameByte(bytes[at]) }
+  private func isWordCharacter(_ bytes: [UInt8], _ at: Int) -> Bool { bytes.indices.contains(at) && isNameByte(bytes[at]) }
 
   private mutating func printLine(_ number: Int, _ bytes: [UInt8], _ sign: String, _ sink: inout AppletOutput) {
     if before > 0 || after > 0, lastShown > 0, number > lastShown + 1 { sink.print("--") }

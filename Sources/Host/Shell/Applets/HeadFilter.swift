@@ -1,23 +1,23 @@
 import SimBase
 
 /// The `head` applet.
-struct HeadFilter: Filter {
+struct HeadFilter: StreamFilter {
   private var count = 10
   private var countsBytes = false
   private var left = 0
   private var showsNames = false
   private var hasShown = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = HeadFilter()
     var reader = OptionReader(call.arguments)
     var isQuiet = false
     var digits = ""
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
-        guard let text = reader.value(), let count = Applet.size(text) else { return call.fail("invalid number") }
+        guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else { return call.fail("invalid number") }
         if count < 0 {
           return .filter(
             DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
@@ -40,7 +40,7 @@ struct HeadFilter: Filter {
   var needsNoMoreInput: Bool { left <= 0 && !showsNames && !hasSeveral }
   private var hasSeveral = false
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     left = count
     if showsNames {
       sink.print((hasShown ? "\n" : "") + "==> \(source == "-" ? "standard input" : source) <==")
@@ -67,13 +67,13 @@ struct HeadFilter: Filter {
 extension OptionReader {
   /// Skips the remaining options and returns the operands.
   mutating func remainingOperands() -> [String] {
-    while next() != nil {}
+    while nextOption() != nil {}
     return operands
   }
 }
 
 /// Implements `head` with a negative count (`head -n -3`), which prints all but the last lines.
-struct DropLastFilter: Filter {
+struct DropLastFilter: StreamFilter {
   private var ending: TailBuffer
 
   init(count: Int, countsBytes: Bool) { ending = TailBuffer(count: count, countsBytes: countsBytes) }

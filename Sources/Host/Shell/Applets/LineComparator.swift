@@ -2,7 +2,7 @@
 struct LineComparator: Sendable {
   typealias Line = ArraySlice<UInt8>
 
-  struct Key: Sendable {
+  struct SortKey: Sendable {
     var first = 1
     var firstCharacter = 1
     var last: Int?
@@ -35,15 +35,15 @@ struct LineComparator: Sendable {
     }
   }
 
-  var keys: [Key] = []
+  var keys: [SortKey] = []
   var order = SortOptions()
   var separator: UInt8?
   /// Whether lines with equal keys compare equal, with no fallback to comparing the whole lines.
   var onlyKeysCount = false
 
   /// Parses a sort key such as `2,3nr`. Returns nil for invalid text.
-  static func parseKey(_ text: String) -> Key? {
-    var key = Key()
+  static func parseKey(_ text: String) -> SortKey? {
+    var key = SortKey()
     let ends = text.split(separator: ",", maxSplits: 1)
     for (place, end) in ends.enumerated() {
       let digits = end.prefix { $0.isNumber || $0 == "." }
@@ -72,7 +72,7 @@ struct LineComparator: Sendable {
   func compareKeys(_ a: Line, _ b: Line) -> Int {
     if keys.isEmpty { return compare(a, b, order) }
     for key in keys {
-      let result = compare(slice(a, key), slice(b, key), key.order.isSet ? key.order : order)
+      let result = compare(extractSortKey(a, key), extractSortKey(b, key), key.order.isSet ? key.order : order)
       if result != 0 { return result }
     }
     return 0
@@ -81,18 +81,18 @@ struct LineComparator: Sendable {
   private func compare(_ a: ArraySlice<UInt8>, _ b: ArraySlice<UInt8>, _ order: SortOptions) -> Int {
     var result: Int
     if order.isNumeric || order.isHuman {
-      let one = number(a, order)
-      let other = number(b, order)
+      let one = parseSortNumber(a, order)
+      let other = parseSortNumber(b, order)
       result = one < other ? -1 : one == other ? 0 : 1
     } else if order.isVersion {
       result = compareVersions(a, b)
     } else {
       let blanks = order.skipsBlanks
-      func tidy(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+      func normalizeForComparison(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         let cut = blanks ? text.drop { $0 == 32 || $0 == 9 } : text
         return order.ignoresCase ? cut.map { (97...122).contains($0) ? $0 - 32 : $0 }[...] : cut
       }
-      result = compareBytes(tidy(a), tidy(b))
+      result = compareBytes(normalizeForComparison(a), normalizeForComparison(b))
     }
     if order.isReversed { result = -result }
     return result
@@ -126,7 +126,7 @@ struct LineComparator: Sendable {
     return one.isEmpty ? (other.isEmpty ? 0 : -1) : 1
   }
 
-  private func number(_ text: ArraySlice<UInt8>, _ order: SortOptions) -> Double {
+  private func parseSortNumber(_ text: ArraySlice<UInt8>, _ order: SortOptions) -> Double {
     let bare = text.drop { $0 == 32 || $0 == 9 }
     let digits = bare.prefix { isDigit($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") }
     var value = Double(String(decoding: digits, as: UTF8.self)) ?? 0
@@ -138,7 +138,7 @@ struct LineComparator: Sendable {
     return value
   }
 
-  private func slice(_ line: Line, _ key: Key) -> Line {
+  private func extractSortKey(_ line: Line, _ key: SortKey) -> Line {
     var bounds: [Range<Int>] = []
     if let separator {
       bounds = line.split(separator: separator, omittingEmptySubsequences: false).map { $0.startIndex..<$0.endIndex }

@@ -16,10 +16,10 @@ enum ListApplet {
     var showsNumbers = false
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var options = Options()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "l", "g", "o": options.isLong = true
       case "n":
@@ -46,58 +46,58 @@ enum ListApplet {
     var files: [String] = []
     var directories: [String] = []
     for word in words {
-      guard let entry = call.files.entry(call.absolute(word)) ?? call.files.linkEntry(call.absolute(word)) else {
+      guard let entry = call.files.entry(call.absolutePath(word)) ?? call.files.entryWithoutFollowingLink(call.absolutePath(word)) else {
         call.sink.writeError("ls: \(word): No such file or directory")
         status = 1
         continue
       }
       if !entry.isDirectory || !options.listsDirectories {
         files.append(word)
-      } else if call.files.allows(.read, call.absolute(word)) {
+      } else if call.files.allowsAccess(.read, call.absolutePath(word)) {
         directories.append(word)
       } else {
         call.sink.writeError("ls: can't open '\(word)': \(FileError.denied.message)")
         status = 1
       }
     }
-    printEntries(files.map { ($0, call.absolute($0)) }, options, &call)
+    printEntries(files.map { ($0, call.absolutePath($0)) }, options, &call)
     let showsNames = words.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
-    for word in directories { list(word, options, showsNames: showsNames, &isFirst, &call) }
+    for word in directories { listDirectory(word, options, showsNames: showsNames, &isFirst, &call) }
     return .done(status)
   }
 
-  private static func list(
-    _ word: String, _ options: Options, showsNames: Bool, _ isFirst: inout Bool, _ call: inout Applet.Call
+  private static func listDirectory(
+    _ word: String, _ options: Options, showsNames: Bool, _ isFirst: inout Bool, _ call: inout Applet.AppletInvocation
   ) {
-    let path = call.absolute(word)
+    let path = call.absolutePath(word)
     if showsNames {
       call.sink.print((isFirst ? "" : "\n") + "\(word):")
       isFirst = false
     }
-    let names = ((try? call.files.list(path)) ?? []).filter { options.showsHidden || !$0.hasPrefix(".") }
-    var rows = names.map { ($0, FileTree.absolute($0, from: path)) }
+    let names = ((try? call.files.listDirectory(path)) ?? []).filter { options.showsHidden || !$0.hasPrefix(".") }
+    var rows = names.map { ($0, FileTree.absolutePath($0, from: path)) }
     if options.isLong {
       call.sink.print(
-        "total \(names.reduce(0) { $0 + blocks(call.files.linkEntry(FileTree.absolute($1, from: path))) })")
+        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(call.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })")
     }
-    if options.showsDots { rows = [(".", path), ("..", FileTree.absolute("..", from: path))] + rows }
+    if options.showsDots { rows = [(".", path), ("..", FileTree.absolutePath("..", from: path))] + rows }
     printEntries(rows, options, &call)
     guard options.isRecursive else { return }
-    for name in names where call.files.linkEntry(FileTree.absolute(name, from: path))?.isDirectory == true {
-      list(word + "/" + name, options, showsNames: true, &isFirst, &call)
+    for name in names where call.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
+      listDirectory(word + "/" + name, options, showsNames: true, &isFirst, &call)
     }
   }
 
-  private static func blocks(_ entry: FileEntry?) -> Int {
+  private static func diskUsageInKilobytes(_ entry: FileEntry?) -> Int {
     guard let entry, !entry.isLink else { return 0 }
     return (entry.size + 4095) / 4096 * 4
   }
 
   private static func printEntries(
-    _ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.Call
+    _ rows: [(name: String, path: String)], _ options: Options, _ call: inout Applet.AppletInvocation
   ) {
-    var sorted = rows.compactMap { row in call.files.linkEntry(row.path).map { (row.name, $0) } }
+    var sorted = rows.compactMap { row in call.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
     if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }
     if options.isReversed { sorted.reverse() }
@@ -113,24 +113,24 @@ enum ListApplet {
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [(entry.user, AccountFile.users(call.files)), (entry.group, .groups(call.files))].map {
+      let owners = [(entry.user, AccountFile.readPasswdFile(call.files)), (entry.group, .readGroupFile(call.files))].map {
         number, file in
         (options.showsNumbers ? String(number) : file.displayName(number)).padded(to: 8)
       }.joined(separator: " ")
       call.sink.print(
-        "\(permissions(entry))   \(padded(links, 2)) \(owners) \(size) \(date(entry, call)) \(shown)\(target)")
+        "\(formatPermissions(entry))   \(rightAlignedNumber(links, 2)) \(owners) \(size) \(formatModificationTime(entry, call)) \(shown)\(target)")
     }
   }
 
   /// Formats a modification time: with the time of day if it is recent, otherwise with the year.
-  private static func date(_ entry: FileEntry, _ call: Applet.Call) -> String {
+  private static func formatModificationTime(_ entry: FileEntry, _ call: Applet.AppletInvocation) -> String {
     let seconds = call.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
     let age = (call.now - entry.modified).seconds
     let moment = UTCDateTime(unixSeconds: seconds, nanosecond: 0)
     return moment.formatted(age > 15_552_000 ? "%b %e  %Y" : "%b %e %H:%M")
   }
 
-  private static func permissions(_ entry: FileEntry) -> String {
+  private static func formatPermissions(_ entry: FileEntry) -> String {
     var text = entry.isDirectory ? "d" : entry.isLink ? "l" : "-"
     for shift in [6, 3, 0] as [UInt16] {
       let bits = entry.mode >> shift & 7

@@ -11,13 +11,13 @@ struct PasteFilter: LineFilter {
   /// The number of columns that the lines of standard input are distributed over, as in `paste - -`.
   private var dealt = 1
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = PasteFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "s": filter.isSerial = true
-      case "d": filter.delimiters = Escapes.resolved(Array((reader.value() ?? "\t").utf8)).bytes
+      case "d": filter.delimiters = BackslashEscapes.unescape(Array((reader.takeOptionValue() ?? "\t").utf8)).bytes
       default: return call.fail("invalid option -- '\(option)'")
       }
     }
@@ -31,7 +31,7 @@ struct PasteFilter: LineFilter {
 
   var bufferedByteCount: Int { columns.reduce(pendingInput.count) { $0 + $1.bufferedByteCount } }
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) { columns.append(BufferedLines()) }
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) { columns.append(BufferedLines()) }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     columns[columns.count - 1].append(line)
@@ -43,7 +43,7 @@ struct PasteFilter: LineFilter {
     return (longest + dealt - 1) / dealt
   }
 
-  private func row(_ number: Int) -> [ArraySlice<UInt8>] {
+  private func fieldsOfRow(_ number: Int) -> [ArraySlice<UInt8>] {
     if dealt > 1, let lines = columns.first?.lines {
       return (number * dealt..<(number + 1) * dealt).map { $0 < lines.count ? lines[$0] : [] }
     }
@@ -54,7 +54,7 @@ struct PasteFilter: LineFilter {
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
     let count = rowCount
     while printed < count, !sink.isOverBudget {
-      for (place, field) in row(printed).enumerated() {
+      for (place, field) in fieldsOfRow(printed).enumerated() {
         if place > 0 && !delimiters.isEmpty { sink.out.append(delimiters[(place - 1) % delimiters.count]) }
         sink.out += field
         sink.work += WorkBudget.perLine

@@ -2,12 +2,12 @@ import SimBase
 
 /// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
 enum PrintApplets {
-  static func printConstant(_ text: String, _ call: inout Applet.Call, status: Int = 0) -> Applet.StartResult {
+  static func printConstant(_ text: String, _ call: inout Applet.AppletInvocation, status: Int = 0) -> Applet.StartResult {
     call.sink.print(text)
     return .done(status)
   }
 
-  static func echo(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runEcho(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var words = call.arguments[...]
     var endsLine = true
     var resolves = false
@@ -21,7 +21,7 @@ enum PrintApplets {
     }
     var bytes = Array(words.joined(separator: " ").utf8)
     if resolves {
-      let resolved = Escapes.resolved(bytes, octalNeedsZero: true)
+      let resolved = BackslashEscapes.unescape(bytes, octalNeedsZero: true)
       bytes = resolved.bytes
       if resolved.isCut { endsLine = false }
     }
@@ -30,13 +30,13 @@ enum PrintApplets {
     return .done(0)
   }
 
-  static func env(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runEnv(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     var variables = call.variables
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
-      case "i": variables = Variables()
-      case "u": variables.unset(reader.value() ?? "")
+      case "i": variables = ShellVariables()
+      case "u": variables.unset(reader.takeOptionValue() ?? "")
       default: return call.fail("invalid option -- '\(option)'", 125)
       }
     }
@@ -51,7 +51,7 @@ enum PrintApplets {
     return .done(0)
   }
 
-  static func printenv(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runPrintenv(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     let environment = call.variables.environment
     if call.arguments.isEmpty { for (name, value) in environment { call.sink.print("\(name)=\(value)") } }
     var status = 0
@@ -61,51 +61,51 @@ enum PrintApplets {
     return .done(status)
   }
 
-  static func id(_ call: inout Applet.Call) -> Applet.StartResult {
-    let users = AccountFile.users(call.files)
-    let groups = AccountFile.groups(call.files)
+  static func runId(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let users = AccountFile.readPasswdFile(call.files)
+    let groups = AccountFile.readGroupFile(call.files)
     var user = call.user
     var words = call.arguments
     if let name = words.last, !name.hasPrefix("-") {
-      guard let known = try? UserIdentity(name, in: call.files), users.entry(name) != nil else {
+      guard let known = try? UserIdentity(name, in: call.files), users.findEntry(name) != nil else {
         return call.fail("unknown user \(name)")
       }
       user = known
       words.removeLast()
     }
     let all = [user.groupID] + user.groups.filter { $0 != user.groupID }
-    func full(_ number: Int, in file: AccountFile) -> String {
-      "\(number)" + (file.name(of: number).map { "(\($0.name))" } ?? "")
+    func formatIDWithName(_ number: Int, in file: AccountFile) -> String {
+      "\(number)" + (file.entryForID(of: number).map { "(\($0.name))" } ?? "")
     }
-    func name(_ number: Int, in file: AccountFile) -> String { file.name(of: number)?.name ?? String(number) }
+    func accountName(_ number: Int, in file: AccountFile) -> String { file.entryForID(of: number)?.name ?? String(number) }
     switch words.joined().filter({ $0 != "-" }) {
     case "u": call.sink.print("\(user.userID)")
     case "g": call.sink.print("\(user.groupID)")
     case "G": call.sink.print(all.map { "\($0)" }.joined(separator: " "))
-    case "un", "nu": call.sink.print(name(user.userID, in: users))
-    case "gn", "ng": call.sink.print(name(user.groupID, in: groups))
-    case "Gn", "nG": call.sink.print(all.map { name($0, in: groups) }.joined(separator: " "))
+    case "un", "nu": call.sink.print(accountName(user.userID, in: users))
+    case "gn", "ng": call.sink.print(accountName(user.groupID, in: groups))
+    case "Gn", "nG": call.sink.print(all.map { accountName($0, in: groups) }.joined(separator: " "))
     default:
       call.sink.print(
-        "uid=\(full(user.userID, in: users)) gid=\(full(user.groupID, in: groups)) "
-          + "groups=\(all.map { full($0, in: groups) }.joined(separator: ","))")
+        "uid=\(formatIDWithName(user.userID, in: users)) gid=\(formatIDWithName(user.groupID, in: groups)) "
+          + "groups=\(all.map { formatIDWithName($0, in: groups) }.joined(separator: ","))")
     }
     return .done(0)
   }
 
-  static func whoami(_ call: inout Applet.Call) -> Applet.StartResult {
-    guard let name = AccountFile.users(call.files).name(of: call.user.userID)?.name else {
+  static func runWhoami(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+    guard let name = AccountFile.readPasswdFile(call.files).entryForID(of: call.user.userID)?.name else {
       return call.fail("unknown uid \(call.user.userID)")
     }
     return printConstant(name, &call)
   }
 
-  static func uname(_ call: inout Applet.Call) -> Applet.StartResult {
-    let host = call.variables["HOSTNAME"] ?? call.files.text("/etc/hostname")?.trimmed() ?? "localhost"
+  static func runUname(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let host = call.variables["HOSTNAME"] ?? call.files.readText("/etc/hostname")?.trimmed() ?? "localhost"
     let fields = ["s": "Linux", "n": host, "r": "6.8.0-swarmlab", "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"]
     var letters: [String] = []
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() { letters.append(option) }
+    while let option = reader.nextOption() { letters.append(option) }
     let order = ["s", "n", "r", "v", "m", "o"]
     let chosen = letters.contains("a") ? order : letters.isEmpty ? ["s"] : order.filter(letters.contains)
     call.sink.print(chosen.compactMap { fields[$0] }.joined(separator: " "))
@@ -115,7 +115,7 @@ enum PrintApplets {
 
 /// The `basename`, `dirname`, `readlink` and `realpath` applets.
 enum PathApplets {
-  static func basename(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runBasename(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     guard let path = call.arguments.first else { return call.fail("missing operand") }
     var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
     if call.arguments.count > 1, name != call.arguments[1], name.hasSuffix(call.arguments[1]) {
@@ -125,7 +125,7 @@ enum PathApplets {
     return .done(0)
   }
 
-  static func dirname(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runDirname(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     guard let path = call.arguments.first else { return call.fail("missing operand") }
     var parts = path.split(separator: "/").map(String.init)
     _ = parts.popLast()
@@ -134,12 +134,12 @@ enum PathApplets {
     return .done(0)
   }
 
-  static func realpath(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runRealpath(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var status = 0
     for word in call.arguments where !word.hasPrefix("-") {
-      let path = call.absolute(word)
+      let path = call.absolutePath(word)
       if call.name == "readlink", !call.arguments.contains("-f") {
-        guard case .link(let target)? = call.files.linkEntry(path)?.content else {
+        guard case .link(let target)? = call.files.entryWithoutFollowingLink(path)?.content else {
           status = 1
           continue
         }

@@ -1,8 +1,8 @@
 import SimBase
 
 /// The `printf` applet. The format is reused until all arguments are consumed.
-enum Printf {
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+enum PrintfApplet {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var words = call.arguments[...]
     if words.first == "--" { words.removeFirst() }
     guard let format = words.popFirst() else {
@@ -29,7 +29,7 @@ enum Printf {
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func writeConversion(
-    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.Call,
+    _ conversion: PrintfFormat.Conversion, _ words: inout ArraySlice<String>, _ call: inout Applet.AppletInvocation,
     _ status: inout Int
   ) -> Bool {
     var spec = conversion
@@ -37,15 +37,15 @@ enum Printf {
     if spec.precisionIsWord { spec.setPrecision(words.popFirst().flatMap { Int($0) } ?? 0) }
     switch spec.letter {
     case "b":
-      let resolved = Escapes.resolved(Array((words.popFirst() ?? "").utf8), octalNeedsZero: true)
-      call.sink.out += spec.padded(resolved.bytes)
+      let resolved = BackslashEscapes.unescape(Array((words.popFirst() ?? "").utf8), octalNeedsZero: true)
+      call.sink.out += spec.padToWidth(resolved.bytes)
       return !resolved.isCut
     case "s": call.sink.out += spec.formatString(words.popFirst() ?? "")
     case "q": call.sink.out += spec.formatString(shellQuoted(words.popFirst() ?? ""))
-    case "c": call.sink.out += spec.padded(Array(String((words.popFirst() ?? "").prefix(1)).utf8))
+    case "c": call.sink.out += spec.padToWidth(Array(String((words.popFirst() ?? "").prefix(1)).utf8))
     case "d", "i", "u", "o", "x", "X":
       let word = words.popFirst() ?? "0"
-      var value = number(word)
+      var value = parseIntegerArgument(word)
       if value == nil {
         call.sink.writeError("sh: \(word): invalid number")
         status = 1
@@ -63,7 +63,7 @@ enum Printf {
     return true
   }
 
-  private static func number(_ word: String) -> Int64? {
+  private static func parseIntegerArgument(_ word: String) -> Int64? {
     let text = word.trimmed()
     if text.isEmpty { return 0 }
     if let quote = text.first, quote == "'" || quote == "\"" {

@@ -3,7 +3,7 @@ import SimBase
 /// The `sed` applet, which runs each command of a script on the lines that match its addresses.
 ///
 /// Source: POSIX.1-2017, `sed`; `-i`, `-E`, `I`, `\+` and `first~step` as GNU has them.
-struct Sed: LineFilter {
+struct SedFilter: LineFilter {
   indirect enum Address: Sendable {
     case line(Int)
     case last
@@ -93,20 +93,20 @@ struct Sed: LineFilter {
     if isInPlace { fresh = commands }
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var scripts: [String] = []
     var isQuiet = false
     var isExtended = false
     var isInPlace = false
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "n": isQuiet = true
       case "E", "r": isExtended = true
-      case "e": scripts.append(reader.value() ?? "")
+      case "e": scripts.append(reader.takeOptionValue() ?? "")
       case "f":
-        let path = reader.value() ?? ""
-        guard let text = call.files.text(call.absolute(path)) else {
+        let path = reader.takeOptionValue() ?? ""
+        guard let text = call.files.readText(call.absolutePath(path)) else {
           return call.fail("\(path): No such file or directory")
         }
         scripts.append(text)
@@ -124,7 +124,7 @@ struct Sed: LineFilter {
       var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: call.directory)
       if isInPlace && operands.isEmpty { return call.fail("no input files") }
       let commands = try script.parseCommands()
-      let sed = Sed(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: call.directory)
+      let sed = SedFilter(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: call.directory)
       return .filter(sed, operands)
     } catch {
       return call.fail(error.message)
@@ -140,10 +140,10 @@ struct Sed: LineFilter {
   }
 
   /// With `-i`, resets the script's state, so that each file is edited independently.
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     guard let fresh else { return }
     commands = fresh
-    file = FileTree.absolute(source, from: directory)
+    file = FileTree.absolutePath(source, from: directory)
     number = 0
     hold = []
     lastRegex = nil
@@ -155,7 +155,7 @@ struct Sed: LineFilter {
   mutating func resume(_ sink: inout AppletOutput) {
     while !needsNoMoreInput, !sink.isOverBudget {
       if working != nil {
-        run(&sink)
+        runScriptOnLine(&sink)
       } else if let next = pendingInput.takeLine() {
         sink.work += WorkBudget.perLine + next.count
         processLine(next, hasEnd: true, &sink)
@@ -188,7 +188,7 @@ struct Sed: LineFilter {
   }
 
   mutating func finish(_ sink: inout AppletOutput) -> Int? {
-    if working != nil { run(&sink) }
+    if working != nil { runScriptOnLine(&sink) }
     if working != nil { return nil }
     if let (bytes, hadEnd) = waiting {
       waiting = nil
@@ -212,11 +212,11 @@ struct Sed: LineFilter {
       hasChanged = false
     }
     working = next
-    run(&sink)
+    runScriptOnLine(&sink)
   }
 
   /// Runs the script on the current line until the script ends or the work budget is exhausted.
-  private mutating func run(_ sink: inout AppletOutput) {
+  private mutating func runScriptOnLine(_ sink: inout AppletOutput) {
     guard var line = working else { return }
     working = nil
     var printed = AppletOutput()
@@ -241,12 +241,12 @@ struct Sed: LineFilter {
       let isChosen = commandApplies(place, line.space, isLast: line.isLast)
       let action = commands[place].action
       guard isChosen else {
-        if case .open = action { line.at = end(of: place) }
+        if case .open = action { line.at = indexAfterBlock(of: place) }
         continue
       }
       switch action {
       case .substitute(let substitution):
-        if substitute(substitution, &line.space) {
+        if applySubstitution(substitution, &line.space) {
           hasChanged = true
           if substitution.prints { sink.print(line.space) }
           if let file = substitution.file {
@@ -281,7 +281,7 @@ struct Sed: LineFilter {
         if line.isLast { break script }
         if !isQuiet { sink.print(line.space) }
         resumption = (nil, line.at)
-        flushAppended(&sink)
+        flushAppendedText(&sink)
         return
       case .appendNext:
         if line.isLast { break script }
@@ -294,9 +294,9 @@ struct Sed: LineFilter {
       case .exchange: swap(&hold, &line.space)
       case .translate(let map): line.space = line.space.flatMap { map[$0] ?? [$0] }
       case .label, .open, .close: break
-      case .branch(let label): line.at = target(label)
+      case .branch(let label): line.at = indexOfLabel(label)
       case .branchIfChanged(let label):
-        if hasChanged { line.at = target(label) }
+        if hasChanged { line.at = indexOfLabel(label) }
         hasChanged = false
       case .write(let path): sink.additions.append(FileWrite(path: path, bytes: line.space + [newlineByte]))
       }
@@ -305,15 +305,15 @@ struct Sed: LineFilter {
       sink.out += line.space
       if line.hasEnd || !line.isLast { sink.out.append(newlineByte) }
     }
-    flushAppended(&sink)
+    flushAppendedText(&sink)
   }
 
-  private mutating func flushAppended(_ sink: inout AppletOutput) {
+  private mutating func flushAppendedText(_ sink: inout AppletOutput) {
     for text in appended { sink.print(text) }
     appended = []
   }
 
-  private func end(of open: Int) -> Int {
+  private func indexAfterBlock(of open: Int) -> Int {
     var depth = 0
     for place in open..<commands.count {
       switch commands[place].action {
@@ -327,7 +327,7 @@ struct Sed: LineFilter {
     return commands.count
   }
 
-  private func target(_ label: String) -> Int {
+  private func indexOfLabel(_ label: String) -> Int {
     if label.isEmpty { return commands.count }
     return commands.firstIndex { if case .label(let name) = $0.action { name == label } else { false } }
       ?? commands.count
@@ -339,14 +339,14 @@ struct Sed: LineFilter {
     guard let first = commands[place].first else { return true }
     let isIn: Bool
     if let second = commands[place].second {
-      isIn = updateRange(place, first, second, space, isLast: isLast)
+      isIn = updateAddressRange(place, first, second, space, isLast: isLast)
     } else {
-      isIn = matches(first, space, isLast: isLast)
+      isIn = addressMatches(first, space, isLast: isLast)
     }
     return isIn != commands[place].isNegated
   }
 
-  private mutating func updateRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool)
+  private mutating func updateAddressRange(_ place: Int, _ first: Address, _ second: Address, _ space: [UInt8], isLast: Bool)
     -> Bool
   {
     if commands[place].isInRange {
@@ -355,11 +355,11 @@ struct Sed: LineFilter {
         commands[place].isInRange = number < end
         return number <= end
       case .following: commands[place].isInRange = number < commands[place].rangeEnd
-      default: commands[place].isInRange = !matches(second, space, isLast: isLast)
+      default: commands[place].isInRange = !addressMatches(second, space, isLast: isLast)
       }
       return true
     }
-    guard matches(first, space, isLast: isLast) else { return false }
+    guard addressMatches(first, space, isLast: isLast) else { return false }
     switch second {
     case .line(let end): commands[place].isInRange = end > number
     case .following(let count):
@@ -370,7 +370,7 @@ struct Sed: LineFilter {
     return true
   }
 
-  private mutating func matches(_ address: Address, _ space: [UInt8], isLast: Bool) -> Bool {
+  private mutating func addressMatches(_ address: Address, _ space: [UInt8], isLast: Bool) -> Bool {
     switch address {
     case .line(let wanted): return number == wanted
     case .last: return isLast
@@ -385,7 +385,7 @@ struct Sed: LineFilter {
 
   // MARK: s///
 
-  private mutating func substitute(_ substitution: Substitution, _ space: inout [UInt8]) -> Bool {
+  private mutating func applySubstitution(_ substitution: Substitution, _ space: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
     searched += WorkBudget.perLine + space.count * 8
@@ -412,7 +412,7 @@ struct Sed: LineFilter {
       var bytes: [UInt8] = []
       switch piece {
       case .text(let text): bytes = text
-      case .group(let number): bytes = match.group(number).map { Array(space[$0]) } ?? []
+      case .group(let number): bytes = match.captureRange(number).map { Array(space[$0]) } ?? []
       case .change(let change):
         switch change {
         case .upperNext, .lowerNext: once = change

@@ -15,14 +15,14 @@ struct SedParser {
     self.directory = directory
   }
 
-  mutating func parseCommands() throws(ParseError) -> [Sed.Command] {
-    var commands: [Sed.Command] = []
+  mutating func parseCommands() throws(ParseError) -> [SedFilter.Command] {
+    var commands: [SedFilter.Command] = []
     var depth = 0
     while true {
-      skip { $0 == 32 || (9...13).contains($0) || $0 == UInt8(ascii: ";") }
+      skipWhile { $0 == 32 || (9...13).contains($0) || $0 == UInt8(ascii: ";") }
       guard at < bytes.count else { break }
       if bytes[at] == UInt8(ascii: "#") {
-        skip { $0 != newlineByte }
+        skipWhile { $0 != newlineByte }
         continue
       }
       let command = try parseCommand()
@@ -35,9 +35,9 @@ struct SedParser {
     return commands
   }
 
-  private mutating func parseCommand() throws(ParseError) -> Sed.Command {
+  private mutating func parseCommand() throws(ParseError) -> SedFilter.Command {
     var first = try parseAddress()
-    var second: Sed.Address?
+    var second: SedFilter.Address?
     // `0,/re/` is the range that may end on the first line; starting at line 1 differs only if that line matches.
     if case .line(0)? = first { first = .line(1) }
     if first != nil, peek == UInt8(ascii: ",") {
@@ -45,7 +45,7 @@ struct SedParser {
       skipBlanks()
       if peek == UInt8(ascii: "+") {
         at += 1
-        second = .following(number() ?? 0)
+        second = .following(parseNumber() ?? 0)
       } else {
         second = try parseAddress()
         if second == nil { throw ParseError(message: "unexpected ','") }
@@ -60,10 +60,10 @@ struct SedParser {
     }
     guard let letter = peek else { throw ParseError(message: "missing command") }
     at += 1
-    return Sed.Command(first: first, second: second, isNegated: isNegated, action: try parseAction(letter))
+    return SedFilter.Command(first: first, second: second, isNegated: isNegated, action: try parseAction(letter))
   }
 
-  private mutating func parseAddress() throws(ParseError) -> Sed.Address? {
+  private mutating func parseAddress() throws(ParseError) -> SedFilter.Address? {
     skipBlanks()
     switch peek {
     case UInt8(ascii: "$"):
@@ -76,18 +76,18 @@ struct SedParser {
       let text = try readDelimited(delimiter, isRegex: true)
       let ignoresCase = peek == UInt8(ascii: "I")
       if ignoresCase { at += 1 }
-      return .regex(text.isEmpty ? nil : try regex(text, ignoresCase: ignoresCase))
+      return .regex(text.isEmpty ? nil : try compileRegex(text, ignoresCase: ignoresCase))
     default:
-      guard let line = number() else { return nil }
+      guard let line = parseNumber() else { return nil }
       if peek == UInt8(ascii: "~") {
         at += 1
-        return .step(first: line, by: number() ?? 0)
+        return .step(first: line, by: parseNumber() ?? 0)
       }
       return .line(line)
     }
   }
 
-  private mutating func parseAction(_ letter: UInt8) throws(ParseError) -> Sed.Action {
+  private mutating func parseAction(_ letter: UInt8) throws(ParseError) -> SedFilter.Action {
     switch Character(UnicodeScalar(letter)) {
     case "{": return .open
     case "}": return .close
@@ -100,7 +100,7 @@ struct SedParser {
     case "=": return .printNumber
     case "q", "Q":
       skipBlanks()
-      return .quit(number() ?? 0, prints: letter == UInt8(ascii: "q"))
+      return .quit(parseNumber() ?? 0, prints: letter == UInt8(ascii: "q"))
     case "a": return .append(parseTextArgument())
     case "i": return .insert(parseTextArgument())
     case "c": return .change(parseTextArgument())
@@ -111,10 +111,10 @@ struct SedParser {
     case "g": return .get
     case "G": return .getAppend
     case "x": return .exchange
-    case ":": return .label(label())
-    case "b": return .branch(label())
-    case "t": return .branchIfChanged(label())
-    case "w": return .write(FileTree.absolute(label(), from: directory))
+    case ":": return .label(parseLabel())
+    case "b": return .branch(parseLabel())
+    case "t": return .branchIfChanged(parseLabel())
+    case "w": return .write(FileTree.absolutePath(parseLabel(), from: directory))
     default: throw ParseError(message: "unsupported command \(Character(UnicodeScalar(letter)))")
     }
   }
@@ -123,19 +123,19 @@ struct SedParser {
 
   private var peek: UInt8? { at < bytes.count ? bytes[at] : nil }
 
-  private mutating func skip(_ takes: (UInt8) -> Bool) { while let byte = peek, takes(byte) { at += 1 } }
-  private mutating func skipBlanks() { skip { $0 == 32 || $0 == 9 } }
+  private mutating func skipWhile(_ takes: (UInt8) -> Bool) { while let byte = peek, takes(byte) { at += 1 } }
+  private mutating func skipBlanks() { skipWhile { $0 == 32 || $0 == 9 } }
 
-  private mutating func number() -> Int? {
+  private mutating func parseNumber() -> Int? {
     let start = at
-    skip(isDigit)
+    skipWhile(isDigit)
     return Int(String(decoding: bytes[start..<at], as: UTF8.self))
   }
 
-  private mutating func label() -> String {
+  private mutating func parseLabel() -> String {
     skipBlanks()
     let start = at
-    skip { $0 != newlineByte && $0 != UInt8(ascii: ";") && $0 != UInt8(ascii: "}") }
+    skipWhile { $0 != newlineByte && $0 != UInt8(ascii: ";") && $0 != UInt8(ascii: "}") }
     return String(decoding: bytes[start..<at], as: UTF8.self).trimmed()
   }
 
@@ -183,7 +183,7 @@ struct SedParser {
     return text
   }
 
-  private func regex(_ text: [UInt8], ignoresCase: Bool) throws(ParseError) -> PosixRegex {
+  private func compileRegex(_ text: [UInt8], ignoresCase: Bool) throws(ParseError) -> PosixRegex {
     do throws(PosixRegex.CompileError) {
       return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: isExtended, ignoresCase: ignoresCase)
     } catch {
@@ -191,12 +191,12 @@ struct SedParser {
     }
   }
 
-  private mutating func parseSubstitution() throws(ParseError) -> Sed.Substitution {
+  private mutating func parseSubstitution() throws(ParseError) -> SedFilter.Substitution {
     guard let delimiter = peek else { throw ParseError(message: "bad option in substitution expression") }
     at += 1
     let pattern = try readDelimited(delimiter, isRegex: true)
     let replacement = try readDelimited(delimiter, isRegex: false)
-    var substitution = Sed.Substitution(regex: nil, replacement: SedParser.parseReplacement(replacement))
+    var substitution = SedFilter.Substitution(regex: nil, replacement: SedParser.parseReplacement(replacement))
     var ignoresCase = false
     flags: while let byte = peek {
       switch byte {
@@ -204,26 +204,26 @@ struct SedParser {
       case UInt8(ascii: "p"): substitution.prints = true
       case UInt8(ascii: "i"), UInt8(ascii: "I"): ignoresCase = true
       case UInt8(ascii: "0")...UInt8(ascii: "9"):
-        substitution.occurrence = max(1, number() ?? 1)
+        substitution.occurrence = max(1, parseNumber() ?? 1)
         continue flags
       case UInt8(ascii: "w"):
         at += 1
-        substitution.file = FileTree.absolute(label(), from: directory)
+        substitution.file = FileTree.absolutePath(parseLabel(), from: directory)
         break flags
       case newlineByte, 32, 9, UInt8(ascii: ";"), UInt8(ascii: "}"), UInt8(ascii: "#"): break flags
       default: throw ParseError(message: "bad option in substitution expression")
       }
       at += 1
     }
-    if !pattern.isEmpty { substitution.regex = try regex(pattern, ignoresCase: ignoresCase) }
+    if !pattern.isEmpty { substitution.regex = try compileRegex(pattern, ignoresCase: ignoresCase) }
     return substitution
   }
 
   /// Parses the replacement of an `s` command, with `&`, `\1`, `\n` and GNU's case conversions.
-  static func parseReplacement(_ bytes: [UInt8]) -> [Sed.ReplacementPiece] {
-    var pieces: [Sed.ReplacementPiece] = []
+  static func parseReplacement(_ bytes: [UInt8]) -> [SedFilter.ReplacementPiece] {
+    var pieces: [SedFilter.ReplacementPiece] = []
     var plain: [UInt8] = []
-    func flush() {
+    func flushLiteralText() {
       if !plain.isEmpty { pieces.append(.text(plain)) }
       plain = []
     }
@@ -232,29 +232,29 @@ struct SedParser {
       let byte = bytes[at]
       at += 1
       if byte == UInt8(ascii: "&") {
-        flush()
+        flushLiteralText()
         pieces.append(.group(0))
       } else if byte == UInt8(ascii: "\\"), at < bytes.count {
         let next = bytes[at]
         at += 1
         switch next {
         case UInt8(ascii: "0")...UInt8(ascii: "9"):
-          flush()
+          flushLiteralText()
           pieces.append(.group(Int(next - 48)))
         case UInt8(ascii: "n"): plain.append(newlineByte)
         case UInt8(ascii: "t"): plain.append(9)
-        case UInt8(ascii: "U"): _ = (flush(), pieces.append(.change(.upper)))
-        case UInt8(ascii: "L"): _ = (flush(), pieces.append(.change(.lower)))
-        case UInt8(ascii: "u"): _ = (flush(), pieces.append(.change(.upperNext)))
-        case UInt8(ascii: "l"): _ = (flush(), pieces.append(.change(.lowerNext)))
-        case UInt8(ascii: "E"): _ = (flush(), pieces.append(.change(.end)))
+        case UInt8(ascii: "U"): _ = (flushLiteralText(), pieces.append(.change(.upper)))
+        case UInt8(ascii: "L"): _ = (flushLiteralText(), pieces.append(.change(.lower)))
+        case UInt8(ascii: "u"): _ = (flushLiteralText(), pieces.append(.change(.upperNext)))
+        case UInt8(ascii: "l"): _ = (flushLiteralText(), pieces.append(.change(.lowerNext)))
+        case UInt8(ascii: "E"): _ = (flushLiteralText(), pieces.append(.change(.end)))
         default: plain.append(next)
         }
       } else {
         plain.append(byte)
       }
     }
-    flush()
+    flushLiteralText()
     return pieces
   }
 

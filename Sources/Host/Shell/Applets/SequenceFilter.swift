@@ -1,7 +1,7 @@
 import SimBase
 
 /// The `seq` applet. Numbers are printed as they are generated, so a sequence may be of any length.
-struct SequenceFilter: Filter {
+struct SequenceFilter: StreamFilter {
   private let last: Int
   private let step: Int
   private let separator: [UInt8]
@@ -10,7 +10,7 @@ struct SequenceFilter: Filter {
   private var next: Int?
   private var hasPrinted = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var words = call.arguments
     var separator = "\n"
     var isPadded = false

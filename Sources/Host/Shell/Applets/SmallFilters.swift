@@ -1,16 +1,16 @@
 import SimBase
 
 /// The `tee` applet.
-struct TeeFilter: Filter {
+struct TeeFilter: StreamFilter {
   private var paths: [String] = []
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TeeFilter()
     var appends = false
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() { if option == "a" { appends = true } }
+    while let option = reader.nextOption() { if option == "a" { appends = true } }
     for word in reader.operands {
-      let path = call.absolute(word)
+      let path = call.absolutePath(word)
       do throws(FileError) {
         if !appends || !call.files.exists(path) { try call.files.write(path, [], at: call.now) }
         filter.paths.append(path)
@@ -58,10 +58,10 @@ struct LineNumberFilter: LineFilter {
   private var countsAll = false
   private var number = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = LineNumberFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() { if option == "b" { filter.countsAll = reader.value() == "a" } }
+    while let option = reader.nextOption() { if option == "b" { filter.countsAll = reader.takeOptionValue() == "a" } }
     return .filter(filter, reader.operands)
   }
 
@@ -71,7 +71,7 @@ struct LineNumberFilter: LineFilter {
       return
     }
     number += 1
-    sink.print(Array((padded(number, 6) + "\t").utf8) + line)
+    sink.print(Array((rightAlignedNumber(number, 6) + "\t").utf8) + line)
   }
 }
 
@@ -81,10 +81,10 @@ struct CatFilter: LineFilter {
   private var isNumbered = false
   private var number = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CatFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() { if option == "n" { filter.isNumbered = true } }
+    while let option = reader.nextOption() { if option == "n" { filter.isNumbered = true } }
     return .filter(filter, reader.operands)
   }
 
@@ -99,13 +99,13 @@ struct CatFilter: LineFilter {
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     number += 1
-    sink.out += Array((padded(number, 6) + "\t").utf8) + line
+    sink.out += Array((rightAlignedNumber(number, 6) + "\t").utf8) + line
     if hasEnd { sink.out.append(newlineByte) }
   }
 }
 
 /// Right-aligns a number in a column of the given width.
-func padded(_ number: Int, _ width: Int) -> String {
+func rightAlignedNumber(_ number: Int, _ width: Int) -> String {
   let text = String(number)
   return String(repeating: " ", count: max(0, width - text.count)) + text
 }

@@ -16,16 +16,16 @@ struct SortFilter: LineFilter {
   private var fresh = BufferedLines()
   private var runs: [[Line]] = []
   private var heldInRuns = 0
-  private var merge: LineMerge?
+  private var merge: SortedRunMerger?
   /// The previous line, which `-c` and `-u` compare with the next line.
   private var last: Line?
   private var number = 0
   private var disorder: String?
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = SortFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "u":
         filter.isUnique = true
@@ -34,14 +34,14 @@ struct SortFilter: LineFilter {
       case "m": break
       case "c": filter.onlyChecks = true
       case "k":
-        guard let key = LineComparator.parseKey(reader.value() ?? "") else {
+        guard let key = LineComparator.parseKey(reader.takeOptionValue() ?? "") else {
           return call.fail("bad field specification", 2)
         }
         filter.order.keys.append(key)
       case "t":
-        let text = reader.value() ?? ""
+        let text = reader.takeOptionValue() ?? ""
         filter.order.separator = text == "\\t" ? 9 : text.utf8.first
-      case "o": filter.target = reader.value().map(call.absolute)
+      case "o": filter.target = reader.takeOptionValue().map(call.absolutePath)
       default:
         if !filter.order.order.applyOption(option) { return call.fail("invalid option -- '\(option)'", 2) }
       }
@@ -54,7 +54,7 @@ struct SortFilter: LineFilter {
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
     if !onlyChecks {
       fresh.append(line)
-      if fresh.lines.count == SortFilter.runLength { endRun(&sink) }
+      if fresh.lines.count == SortFilter.runLength { sortBufferedLines(&sink) }
       return
     }
     number += 1
@@ -66,7 +66,7 @@ struct SortFilter: LineFilter {
 
   private static var runLength: Int { 2_048 }
 
-  private mutating func endRun(_ sink: inout AppletOutput) {
+  private mutating func sortBufferedLines(_ sink: inout AppletOutput) {
     // Input position breaks ties, so that the sort is stable on every platform.
     let sorted = fresh.lines.enumerated().sorted { a, b in
       let order = order.compare(a.element, b.element)
@@ -85,8 +85,8 @@ struct SortFilter: LineFilter {
     }
     let isFirst = merge == nil
     if isFirst {
-      endRun(&sink)
-      merge = LineMerge(runs, order)
+      sortBufferedLines(&sink)
+      merge = SortedRunMerger(runs, order)
       runs = []
     }
     var out: [UInt8] = []
@@ -109,7 +109,7 @@ struct SortFilter: LineFilter {
 }
 
 /// Merges runs of sorted lines into one sorted sequence.
-private struct LineMerge: Sendable {
+private struct SortedRunMerger: Sendable {
   private let runs: [[ArraySlice<UInt8>]]
   private let order: LineComparator
   /// A min-heap of the runs that have lines left, each with the index of its next line.

@@ -3,10 +3,10 @@ import SimBase
 /// The `sysctl`, `sudo` and `watch` applets.
 enum SystemApplets {
   /// Prints or sets kernel parameters under `/proc/sys`.
-  static func sysctl(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runSysctl(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments)
     var letters: [String] = []
-    while let letter = reader.next() { letters.append(letter) }
+    while let letter = reader.nextOption() { letters.append(letter) }
     var status = 0
     for word in letters.contains("a") ? [""] : reader.operands {
       let (name, value) = splitAssignment(word)
@@ -16,7 +16,7 @@ enum SystemApplets {
         if let value { try call.files.write("/proc/sys/" + key, Array((value + "\n").utf8), at: call.now) }
         for path in call.files.filesBelow("/proc/sys/" + key, from: "/") {
           let label = String(path.dropFirst("/proc/sys/".count)).replacing("/", with: ".")
-          call.sink.print((letters.contains("n") ? "" : "\(label) = ") + (call.files.text(path) ?? "").trimmed())
+          call.sink.print((letters.contains("n") ? "" : "\(label) = ") + (call.files.readText(path) ?? "").trimmed())
         }
       } catch {
         let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.message)"
@@ -28,10 +28,10 @@ enum SystemApplets {
   }
 
   /// Runs the `sudo` applet. Switching users is not modelled, so the shell must already run as root.
-  static func sudo(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runSudo(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
-    while let option = reader.next() {
-      if option == "u", reader.value() != "root" { return call.fail("other users than root are not modelled") }
+    while let option = reader.nextOption() {
+      if option == "u", reader.takeOptionValue() != "root" { return call.fail("other users than root are not modelled") }
       if !"uEHSiknsv".includes(option) { return call.fail("option '\(option)' is not modelled") }
     }
     if call.user.userID != 0 { return call.fail("changing a process's user is not modelled: start the shell as root") }
@@ -43,15 +43,15 @@ enum SystemApplets {
   }
 
   /// Runs a command repeatedly, clearing the screen each time.
-  static func watch(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func runWatch(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(call.arguments, permutes: false)
     var pause = "2"
     var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#
-    while let option = reader.next() {
-      if option == "n" { pause = reader.value() ?? "" }
+    while let option = reader.nextOption() {
+      if option == "n" { pause = reader.takeOptionValue() ?? "" }
       if option == "t" { title = ":" }
     }
-    if Applet.duration(pause) == nil { return call.fail("invalid number '\(pause)'") }
+    if Applet.parseSleepDuration(pause) == nil { return call.fail("invalid number '\(pause)'") }
     if reader.operands.isEmpty { return call.fail("missing operand") }
     let script = #"while :; do printf '\033[H\033[J'; \#(title); sh -c "$2"; sleep "$1"; done"#
     return .run(["sh", "-c", script, "watch", pause, reader.operands.joined(separator: " ")], nil)

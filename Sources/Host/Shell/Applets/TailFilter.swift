@@ -1,7 +1,7 @@
 import SimBase
 
 /// The `tail` applet. With `-f` it checks for appended data every second and exits only on a signal.
-struct TailFilter: Filter {
+struct TailFilter: StreamFilter {
   private var count = 10
   private var countsBytes = false
   /// Whether the count is measured from the start of the input, as in `tail -n +3`.
@@ -16,7 +16,7 @@ struct TailFilter: Filter {
   private var skips = 0
   private var block: [UInt8] = []
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TailFilter()
     var words = call.arguments
     if let first = words.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
@@ -24,12 +24,12 @@ struct TailFilter: Filter {
     }
     var reader = OptionReader(words)
     var digits = ""
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
-        let text = reader.value() ?? ""
-        guard let count = Applet.size(text) else { return call.fail("invalid number '\(text)'") }
+        let text = reader.takeOptionValue() ?? ""
+        guard let count = Applet.parseByteCount(text) else { return call.fail("invalid number '\(text)'") }
         filter.fromStart = text.hasPrefix("+")
         filter.count = Int(clamping: count.magnitude)
       case "f", "F":
@@ -46,7 +46,7 @@ struct TailFilter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     ending = TailBuffer(count: count, countsBytes: countsBytes)
     skips = max(0, count - 1)
     if showsNames {
@@ -55,10 +55,10 @@ struct TailFilter: Filter {
     }
   }
 
-  func follows(afterOpening opened: Int) -> Bool { follows && (opened > 0 || retries) }
+  func followsFiles(afterOpening opened: Int) -> Bool { follows && (opened > 0 || retries) }
 
-  mutating func handleAppended(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {
-    if showsNames && isNext { begin(source, &sink) }
+  mutating func processAppendedBytes(_ added: [UInt8], of source: String, isNext: Bool, _ sink: inout AppletOutput) {
+    if showsNames && isNext { beginSource(source, &sink) }
     sink.out += added
   }
 
@@ -82,16 +82,16 @@ struct TailFilter: Filter {
       }
     }
     block += rest
-    if block.count >= TailBuffer.block { print(&sink) }
+    if block.count >= TailBuffer.block { flushBlock(&sink) }
   }
 
-  private mutating func print(_ sink: inout AppletOutput) {
+  private mutating func flushBlock(_ sink: inout AppletOutput) {
     sink.out += block
     block = []
   }
 
   mutating func endSource(_ sink: inout AppletOutput) {
-    print(&sink)
+    flushBlock(&sink)
     sink.out += ending.bytes[ending.start...]
     ending = TailBuffer(count: count, countsBytes: countsBytes)
   }

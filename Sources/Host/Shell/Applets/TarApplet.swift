@@ -15,13 +15,13 @@ struct TarApplet {
 
   private struct TarCommandError: Error { let text: String }
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     do throws(TarCommandError) {
       var tar = TarApplet()
       try tar.parseArguments(call.arguments)
       switch tar.verb {
-      case "c": try tar.create(&call)
-      case "x", "t": try tar.unpack(&call)
+      case "c": try tar.createArchive(&call)
+      case "x", "t": try tar.extractOrListArchive(&call)
       default: throw TarCommandError(text: "specify one of -c, -t and -x")
       }
       return .done(0)
@@ -30,18 +30,18 @@ struct TarApplet {
 
   private mutating func parseArguments(_ words: [String]) throws(TarCommandError) {
     var reader = OptionReader(Self.expandOldStyleOptions(words))
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       let (name, attached) = splitAssignment(option)
       switch Self.longNames[name] ?? name {
       case "c", "x", "t": verb = (Self.longNames[name] ?? name).first
-      case "f": file = attached ?? reader.value() ?? ""
-      case "C": directory = attached ?? reader.value() ?? ""
+      case "f": file = attached ?? reader.takeOptionValue() ?? ""
+      case "C": directory = attached ?? reader.takeOptionValue() ?? ""
       case "v": isVerbose = true
       case "z": gzips = true
       case "p", "--numeric-owner": break
       case "j" where verb != "c", "J" where verb != "c": break
       case "--strip-components":
-        guard let count = (attached ?? reader.value()).flatMap({ UInt16($0) }) else {
+        guard let count = (attached ?? reader.takeOptionValue()).flatMap({ UInt16($0) }) else {
           throw TarCommandError(text: "--strip-components needs a number")
         }
         strippedParts = Int(count)
@@ -64,7 +64,7 @@ struct TarApplet {
     return options + rest
   }
 
-  private func create(_ call: inout Applet.Call) throws(TarCommandError) {
+  private func createArchive(_ call: inout Applet.AppletInvocation) throws(TarCommandError) {
     if names.isEmpty { throw TarCommandError(text: "Cowardly refusing to create an empty archive") }
     if names.contains(where: { $0.hasPrefix("/") }) {
       call.sink.writeError("tar: Removing leading `/' from member names")
@@ -72,14 +72,14 @@ struct TarApplet {
     var archive = TarArchive()
     var open = Array(names.reversed())
     while let name = open.popLast() {
-      let path = FileTree.absolute(name, from: call.absolute(directory))
-      if path == call.absolute(file) { continue }
-      guard let entry = call.files.linkEntry(path) else {
+      let path = FileTree.absolutePath(name, from: call.absolutePath(directory))
+      if path == call.absolutePath(file) { continue }
+      guard let entry = call.files.entryWithoutFollowingLink(path) else {
         throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.message)")
       }
       let member = entry.isDirectory && !name.hasSuffix("/") ? name + "/" : name
       do throws(FileError) {
-        if entry.isDirectory { open += try call.files.list(path).reversed().map { member + $0 } }
+        if entry.isDirectory { open += try call.files.listDirectory(path).reversed().map { member + $0 } }
         if case .file = entry.content { _ = try call.files.read(path) }
       } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.message)") }
       if member != "/" { archive.add(member.split(separator: "/").joined(separator: "/"), entry) }
@@ -87,38 +87,38 @@ struct TarApplet {
     }
     let bytes = gzips ? CompressionFormat.storedGzip(archive.bytes) : archive.bytes
     if file == "-" { return call.sink.out += bytes }
-    do { try call.files.write(call.absolute(file), bytes, at: call.now) } catch {
+    do { try call.files.write(call.absolutePath(file), bytes, at: call.now) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
   }
 
-  private func unpack(_ call: inout Applet.Call) throws(TarCommandError) {
+  private func extractOrListArchive(_ call: inout Applet.AppletInvocation) throws(TarCommandError) {
     if file == "-" {
       throw TarCommandError(text: "reading standard input is not modelled: save the archive, and name it with -f")
     }
     let (bytes, archive): ([UInt8], TarArchive)
-    do { bytes = try call.files.read(call.absolute(file)) } catch {
+    do { bytes = try call.files.read(call.absolutePath(file)) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
     do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.maxMemory).archive } catch {
       throw TarCommandError(text: "\(file): \(error.message)")
     }
-    let root = call.absolute(directory)
+    let root = call.absolutePath(directory)
     if !call.files.isDirectory(root) {
       throw TarCommandError(text: "\(directory): Cannot open: \(FileError.notFound.message)")
     }
-    func matches(_ item: TarArchive.Item, _ name: String) -> Bool {
-      (FileTree.normalized(item.path) + "/").hasPrefix(
-        FileTree.normalized(name) == "/" ? "/" : FileTree.normalized(name) + "/")
+    func isItemUnderPath(_ item: TarArchive.Item, _ name: String) -> Bool {
+      (FileTree.normalizedPath(item.path) + "/").hasPrefix(
+        FileTree.normalizedPath(name) == "/" ? "/" : FileTree.normalizedPath(name) + "/")
     }
-    for name in names where !archive.items.contains(where: { matches($0, name) }) {
+    for name in names where !archive.items.contains(where: { isItemUnderPath($0, name) }) {
       throw TarCommandError(text: "\(name): Not found in archive")
     }
-    for var item in archive.items where names.isEmpty || names.contains(where: { matches(item, $0) }) {
+    for var item in archive.items where names.isEmpty || names.contains(where: { isItemUnderPath(item, $0) }) {
       let parts = item.path.split(separator: "/")
       if verb == "t" || isVerbose { call.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : "")) }
       if verb == "t" || parts.count <= strippedParts { continue }
-      item.path = FileTree.normalized(parts.dropFirst(strippedParts).joined(separator: "/"))
+      item.path = FileTree.normalizedPath(parts.dropFirst(strippedParts).joined(separator: "/"))
       do { try call.files.extract(item, under: root, keepingOwner: call.user.userID == 0, at: call.now) } catch {
         throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.message)")
       }

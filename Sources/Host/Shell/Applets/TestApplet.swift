@@ -10,9 +10,9 @@ struct TestApplet {
   private var at = 0
   /// The nesting depth of `!` and parentheses at the current argument.
   private var depth = 0
-  private let call: Applet.Call
+  private let call: Applet.AppletInvocation
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var words = call.arguments
     if call.name == "[" {
       guard words.last == "]" else { return call.fail("missing ]", 2) }
@@ -30,7 +30,7 @@ struct TestApplet {
     }
   }
 
-  private init(words: [String], call: Applet.Call) {
+  private init(words: [String], call: Applet.AppletInvocation) {
     self.words = words
     self.call = call
   }
@@ -61,7 +61,7 @@ struct TestApplet {
     if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
     // A lone `!`, or a `!` before a binary operator, is an ordinary string.
     if at + 1 < words.count, words[at] == "!",
-      !(at + 2 < words.count && isBinary(words[at + 1]) && at + 3 == words.count)
+      !(at + 2 < words.count && isBinaryOperator(words[at + 1]) && at + 3 == words.count)
     {
       at += 1
       return try !evaluateNot()
@@ -71,9 +71,9 @@ struct TestApplet {
 
   private mutating func evaluatePrimary() throws(EvaluationError) -> Bool {
     guard at < words.count else { throw EvaluationError(message: "argument expected") }
-    if at + 2 < words.count, isBinary(words[at + 1]) {
+    if at + 2 < words.count, isBinaryOperator(words[at + 1]) {
       defer { at += 3 }
-      return try compare(words[at], words[at + 1], words[at + 2])
+      return try evaluateComparison(words[at], words[at + 1], words[at + 2])
     }
     if words[at] == "(", at + 1 < words.count {
       at += 1
@@ -94,7 +94,7 @@ struct TestApplet {
   }
 
   private func evaluateUnary(_ letter: Character, _ word: String) -> Bool? {
-    let entry = call.files.entry(call.absolute(word))
+    let entry = call.files.entry(call.absolutePath(word))
     switch letter {
     case "n": return !word.isEmpty
     case "z": return word.isEmpty
@@ -102,9 +102,9 @@ struct TestApplet {
     case "f": return entry.map { !$0.isDirectory } ?? false
     case "d": return entry?.isDirectory ?? false
     case "s": return entry.map { $0.size > 0 } ?? false
-    case "r", "w": return call.files.allows(letter == "r" ? .read : .write, call.absolute(word)) || isDevice(word)
+    case "r", "w": return call.files.allowsAccess(letter == "r" ? .read : .write, call.absolutePath(word)) || isDevice(word)
     case "x": return entry.map { $0.isDirectory || $0.mode & 0o111 != 0 } ?? false
-    case "h", "L": return call.files.linkEntry(call.absolute(word))?.isLink ?? false
+    case "h", "L": return call.files.entryWithoutFollowingLink(call.absolutePath(word))?.isLink ?? false
     case "c": return isDevice(word)
     case "t": return Int(word).map(call.terminals.contains) ?? false
     case "b", "p", "S", "g", "u", "k": return false
@@ -116,11 +116,11 @@ struct TestApplet {
     ["/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/tty"].contains(path)
   }
 
-  private func isBinary(_ word: String) -> Bool {
+  private func isBinaryOperator(_ word: String) -> Bool {
     ["=", "==", "!=", "=~", "<", ">", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"].contains(word)
   }
 
-  private func compare(_ a: String, _ sign: String, _ b: String) throws(EvaluationError) -> Bool {
+  private func evaluateComparison(_ a: String, _ sign: String, _ b: String) throws(EvaluationError) -> Bool {
     switch sign {
     case "=", "==": return a == b
     case "!=": return a != b
@@ -130,15 +130,15 @@ struct TestApplet {
     case "<": return a.utf8.lexicographicallyPrecedes(b.utf8)
     case ">": return b.utf8.lexicographicallyPrecedes(a.utf8)
     case "-nt", "-ot", "-ef":
-      let one = call.files.entry(call.absolute(a))?.modified
-      let other = call.files.entry(call.absolute(b))?.modified
-      if sign == "-ef" { return call.files.realPath(call.absolute(a)) == call.files.realPath(call.absolute(b)) }
+      let one = call.files.entry(call.absolutePath(a))?.modified
+      let other = call.files.entry(call.absolutePath(b))?.modified
+      if sign == "-ef" { return call.files.realPath(call.absolutePath(a)) == call.files.realPath(call.absolutePath(b)) }
       guard let one else { return sign == "-ot" && other != nil }
       guard let other else { return sign == "-nt" }
       return sign == "-nt" ? one > other : one < other
     default:
-      let left = try number(a)
-      let right = try number(b)
+      let left = try parseInteger(a)
+      let right = try parseInteger(b)
       switch sign {
       case "-eq": return left == right
       case "-ne": return left != right
@@ -150,7 +150,7 @@ struct TestApplet {
     }
   }
 
-  private func number(_ text: String) throws(EvaluationError) -> Int64 {
+  private func parseInteger(_ text: String) throws(EvaluationError) -> Int64 {
     guard let value = Int64(text.trimmed()) else { throw EvaluationError(message: "\(text): bad number") }
     return value
   }

@@ -1,19 +1,19 @@
 import SimBase
 
 /// The `tr` applet, which translates, deletes or squeezes bytes.
-struct TranslateFilter: Filter {
+struct TranslateFilter: StreamFilter {
   private var map: [UInt8] = Array(0...255)
   private var deleted: [Bool] = Array(repeating: false, count: 256)
   private var squeezed: [Bool] = Array(repeating: false, count: 256)
   private var last: UInt8?
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TranslateFilter()
     var deletes = false
     var squeezes = false
     var complements = false
     var reader = OptionReader(call.arguments, permutes: false)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "d": deletes = true
       case "s": squeezes = true
@@ -42,14 +42,14 @@ struct TranslateFilter: Filter {
 
   /// Expands the ranges, classes and escapes of a `tr` set into its bytes.
   private static func expandSet(_ text: String) -> [UInt8] {
-    let bytes = Escapes.resolved(Array(text.utf8)).bytes
+    let bytes = BackslashEscapes.unescape(Array(text.utf8)).bytes
     var members: [UInt8] = []
     var at = 0
     while at < bytes.count {
       if bytes[at] == UInt8(ascii: "["), at + 1 < bytes.count, bytes[at + 1] == UInt8(ascii: ":"),
         let end = bytes[at...].firstRange(of: Array(":]".utf8))
       {
-        for range in ByteClass.named(String(decoding: bytes[at + 2..<end.lowerBound], as: UTF8.self)) {
+        for range in BracketExpression.posixClassRanges(String(decoding: bytes[at + 2..<end.lowerBound], as: UTF8.self)) {
           members += Array(range)
         }
         at = end.upperBound

@@ -11,16 +11,16 @@ struct UniqFilter: LineFilter {
   private var current: [UInt8]?
   private var count = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = UniqFilter()
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "c": filter.counts = true
       case "d": filter.onlyRepeated = true
       case "u": filter.onlyUnique = true
       case "i": filter.ignoresCase = true
-      case "f": filter.skippedFields = reader.value().flatMap { Int($0) } ?? 0
+      case "f": filter.skippedFields = reader.takeOptionValue().flatMap { Int($0) } ?? 0
       default: return call.fail("invalid option -- '\(option)'")
       }
     }
@@ -30,7 +30,7 @@ struct UniqFilter: LineFilter {
   var bufferedByteCount: Int { pendingInput.count + (current?.count ?? 0) }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasEnd: Bool, _ sink: inout AppletOutput) {
-    if let current, key(current[...]) == key(line) {
+    if let current, comparisonKey(current[...]) == comparisonKey(line) {
       count += 1
       return
     }
@@ -39,7 +39,7 @@ struct UniqFilter: LineFilter {
     count = 1
   }
 
-  private func key(_ line: ArraySlice<UInt8>) -> [UInt8] {
+  private func comparisonKey(_ line: ArraySlice<UInt8>) -> [UInt8] {
     var rest = line
     for _ in 0..<min(max(0, skippedFields), line.count) {
       rest = rest.drop { $0 == 32 || $0 == 9 }
@@ -50,7 +50,7 @@ struct UniqFilter: LineFilter {
 
   private func printCurrentLine(_ sink: inout AppletOutput) {
     guard let current, !(onlyRepeated && count < 2), !(onlyUnique && count > 1) else { return }
-    if counts { sink.out += Array((padded(count, 7) + " ").utf8) }
+    if counts { sink.out += Array((rightAlignedNumber(count, 7) + " ").utf8) }
     sink.print(current)
   }
 

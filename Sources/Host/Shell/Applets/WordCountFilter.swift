@@ -1,7 +1,7 @@
 import SimBase
 
 /// The `wc` applet.
-struct WordCountFilter: Filter {
+struct WordCountFilter: StreamFilter {
   private struct Counts: Sendable {
     var lines = 0
     var words = 0
@@ -18,11 +18,11 @@ struct WordCountFilter: Filter {
   private var isInWord = false
   private var width = 0
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = WordCountFilter()
     var letters: [String] = []
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       if !["l", "w", "c", "m", "L"].contains(option) { return call.fail("invalid option -- '\(option)'") }
       letters.append(option)
     }
@@ -30,7 +30,7 @@ struct WordCountFilter: Filter {
     return .filter(filter, reader.operands)
   }
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     self.source = source
     current = Counts()
     isInWord = false
@@ -71,7 +71,7 @@ struct WordCountFilter: Filter {
           case "L": counts.longest
           default: counts.bytes
           }
-        return isBare ? String(number) : padded(number, widest)
+        return isBare ? String(number) : rightAlignedNumber(number, widest)
       }
       sink.print(numbers.joined(separator: " ") + (name == "-" ? "" : " " + name))
     }

@@ -3,7 +3,7 @@ import SimBase
 /// The `xargs` applet, which reads arguments from its input and runs commands with them.
 ///
 /// As in GNU `xargs`, a command line holds at most 128 KiB of arguments; a full batch runs before more is read.
-struct XargsFilter: Filter {
+struct XargsFilter: StreamFilter {
   private var command: [String] = ["echo"]
   private var most = Int.max
   private var placeholder: String?
@@ -19,17 +19,17 @@ struct XargsFilter: Filter {
   private var isEscaped = false
   private var hasRun = false
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = XargsFilter()
     var reader = OptionReader(call.arguments, permutes: false)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
-      case "n", "L": filter.most = max(1, reader.value().flatMap { Int($0) } ?? 1)
-      case "I": filter.placeholder = reader.value() ?? "{}"
+      case "n", "L": filter.most = max(1, reader.takeOptionValue().flatMap { Int($0) } ?? 1)
+      case "I": filter.placeholder = reader.takeOptionValue() ?? "{}"
       case "r": filter.skipsEmpty = true
       case "0": filter.isNullSeparated = true
       case "t", "x": break
-      case "P": _ = reader.value()
+      case "P": _ = reader.takeOptionValue()
       default: return call.fail("invalid option -- '\(option)'")
       }
     }
@@ -52,22 +52,22 @@ struct XargsFilter: Filter {
     while hasPendingInput, !sink.isOverBudget {
       let piece = unread.take(atMost: 4_096)
       sink.work += piece.count * 16
-      for byte in piece { read(byte) }
+      for byte in piece { consumeByte(byte) }
     }
   }
 
-  private mutating func read(_ byte: UInt8) {
+  private mutating func consumeByte(_ byte: UInt8) {
     if placeholder != nil {
       if byte == newlineByte { endWord() } else { appendToWord(byte) }
     } else if isNullSeparated {
       if byte == 0 { endWord() } else { appendToWord(byte) }
     } else {
-      readQuoted(byte)
+      consumeByteWithQuoting(byte)
     }
   }
 
   /// Reads one input byte in the default mode, where quotes and backslashes protect blanks.
-  private mutating func readQuoted(_ byte: UInt8) {
+  private mutating func consumeByteWithQuoting(_ byte: UInt8) {
     if isEscaped {
       appendToWord(byte)
       isEscaped = false

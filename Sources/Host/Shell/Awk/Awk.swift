@@ -7,30 +7,30 @@ import SimBase
 /// implementations leave the order unspecified.
 ///
 /// **Differs from Docker:** `getline`, pipes and `system` are not supported; use the shell to run other commands.
-struct Awk: LineFilter {
+struct AwkFilter: LineFilter {
   var pendingInput = ByteQueue()
-  private var machine: AwkMachine
+  private var machine: AwkInterpreter
   /// The `name=value` operands, which are assigned after the `BEGIN` block has run.
   private var assignments: [String] = []
   private var hasBegun = false
   private var hasEnded = false
 
   private init(_ program: AwkProgram, directory: String) {
-    machine = AwkMachine(AwkCompiler.code(of: program), directory: directory)
+    machine = AwkInterpreter(AwkCompiler.bytecode(of: program), directory: directory)
   }
 
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var assignments: [String] = []
     var separator: String?
     var text: String?
     var reader = OptionReader(call.arguments, permutes: false)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
-      case "F": separator = reader.value()
-      case "v": assignments.append(reader.value() ?? "")
+      case "F": separator = reader.takeOptionValue()
+      case "v": assignments.append(reader.takeOptionValue() ?? "")
       case "f":
-        let path = reader.value() ?? ""
-        guard let file = call.files.text(call.absolute(path)) else { return call.fail("can't open file \(path)") }
+        let path = reader.takeOptionValue() ?? ""
+        guard let file = call.files.readText(call.absolutePath(path)) else { return call.fail("can't open file \(path)") }
         text = (text.map { $0 + "\n" } ?? "") + file
       default: return call.fail("unrecognized option: \(option)")
       }
@@ -44,13 +44,13 @@ struct Awk: LineFilter {
       text = operands.removeFirst()
     }
     do throws(AwkParser.ParseError) {
-      var awk = Awk(try AwkParser.parse(text ?? ""), directory: call.directory)
-      if let separator { awk.machine.assign("FS", separator == "t" ? "\t" : separator) }
-      awk.assign(assignments)
+      var awk = AwkFilter(try AwkParser.parse(text ?? ""), directory: call.directory)
+      if let separator { awk.machine.assignVariable("FS", separator == "t" ? "\t" : separator) }
+      awk.applyAssignments(assignments)
       awk.machine.setEnvironment(call.variables.environment)
       let files = operands.filter { splitAssignment($0).value == nil || $0.contains("/") }
       awk.assignments = operands.filter { !files.contains($0) }
-      awk.machine.start(awk.machine.code.begin)
+      awk.machine.startSection(awk.machine.code.begin)
       awk.resume(&call.sink)
       // A program with only a `BEGIN` block usually finishes immediately.
       if awk.needsNoMoreInput, let status = awk.finish(&call.sink) { return .done(status) }
@@ -60,10 +60,10 @@ struct Awk: LineFilter {
     }
   }
 
-  private mutating func assign(_ words: [String]) {
+  private mutating func applyAssignments(_ words: [String]) {
     for word in words {
       let (name, value) = splitAssignment(word)
-      machine.assign(name, value ?? "")
+      machine.assignVariable(name, value ?? "")
     }
   }
 
@@ -73,7 +73,7 @@ struct Awk: LineFilter {
   var hasPendingInput: Bool { machine.programCounter != nil || pendingInput.mayHaveLine }
   var bufferedByteCount: Int { pendingInput.count + machine.memoryUsage }
 
-  mutating func begin(_ source: String, _ sink: inout AppletOutput) {
+  mutating func beginSource(_ source: String, _ sink: inout AppletOutput) {
     machine[.FNR] = .number(0)
     machine[.FILENAME] = .text(source == "-" ? "" : source)
   }
@@ -84,7 +84,7 @@ struct Awk: LineFilter {
       if machine.programCounter != nil { return }
       if !hasBegun {
         hasBegun = true
-        assign(assignments)
+        applyAssignments(assignments)
       }
       guard !needsNoMoreInput, !sink.isOverBudget, let next = pendingInput.takeLine() else { break }
       processLine(next, hasEnd: true, &sink)
@@ -97,7 +97,7 @@ struct Awk: LineFilter {
     machine.setRecord(String(decoding: line, as: UTF8.self))
     machine[.NR] = .number(machine[.NR].number + 1)
     machine[.FNR] = .number(machine[.FNR].number + 1)
-    machine.start(machine.code.rules)
+    machine.startSection(machine.code.rules)
     machine.run(&sink)
   }
 
@@ -107,7 +107,7 @@ struct Awk: LineFilter {
     if !hasEnded && machine.errorMessage == nil {
       // `END` runs even after an `exit` in another block.
       hasEnded = true
-      machine.startAfterExit(machine.code.end)
+      machine.startSectionAfterExit(machine.code.end)
       machine.run(&sink)
       if machine.programCounter != nil { return nil }
     }

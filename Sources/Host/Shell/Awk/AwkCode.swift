@@ -2,8 +2,8 @@
 ///
 /// Unlike a tree walk, an instruction list can be paused and resumed anywhere, so an endless loop does not block the
 /// simulation.
-struct AwkCode: Sendable {
-  var operations: [AwkOperation] = []
+struct AwkBytecode: Sendable {
+  var operations: [AwkInstruction] = []
   /// The index of the first instruction of `BEGIN`; likewise `rules` and `end`. Each section ends with `.end`.
   var begin = 0
   var rules = 0
@@ -25,12 +25,12 @@ struct AwkCode: Sendable {
 enum AwkLValue: Sendable {
   case global(Int)
   case local(Int)
-  case element(AwkArray)
+  case element(AwkArrayReference)
   case field
 }
 
 /// A reference to an `awk` array by variable slot. A local refers to the array that the caller passed.
-enum AwkArray: Sendable {
+enum AwkArrayReference: Sendable {
   case global(Int)
   case local(Int)
 }
@@ -41,7 +41,7 @@ enum AwkOperator: String, Sendable {
 }
 
 /// One instruction of the `awk` stack machine. Operands are listed in brackets, in the order they were pushed.
-enum AwkOperation: Sendable {
+enum AwkInstruction: Sendable {
   case push(AwkValue)
   case drop
   /// Joins the given number of values into one array subscript.
@@ -65,7 +65,7 @@ enum AwkOperation: Sendable {
   /// [subject] or [subject, expression]
   case match(PosixRegex?, isNegated: Bool)
   /// [subscript]
-  case contains(AwkArray)
+  case contains(AwkArrayReference)
 
   case jump(Int)
   /// [condition]
@@ -74,30 +74,30 @@ enum AwkOperation: Sendable {
   case jumpInRange(Int, to: Int)
   case setRange(Int, Bool)
   /// Starts iterating over an array's subscripts.
-  case walk(AwkArray)
+  case walk(AwkArrayReference)
   /// Assigns the next subscript to a variable; after the last one, ends the iteration and jumps to `end`.
   case walkOn(AwkLValue, end: Int)
   case endWalk
 
   /// [values…] or, with a file, [values…, path]
-  case print(Int, to: AwkOutput)
-  case printFormatted(Int, to: AwkOutput)
+  case print(Int, to: AwkPrintDestination)
+  case printFormatted(Int, to: AwkPrintDestination)
   case printRecord
   /// [subscript]
-  case delete(AwkArray)
-  case deleteAll(AwkArray)
+  case delete(AwkArrayReference)
+  case deleteAll(AwkArrayReference)
 
   /// [values…] → result
   case builtin(AwkBuiltin, Int)
   /// [subject] or [subject, separator]; a literal regular expression is stored in the instruction instead.
-  case split(AwkArray, PosixRegex?, hasSeparator: Bool)
+  case split(AwkArrayReference, PosixRegex?, hasSeparator: Bool)
   /// [expression, replacement, address]; the expression is omitted if it is a literal.
   case substitute(AwkLValue, PosixRegex?, isGlobal: Bool)
   /// [subject] or [subject, expression]
   case find(PosixRegex?)
-  case length(AwkArray)
+  case length(AwkArrayReference)
   /// [values…], with the arrays that they may name.
-  case call(Int, [AwkArray?])
+  case call(Int, [AwkArrayReference?])
   case giveBack
   case fail(String)
 
@@ -108,7 +108,7 @@ enum AwkOperation: Sendable {
 }
 
 /// The destination of an `awk` `print` statement: standard output or a file.
-enum AwkOutput: Sendable { case standard, file(appends: Bool) }
+enum AwkPrintDestination: Sendable { case standard, file(appends: Bool) }
 
 enum AwkBuiltin: String, Sendable {
   case substr, index, toupper, tolower, sprintf, int, sqrt, system, close, fflush, length

@@ -1,6 +1,6 @@
 /// Compiles a parsed `awk` program to stack machine instructions.
 struct AwkCompiler {
-  private var code = AwkCode()
+  private var code = AwkBytecode()
   private var globals: [String: Int] = [:]
   private var functions: [String: Int] = [:]
   /// The parameters of the function that is being compiled.
@@ -8,7 +8,7 @@ struct AwkCompiler {
   /// For each enclosing loop, the `break` and `continue` jumps whose targets are not known yet.
   private var loops: [(breaks: [Int], continues: [Int])] = []
 
-  static func code(of program: AwkProgram) -> AwkCode {
+  static func bytecode(of program: AwkProgram) -> AwkBytecode {
     var compiler = AwkCompiler()
     compiler.compile(program)
     return compiler.code
@@ -16,17 +16,17 @@ struct AwkCompiler {
 
   private init() {
     // The built-in variables get the first slots, which the interpreter relies on.
-    for variable in AwkVariable.allCases { _ = global(variable.rawValue) }
+    for variable in AwkBuiltinVariable.allCases { _ = globalSlot(variable.rawValue) }
   }
 
   private mutating func compile(_ program: AwkProgram) {
     let order = program.functions.keys.sorted()
     for (number, name) in order.enumerated() { functions[name] = number }
-    code.functions = order.map { _ in AwkCode.Function() }
+    code.functions = order.map { _ in AwkBytecode.Function() }
     for (number, name) in order.enumerated() {
       guard let function = program.functions[name] else { continue }
       locals = Dictionary(function.parameters.enumerated().map { ($1, $0) }) { first, _ in first }
-      code.functions[number] = AwkCode.Function(start: here, parameterCount: function.parameters.count)
+      code.functions[number] = AwkBytecode.Function(start: here, parameterCount: function.parameters.count)
       compile(function.body)
       emit(.push(.unset))
       emit(.giveBack)
@@ -49,7 +49,7 @@ struct AwkCompiler {
   private var here: Int { code.operations.count }
 
   @discardableResult
-  private mutating func emit(_ operation: AwkOperation) -> Int {
+  private mutating func emit(_ operation: AwkInstruction) -> Int {
     code.operations.append(operation)
     return here - 1
   }
@@ -66,19 +66,19 @@ struct AwkCompiler {
     }
   }
 
-  private mutating func global(_ name: String) -> Int {
+  private mutating func globalSlot(_ name: String) -> Int {
     if let known = globals[name] { return known }
     globals[name] = code.names.count
     code.names.append(name)
     return code.names.count - 1
   }
 
-  private mutating func array(_ name: String) -> AwkArray {
-    locals[name].map { .local($0) } ?? .global(global(name))
+  private mutating func resolveArray(_ name: String) -> AwkArrayReference {
+    locals[name].map { .local($0) } ?? .global(globalSlot(name))
   }
 
-  private mutating func variable(_ name: String) -> AwkLValue {
-    locals[name].map { .local($0) } ?? .global(global(name))
+  private mutating func resolveVariable(_ name: String) -> AwkLValue {
+    locals[name].map { .local($0) } ?? .global(globalSlot(name))
   }
 
   // MARK: Rules and statements
@@ -116,10 +116,10 @@ struct AwkCompiler {
       emit(.drop)
     case .print(let values, let target):
       for value in values { compile(value) }
-      emit(.print(values.count, to: output(target)))
+      emit(.print(values.count, to: compileRedirection(target)))
     case .printf(let values, let target):
       for value in values { compile(value) }
-      emit(.printFormatted(values.count, to: output(target)))
+      emit(.printFormatted(values.count, to: compileRedirection(target)))
     case .block(let inner): compile(inner)
     case .conditional(let condition, let yes, let no):
       compile(condition)
@@ -149,17 +149,17 @@ struct AwkCompiler {
       emit(.jumpIf(start))
       for exit in exits { patchJump(exit) }
     case .each(let name, let array, let body):
-      emit(.walk(self.array(array)))
-      let start = emit(.walkOn(variable(name), end: 0))
+      emit(.walk(self.resolveArray(array)))
+      let start = emit(.walkOn(resolveVariable(name), end: 0))
       let exits = compileLoop(body)
       emit(.jump(start))
       for exit in exits { patchJump(exit) }
       if !exits.isEmpty { emit(.endWalk) }
       patchJump(start)
-    case .delete(let array, nil): emit(.deleteAll(self.array(array)))
+    case .delete(let array, nil): emit(.deleteAll(self.resolveArray(array)))
     case .delete(let array, let subscripts?):
       compileSubscript(subscripts)
-      emit(.delete(self.array(array)))
+      emit(.delete(self.resolveArray(array)))
     case .next: emit(.next)
     case .exit(let status):
       if let status { compile(status) } else { emit(.push(.unset)) }
@@ -181,7 +181,7 @@ struct AwkCompiler {
     return loop.breaks
   }
 
-  private mutating func output(_ target: AwkRedirection?) -> AwkOutput {
+  private mutating func compileRedirection(_ target: AwkRedirection?) -> AwkPrintDestination {
     guard let target else { return .standard }
     compile(target.path)
     return .file(appends: target.appends)
@@ -195,15 +195,15 @@ struct AwkCompiler {
     case .text(let text): emit(.push(.text(text)))
     case .regex(let regex): emit(.matchRecord(regex))
     case .variable, .element, .field:
-      let place = address(of: expression)
+      let place = compileAddress(of: expression)
       emit(.load(place))
     case .group(let inner): compile(inner)
     case .assign(let target, let sign, let right):
       compile(right)
-      let place = address(of: target)
+      let place = compileAddress(of: target)
       emit(AwkOperator(rawValue: sign).map { .update(place, $0) } ?? .store(place))
     case .step(let target, let by, let isPrefix):
-      let place = address(of: target)
+      let place = compileAddress(of: target)
       emit(.step(place, by: by, isPrefix: isPrefix))
     case .unary(let sign, let inner):
       compile(inner)
@@ -227,7 +227,7 @@ struct AwkCompiler {
       emit(.match(compilePattern(pattern), isNegated: isNegated))
     case .contains(let subscripts, let array):
       compileSubscript(subscripts)
-      emit(.contains(self.array(array)))
+      emit(.contains(self.resolveArray(array)))
     case .join(let a, let b):
       compile(a)
       compile(b)
@@ -249,16 +249,16 @@ struct AwkCompiler {
   }
 
   /// Emits code that pushes the subscript or field number of an assignment target, and returns the target.
-  private mutating func address(of expression: AwkExpression) -> AwkLValue {
+  private mutating func compileAddress(of expression: AwkExpression) -> AwkLValue {
     switch expression {
-    case .variable(let name): return variable(name)
+    case .variable(let name): return resolveVariable(name)
     case .element(let name, let subscripts):
       compileSubscript(subscripts)
-      return .element(array(name))
+      return .element(resolveArray(name))
     case .field(let number):
       compile(number)
       return .field
-    case .group(let inner): return address(of: inner)
+    case .group(let inner): return compileAddress(of: inner)
     default:
       // The expression is not assignable, so the value is discarded.
       emit(.push(.number(-1)))
@@ -280,10 +280,10 @@ struct AwkCompiler {
 
   private mutating func compileCall(_ name: String, _ arguments: [AwkExpression]) {
     if let function = functions[name] {
-      var arrays: [AwkArray?] = []
+      var arrays: [AwkArrayReference?] = []
       for argument in arguments {
         compile(argument)
-        if case .variable(let name) = argument { arrays.append(array(name)) } else { arrays.append(nil) }
+        if case .variable(let name) = argument { arrays.append(resolveArray(name)) } else { arrays.append(nil) }
       }
       emit(.call(function, arrays))
       return
@@ -293,12 +293,12 @@ struct AwkCompiler {
       guard case .variable(let array) = arguments[1] else { break }
       compile(arguments[0])
       let regex = arguments.count > 2 ? compilePattern(arguments[2]) : nil
-      emit(.split(self.array(array), regex, hasSeparator: arguments.count > 2 && regex == nil))
+      emit(.split(self.resolveArray(array), regex, hasSeparator: arguments.count > 2 && regex == nil))
       return
     case ("sub", 2...), ("gsub", 2...):
       let regex = compilePattern(arguments[0])
       compile(arguments[1])
-      let place = address(of: arguments.count > 2 ? arguments[2] : .field(.number(0)))
+      let place = compileAddress(of: arguments.count > 2 ? arguments[2] : .field(.number(0)))
       emit(.substitute(place, regex, isGlobal: name == "gsub"))
       return
     case ("match", 2...):
@@ -308,7 +308,7 @@ struct AwkCompiler {
     case ("length", 1...):
       guard case .variable(let array) = arguments[0] else { break }
       compile(arguments[0])
-      emit(.length(self.array(array)))
+      emit(.length(self.resolveArray(array)))
       return
     case ("length", 0):
       emit(.push(.number(0)))

@@ -45,9 +45,9 @@ struct AwkLexer {
       at += 1
       token = .newline
     } else if byte == UInt8(ascii: "\"") {
-      token = .text(try string())
+      token = .text(try readStringLiteral())
     } else if isDigit(byte) || (byte == UInt8(ascii: ".") && at + 1 < bytes.count && isDigit(bytes[at + 1])) {
-      token = .number(number())
+      token = .number(readNumberLiteral())
     } else if isNameStart(byte) {
       let start = at
       while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
@@ -71,7 +71,7 @@ struct AwkLexer {
     throw ParseError(message: "Unexpected token")
   }
 
-  private mutating func number() -> Double {
+  private mutating func readNumberLiteral() -> Double {
     let start = at
     while at < bytes.count, isDigit(bytes[at]) || bytes[at] == UInt8(ascii: ".") { at += 1 }
     if at < bytes.count, bytes[at] | 0x20 == UInt8(ascii: "e") {
@@ -85,7 +85,7 @@ struct AwkLexer {
     return Double(String(decoding: bytes[start..<at], as: UTF8.self)) ?? 0
   }
 
-  private mutating func string() throws(ParseError) -> String {
+  private mutating func readStringLiteral() throws(ParseError) -> String {
     at += 1
     var text: [UInt8] = []
     while at < bytes.count, bytes[at] != UInt8(ascii: "\"") {
@@ -103,11 +103,11 @@ struct AwkLexer {
     }
     guard at < bytes.count else { throw ParseError(message: "Unexpected end of string") }
     at += 1
-    return String(decoding: Escapes.resolved(text).bytes, as: UTF8.self)
+    return String(decoding: BackslashEscapes.unescape(text).bytes, as: UTF8.self)
   }
 
   /// Reads a regex literal whose opening slash was already read as an operator token.
-  mutating func regex() throws(ParseError) -> PosixRegex {
+  mutating func readRegexLiteral() throws(ParseError) -> PosixRegex {
     if token == .sign("/=") { at -= 1 }
     var text: [UInt8] = []
     var isInBracket = false

@@ -1,18 +1,18 @@
 import SimBase
 
 /// Arithmetic, comparisons, string operations and built-in functions of the `awk` interpreter.
-extension AwkMachine {
+extension AwkInterpreter {
   func evaluateBinary(_ sign: AwkOperator, _ a: AwkValue, _ b: AwkValue) -> AwkValue {
     let order: Int
     switch sign {
     case .add, .subtract, .multiply, .divide, .remainder, .power:
-      return .number(AwkMachine.apply(sign, a.number, b.number))
+      return .number(AwkInterpreter.applyArithmetic(sign, a.number, b.number))
     case .less, .lessOrEqual, .equal, .different, .greater, .greaterOrEqual:
       if a.isNumeric && b.isNumeric {
         order = a.number < b.number ? -1 : a.number == b.number ? 0 : 1
       } else {
-        let left = text(a)
-        let right = text(b)
+        let left = stringValue(a)
+        let right = stringValue(b)
         order = left == right ? 0 : left.utf8.lexicographicallyPrecedes(right.utf8) ? -1 : 1
       }
     }
@@ -28,7 +28,7 @@ extension AwkMachine {
     return .number(holds ? 1 : 0)
   }
 
-  static func apply(_ sign: AwkOperator, _ a: Double, _ b: Double) -> Double {
+  static func applyArithmetic(_ sign: AwkOperator, _ a: Double, _ b: Double) -> Double {
     switch sign {
     case .add: a + b
     case .subtract: a - b
@@ -80,29 +80,29 @@ extension AwkMachine {
     return parts + [String(decoding: bytes[at...], as: UTF8.self)]
   }
 
-  func formatted(_ values: [AwkValue]) -> String {
+  func formatPrintfArguments(_ values: [AwkValue]) -> String {
     guard let first = values.first else { return "" }
     var rest = values.dropFirst()
     var out: [UInt8] = []
-    for piece in PrintfFormat(text(first), resolvesEscapes: false).pieces {
+    for piece in PrintfFormat(stringValue(first), resolvesEscapes: false).pieces {
       switch piece {
       case .text(let bytes): out += bytes
       case .cut: break
       case .conversion(let conversion):
         var spec = conversion
-        if spec.widthIsWord { spec.setWidth(Int(AwkMachine.clampedInteger(rest.popFirst()?.number ?? 0))) }
-        if spec.precisionIsWord { spec.setPrecision(Int(AwkMachine.clampedInteger(rest.popFirst()?.number ?? 0))) }
+        if spec.widthIsWord { spec.setWidth(Int(AwkInterpreter.clampedInteger(rest.popFirst()?.number ?? 0))) }
+        if spec.precisionIsWord { spec.setPrecision(Int(AwkInterpreter.clampedInteger(rest.popFirst()?.number ?? 0))) }
         let value = rest.popFirst() ?? .unset
         switch spec.letter {
-        case "d", "i", "o", "x", "X", "u": out += spec.formatInteger(AwkMachine.clampedInteger(value.number))
+        case "d", "i", "o", "x", "X", "u": out += spec.formatInteger(AwkInterpreter.clampedInteger(value.number))
         case "c":
           if case .number(let code) = value {
-            let scalar = UnicodeScalar(UInt32(clamping: AwkMachine.clampedInteger(code))) ?? " "
-            out += spec.padded(Array(String(Character(scalar)).utf8))
+            let scalar = UnicodeScalar(UInt32(clamping: AwkInterpreter.clampedInteger(code))) ?? " "
+            out += spec.padToWidth(Array(String(Character(scalar)).utf8))
           } else {
-            out += spec.padded(Array(String(text(value).prefix(1)).utf8))
+            out += spec.padToWidth(Array(String(stringValue(value).prefix(1)).utf8))
           }
-        case "s": out += spec.formatString(text(value))
+        case "s": out += spec.formatString(stringValue(value))
         default: out += spec.formatFloat(value.number)
         }
       }
@@ -124,7 +124,7 @@ extension AwkMachine {
   }
 
   /// Replaces matches of a regular expression, as `sub` and `gsub` do. `&` in the replacement is the matched text.
-  func substituted(
+  func replaceMatches(
     _ subject: [UInt8], _ regex: PosixRegex?, _ replacement: [UInt8], isGlobal: Bool
   ) -> (result: [UInt8], count: Int) {
     guard let regex else { return (subject, 0) }
@@ -156,18 +156,18 @@ extension AwkMachine {
 
   // MARK: Functions
 
-  func call(_ builtin: AwkBuiltin, _ values: [AwkValue]) -> AwkValue {
+  func callBuiltin(_ builtin: AwkBuiltin, _ values: [AwkValue]) -> AwkValue {
     let first = values.first ?? .unset
     switch builtin {
-    case .substr: return .text(substring(text(first), values.dropFirst().map(\.number)))
+    case .substr: return .text(substring(stringValue(first), values.dropFirst().map(\.number)))
     case .index:
-      let subject = text(first)
-      let found = values.count > 1 ? subject.firstRange(of: text(values[1])) : nil
+      let subject = stringValue(first)
+      let found = values.count > 1 ? subject.firstRange(of: stringValue(values[1])) : nil
       return .number(found.map { Double(subject[..<$0.lowerBound].unicodeScalars.count + 1) } ?? 0)
-    case .length: return .number(Double(text(first).unicodeScalars.count))
-    case .toupper: return .text(text(first).uppercased())
-    case .tolower: return .text(text(first).lowercased())
-    case .sprintf: return .text(formatted(values))
+    case .length: return .number(Double(stringValue(first).unicodeScalars.count))
+    case .toupper: return .text(stringValue(first).uppercased())
+    case .tolower: return .text(stringValue(first).lowercased())
+    case .sprintf: return .text(formatPrintfArguments(values))
     case .int: return .number(first.number.rounded(.towardZero))
     case .sqrt: return .number(first.number.squareRoot())
     case .system, .close, .fflush: return .number(0)
@@ -176,7 +176,7 @@ extension AwkMachine {
 }
 
 /// An `awk` array subscript. Integer subscripts sort numerically, before all others.
-struct AwkKey: Comparable, Sendable {
+struct AwkArrayKey: Comparable, Sendable {
   let text: String
   let number: Int?
 
@@ -185,7 +185,7 @@ struct AwkKey: Comparable, Sendable {
     number = Int(text).flatMap { String($0) == text ? $0 : nil }
   }
 
-  static func < (a: AwkKey, b: AwkKey) -> Bool {
+  static func < (a: AwkArrayKey, b: AwkArrayKey) -> Bool {
     switch (a.number, b.number) {
     case (let one?, let other?): one < other
     case (_?, nil): true

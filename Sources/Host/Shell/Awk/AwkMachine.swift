@@ -1,16 +1,16 @@
 import SimBase
 
 /// The built-in variables of `awk`, in slot order.
-enum AwkVariable: String, CaseIterable {
+enum AwkBuiltinVariable: String, CaseIterable {
   case FS, OFS, ORS, RS, SUBSEP, CONVFMT, OFMT, NR, NF, FNR, FILENAME, RSTART, RLENGTH, ENVIRON
 
-  var number: Int { AwkVariable.allCases.firstIndex(of: self) ?? 0 }
+  var number: Int { AwkBuiltinVariable.allCases.firstIndex(of: self) ?? 0 }
 }
 
 /// Interprets a compiled `awk` program, and holds its variables, current record and program counter.
 ///
 /// Execution can be paused after any instruction.
-struct AwkMachine: Sendable {
+struct AwkInterpreter: Sendable {
   /// An active function call, with the state to restore on return.
   private struct CallFrame: Sendable {
     var returnsTo: Int
@@ -20,7 +20,7 @@ struct AwkMachine: Sendable {
     var temporaries: Int
   }
 
-  let code: AwkCode
+  let code: AwkBytecode
   /// The index of the next instruction; nil while no section is running.
   private(set) var programCounter: Int?
   /// Whether the program has stopped through `exit` or an error.
@@ -33,10 +33,10 @@ struct AwkMachine: Sendable {
   private var calls: [CallFrame] = []
   private var locals: [AwkValue] = []
   private var localArrays: [Int] = []
-  private var walks: [(keys: [AwkKey], next: Int)] = []
+  private var walks: [(keys: [AwkArrayKey], next: Int)] = []
   private var isInRange: [Bool]
   /// Arrays by slot: first those of global variables, then temporary ones for function parameters.
-  private var arrays: [SortedMap<AwkKey, AwkValue>]
+  private var arrays: [SortedMap<AwkArrayKey, AwkValue>]
   private var heldInArrays = 0
 
   private(set) var record = ""
@@ -45,32 +45,32 @@ struct AwkMachine: Sendable {
   private let directory: String
   private var opened: Set<String> = []
 
-  init(_ code: AwkCode, directory: String) {
+  init(_ code: AwkBytecode, directory: String) {
     self.code = code
     self.directory = directory
     globals = code.names.map { _ in .unset }
     arrays = code.names.map { _ in SortedMap() }
     isInRange = Array(repeating: false, count: code.rangeCount)
     for (variable, value) in [
-      (AwkVariable.FS, " "), (.OFS, " "), (.ORS, "\n"), (.RS, "\n"), (.SUBSEP, "\u{1C}"), (.CONVFMT, "%.6g"),
+      (AwkBuiltinVariable.FS, " "), (.OFS, " "), (.ORS, "\n"), (.RS, "\n"), (.SUBSEP, "\u{1C}"), (.CONVFMT, "%.6g"),
       (.OFMT, "%.6g"),
     ] { self[variable] = .text(value) }
-    for variable in [AwkVariable.NR, .NF, .FNR] { self[variable] = .number(0) }
+    for variable in [AwkBuiltinVariable.NR, .NF, .FNR] { self[variable] = .number(0) }
   }
 
-  subscript(variable: AwkVariable) -> AwkValue {
+  subscript(variable: AwkBuiltinVariable) -> AwkValue {
     get { globals[variable.number] }
     set { globals[variable.number] = newValue }
   }
 
   /// The number of bytes that the interpreter holds in memory.
   var memoryUsage: Int {
-    func size(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkMachine.size($1) } }
-    return size(globals) + size(stack) + size(locals) + size(fields) + record.utf8.count + heldInArrays
-      + calls.count * MemoryLayout<CallFrame>.size + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkKey>.size }
+    func totalMemorySize(_ values: [AwkValue]) -> Int { values.reduce(0) { $0 + AwkInterpreter.memorySize($1) } }
+    return totalMemorySize(globals) + totalMemorySize(stack) + totalMemorySize(locals) + totalMemorySize(fields) + record.utf8.count + heldInArrays
+      + calls.count * MemoryLayout<CallFrame>.size + walks.reduce(0) { $0 + $1.keys.count * MemoryLayout<AwkArrayKey>.size }
   }
 
-  private static func size(_ value: AwkValue) -> Int {
+  private static func memorySize(_ value: AwkValue) -> Int {
     switch value {
     case .text(let text), .input(let text): MemoryLayout<AwkValue>.size + text.utf8.count
     case .number, .unset: MemoryLayout<AwkValue>.size
@@ -80,7 +80,7 @@ struct AwkMachine: Sendable {
   // MARK: Control
 
   /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
-  mutating func start(_ part: Int) {
+  mutating func startSection(_ part: Int) {
     programCounter = part
     stack = []
     calls = []
@@ -91,24 +91,24 @@ struct AwkMachine: Sendable {
   }
 
   /// Starts a section even after `exit`, which is needed to run `END`.
-  mutating func startAfterExit(_ part: Int) {
+  mutating func startSectionAfterExit(_ part: Int) {
     hasExited = false
-    start(part)
+    startSection(part)
   }
 
   /// Assigns a value from the command line to a variable. Variables that the program never uses are ignored.
-  mutating func assign(_ name: String, _ value: String) {
+  mutating func assignVariable(_ name: String, _ value: String) {
     guard let number = code.names.firstIndex(of: name) else { return }
-    set(.global(number), .input(String(decoding: Escapes.resolved(Array(value.utf8)).bytes, as: UTF8.self)), "")
+    storeValue(.global(number), .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), "")
   }
 
   mutating func setEnvironment(_ environment: SortedMap<String, String>) {
-    arrays[AwkVariable.ENVIRON.number] = SortedMap(environment.map { (AwkKey($0.key), .input($0.value)) })
+    arrays[AwkBuiltinVariable.ENVIRON.number] = SortedMap(environment.map { (AwkArrayKey($0.key), .input($0.value)) })
   }
 
   mutating func setRecord(_ text: String) {
     record = text
-    fields = split(text, by: self.text(self[.FS])).map(AwkValue.input)
+    fields = split(text, by: self.stringValue(self[.FS])).map(AwkValue.input)
     self[.NF] = .number(Double(fields.count))
   }
 
@@ -128,34 +128,34 @@ struct AwkMachine: Sendable {
       if sink.isOverBudget { return }
       sink.work += 40
       programCounter = place + 1
-      step(code.operations[place], &sink)
+      executeInstruction(code.operations[place], &sink)
     }
   }
 
   // MARK: Steps
 
-  private mutating func step(_ operation: AwkOperation, _ sink: inout AppletOutput) {
+  private mutating func executeInstruction(_ operation: AwkInstruction, _ sink: inout AppletOutput) {
     switch operation {
     case .push(let value): stack.append(value)
     case .drop: _ = pop()
     case .subscriptOf(let count):
       let values = popValues(count)
-      push(text: count == 1 ? text(values[0]) : values.map(text).joined(separator: text(self[.SUBSEP])))
+      push(text: count == 1 ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
     case .load(let place):
       let address = popAddress(of: place)
-      stack.append(get(place, address))
+      stack.append(loadValue(place, address))
     case .store(let place):
       let address = popAddress(of: place)
-      set(place, stack.last ?? .unset, address)
+      storeValue(place, stack.last ?? .unset, address)
     case .update(let place, let sign):
       let address = popAddress(of: place)
-      let result = AwkValue.number(AwkMachine.apply(sign, get(place, address).number, pop().number))
-      set(place, result, address)
+      let result = AwkValue.number(AwkInterpreter.applyArithmetic(sign, loadValue(place, address).number, pop().number))
+      storeValue(place, result, address)
       stack.append(result)
     case .step(let place, let by, let isPrefix):
       let address = popAddress(of: place)
-      let old = get(place, address).number
-      set(place, .number(old + by), address)
+      let old = loadValue(place, address).number
+      storeValue(place, .number(old + by), address)
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
       let b = pop()
@@ -164,7 +164,7 @@ struct AwkMachine: Sendable {
     case .join:
       let b = pop()
       let a = pop()
-      let joined = text(a) + text(b)
+      let joined = stringValue(a) + stringValue(b)
       sink.work += WorkBudget.copyCost(joined.utf8.count)
       push(text: joined)
     case .negate: stack.append(.number(-pop().number))
@@ -175,13 +175,13 @@ struct AwkMachine: Sendable {
       sink.work += record.utf8.count * 8
       push(regex.matches(Array(record.utf8)))
     case .match(let regex, let isNegated):
-      let known = regex ?? self.regex(text(pop()))
-      let subject = Array(text(pop()).utf8)
+      let known = regex ?? self.compileCachedRegex(stringValue(pop()))
+      let subject = Array(stringValue(pop()).utf8)
       sink.work += subject.count * 8
       push((known?.matches(subject) ?? false) != isNegated)
     case .contains(let array):
-      let key = AwkKey(text(pop()))
-      push(arrays[number(of: array)].contains(key))
+      let key = AwkArrayKey(stringValue(pop()))
+      push(arrays[arraySlot(of: array)].contains(key))
 
     case .jump(let target): programCounter = target
     case .jumpIf(let target): if pop().isTrue { programCounter = target }
@@ -189,7 +189,7 @@ struct AwkMachine: Sendable {
     case .jumpInRange(let range, let target): if isInRange[range] { programCounter = target }
     case .setRange(let range, let isIn): isInRange[range] = isIn
     case .walk(let array):
-      let keys = arrays[number(of: array)].keys
+      let keys = arrays[arraySlot(of: array)].keys
       sink.work += keys.count * 20
       walks.append((keys, 0))
     case .walkOn(let place, let end):
@@ -199,51 +199,51 @@ struct AwkMachine: Sendable {
         programCounter = end
       } else {
         walks[walks.count - 1].next += 1
-        set(place, .input(keys[next].text), "")
+        storeValue(place, .input(keys[next].text), "")
       }
     case .endWalk: walks.removeLast()
 
     case .print(let count, let output):
-      let path = path(output)
+      let path = popOutputPath(output)
       let values = popValues(count)
-      let line = values.isEmpty ? record : values.map(printed).joined(separator: text(self[.OFS]))
-      write(line + text(self[.ORS]), to: path, output, &sink)
+      let line = values.isEmpty ? record : values.map(outputString).joined(separator: stringValue(self[.OFS]))
+      writeOutput(line + stringValue(self[.ORS]), to: path, output, &sink)
     case .printFormatted(let count, let output):
-      let path = path(output)
-      write(formatted(popValues(count)), to: path, output, &sink)
-    case .printRecord: sink.out += (record + text(self[.ORS])).utf8
+      let path = popOutputPath(output)
+      writeOutput(formatPrintfArguments(popValues(count)), to: path, output, &sink)
+    case .printRecord: sink.out += (record + stringValue(self[.ORS])).utf8
     case .delete(let array):
-      let key = AwkKey(text(pop()))
-      let number = number(of: array)
-      if let old = arrays[number].removeValue(key) { heldInArrays -= AwkMachine.size(key, old) }
-    case .deleteAll(let array): clear(number(of: array))
+      let key = AwkArrayKey(stringValue(pop()))
+      let number = arraySlot(of: array)
+      if let old = arrays[number].removeValue(key) { heldInArrays -= AwkInterpreter.elementMemorySize(key, old) }
+    case .deleteAll(let array): clearArray(arraySlot(of: array))
 
     case .builtin(let builtin, let count):
-      let result = call(builtin, popValues(count))
-      sink.work += WorkBudget.copyCost(AwkMachine.size(result))
+      let result = callBuiltin(builtin, popValues(count))
+      sink.work += WorkBudget.copyCost(AwkInterpreter.memorySize(result))
       stack.append(result)
     case .split(let array, let regex, let hasSeparator):
-      let separator = hasSeparator ? text(pop()) : text(self[.FS])
-      let subject = text(pop())
+      let separator = hasSeparator ? stringValue(pop()) : stringValue(self[.FS])
+      let subject = stringValue(pop())
       sink.work += subject.utf8.count * 8
       let parts =
         regex.map { subject.isEmpty ? [] : split(Array(subject.utf8), by: $0) } ?? split(subject, by: separator)
-      let number = number(of: array)
-      clear(number)
-      for (place, part) in parts.enumerated() { setElement(AwkKey(String(place + 1)), .input(part), in: number) }
+      let number = arraySlot(of: array)
+      clearArray(number)
+      for (place, part) in parts.enumerated() { setElement(AwkArrayKey(String(place + 1)), .input(part), in: number) }
       stack.append(.number(Double(parts.count)))
     case .substitute(let place, let regex, let isGlobal):
       let address = popAddress(of: place)
-      let replacement = Array(text(pop()).utf8)
-      let known = regex ?? self.regex(text(pop()))
-      let subject = Array(text(get(place, address)).utf8)
-      let (result, count) = substituted(subject, known, replacement, isGlobal: isGlobal)
+      let replacement = Array(stringValue(pop()).utf8)
+      let known = regex ?? self.compileCachedRegex(stringValue(pop()))
+      let subject = Array(stringValue(loadValue(place, address)).utf8)
+      let (result, count) = replaceMatches(subject, known, replacement, isGlobal: isGlobal)
       sink.work += subject.count * 8 + result.count
-      if count > 0 { set(place, .text(String(decoding: result, as: UTF8.self)), address) }
+      if count > 0 { storeValue(place, .text(String(decoding: result, as: UTF8.self)), address) }
       stack.append(.number(Double(count)))
     case .find(let regex):
-      let known = regex ?? self.regex(text(pop()))
-      let subject = Array(text(pop()).utf8)
+      let known = regex ?? self.compileCachedRegex(stringValue(pop()))
+      let subject = Array(stringValue(pop()).utf8)
       sink.work += subject.count * 8
       let found = known?.firstMatch(in: subject)?.range
       let start = found.map { characterCount(subject[..<$0.lowerBound]) + 1 } ?? 0
@@ -252,16 +252,16 @@ struct AwkMachine: Sendable {
       stack.append(.number(Double(start)))
     case .length(let array):
       let value = pop()
-      let count = arrays[number(of: array)].count
-      stack.append(.number(Double(count > 0 ? count : text(value).unicodeScalars.count)))
+      let count = arrays[arraySlot(of: array)].count
+      stack.append(.number(Double(count > 0 ? count : stringValue(value).unicodeScalars.count)))
 
-    case .call(let function, let arrays): call(code.functions[function], arrays)
+    case .call(let function, let arrays): callFunction(code.functions[function], arrays)
     case .giveBack: returnFromFunction()
     case .fail(let message): fail(message)
     case .next, .end: programCounter = nil
     case .exit:
       let value = pop()
-      if case .unset = value {} else { status = Int(AwkMachine.clampedInteger(value.number)) & 0xFF }
+      if case .unset = value {} else { status = Int(AwkInterpreter.clampedInteger(value.number)) & 0xFF }
       stop()
     }
   }
@@ -284,18 +284,18 @@ struct AwkMachine: Sendable {
   private mutating func popAddress(of place: AwkLValue) -> String {
     switch place {
     case .global, .local: ""
-    case .element: text(pop())
-    case .field: String(AwkMachine.clampedInteger(pop().number))
+    case .element: stringValue(pop())
+    case .field: String(AwkInterpreter.clampedInteger(pop().number))
     }
   }
 
-  private mutating func get(_ place: AwkLValue, _ address: String) -> AwkValue {
+  private mutating func loadValue(_ place: AwkLValue, _ address: String) -> AwkValue {
     switch place {
     case .global(let number): return globals[number]
     case .local(let number): return locals[(calls.last?.locals ?? 0) + number]
     case .element(let array):
-      let number = number(of: array)
-      let key = AwkKey(address)
+      let number = arraySlot(of: array)
+      let key = AwkArrayKey(address)
       if let found = arrays[number][key] { return found }
       // In awk, reading an element creates it.
       setElement(key, .unset, in: number)
@@ -306,62 +306,62 @@ struct AwkMachine: Sendable {
     }
   }
 
-  private mutating func set(_ place: AwkLValue, _ value: AwkValue, _ address: String) {
+  private mutating func storeValue(_ place: AwkLValue, _ value: AwkValue, _ address: String) {
     switch place {
     case .global(let number):
       globals[number] = value
-      if number == AwkVariable.NF.number { setFieldCount(value) }
+      if number == AwkBuiltinVariable.NF.number { setFieldCount(value) }
     case .local(let number): locals[(calls.last?.locals ?? 0) + number] = value
-    case .element(let array): setElement(AwkKey(address), value, in: number(of: array))
+    case .element(let array): setElement(AwkArrayKey(address), value, in: arraySlot(of: array))
     case .field:
       let number = Int(address) ?? 0
-      if number == 0 { return setRecord(text(value)) }
-      guard (1...AwkMachine.mostFields).contains(number) else { return }
+      if number == 0 { return setRecord(stringValue(value)) }
+      guard (1...AwkInterpreter.mostFields).contains(number) else { return }
       while fields.count < number { fields.append(.input("")) }
       fields[number - 1] = value
       self[.NF] = .number(Double(fields.count))
-      joinRecord()
+      rebuildRecordFromFields()
     }
   }
 
   private static var mostFields: Int { 100_000 }
 
   private mutating func setFieldCount(_ value: AwkValue) {
-    let count = min(max(0, Int(AwkMachine.clampedInteger(value.number))), AwkMachine.mostFields)
+    let count = min(max(0, Int(AwkInterpreter.clampedInteger(value.number))), AwkInterpreter.mostFields)
     while fields.count < count { fields.append(.input("")) }
     fields.removeLast(fields.count - count)
-    joinRecord()
+    rebuildRecordFromFields()
   }
 
-  private mutating func joinRecord() { record = fields.map(text).joined(separator: text(self[.OFS])) }
+  private mutating func rebuildRecordFromFields() { record = fields.map(stringValue).joined(separator: stringValue(self[.OFS])) }
 
   // MARK: Arrays
 
-  private func number(of array: AwkArray) -> Int {
+  private func arraySlot(of array: AwkArrayReference) -> Int {
     switch array {
     case .global(let number): number
     case .local(let number): localArrays[(calls.last?.locals ?? 0) + number]
     }
   }
 
-  private static func size(_ key: AwkKey, _ value: AwkValue) -> Int { 48 + key.text.utf8.count + size(value) }
+  private static func elementMemorySize(_ key: AwkArrayKey, _ value: AwkValue) -> Int { 48 + key.text.utf8.count + memorySize(value) }
 
-  private mutating func setElement(_ key: AwkKey, _ value: AwkValue, in number: Int) {
-    if let old = arrays[number][key] { heldInArrays -= AwkMachine.size(key, old) }
-    heldInArrays += AwkMachine.size(key, value)
+  private mutating func setElement(_ key: AwkArrayKey, _ value: AwkValue, in number: Int) {
+    if let old = arrays[number][key] { heldInArrays -= AwkInterpreter.elementMemorySize(key, old) }
+    heldInArrays += AwkInterpreter.elementMemorySize(key, value)
     arrays[number][key] = value
   }
 
   private mutating func dropArrays(from first: Int) {
     while arrays.count > first {
-      clear(arrays.count - 1)
+      clearArray(arrays.count - 1)
       arrays.removeLast()
     }
   }
 
-  private mutating func clear(_ number: Int) {
+  private mutating func clearArray(_ number: Int) {
     if arrays[number].isEmpty { return }
-    for (key, value) in arrays[number] { heldInArrays -= AwkMachine.size(key, value) }
+    for (key, value) in arrays[number] { heldInArrays -= AwkInterpreter.elementMemorySize(key, value) }
     arrays[number] = SortedMap()
   }
 
@@ -369,9 +369,9 @@ struct AwkMachine: Sendable {
 
   /// Calls a function. Each parameter has both a value and an array: the caller's if a variable was passed, or a new
   /// one.
-  private mutating func call(_ function: AwkCode.Function, _ given: [AwkArray?]) {
+  private mutating func callFunction(_ function: AwkBytecode.Function, _ given: [AwkArrayReference?]) {
     let values = popValues(given.count)
-    let known = given.map { array in array.map { number(of: $0) } }
+    let known = given.map { array in array.map { arraySlot(of: $0) } }
     let call = CallFrame(
       returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
     for place in 0..<function.parameterCount {
@@ -399,16 +399,16 @@ struct AwkMachine: Sendable {
 
   // MARK: Output
 
-  private mutating func path(_ output: AwkOutput) -> String {
-    if case .file = output { text(pop()) } else { "/dev/stdout" }
+  private mutating func popOutputPath(_ output: AwkPrintDestination) -> String {
+    if case .file = output { stringValue(pop()) } else { "/dev/stdout" }
   }
 
-  private mutating func write(_ text: String, to path: String, _ output: AwkOutput, _ sink: inout AppletOutput) {
+  private mutating func writeOutput(_ text: String, to path: String, _ output: AwkPrintDestination, _ sink: inout AppletOutput) {
     switch (path, output) {
     case ("/dev/stdout", _): sink.out += text.utf8
     case ("/dev/stderr", _): sink.err += text.utf8
     case (_, .file(let appends)):
-      let path = FileTree.absolute(path, from: directory)
+      let path = FileTree.absolutePath(path, from: directory)
       // The first `>` truncates the file; later writes append.
       let isFirst = opened.insert(path).inserted
       sink.additions.append(FileWrite(path: path, bytes: Array(text.utf8), empties: isFirst && !appends))
@@ -416,19 +416,19 @@ struct AwkMachine: Sendable {
     }
   }
 
-  func printed(_ value: AwkValue) -> String { text(value, .OFMT) }
-  func text(_ value: AwkValue) -> String { text(value, .CONVFMT) }
+  func outputString(_ value: AwkValue) -> String { formatValue(value, .OFMT) }
+  func stringValue(_ value: AwkValue) -> String { formatValue(value, .CONVFMT) }
 
-  private func text(_ value: AwkValue, _ format: AwkVariable) -> String {
+  private func formatValue(_ value: AwkValue, _ format: AwkBuiltinVariable) -> String {
     switch value {
     case .text(let text), .input(let text): text
     case .unset: ""
-    case .number: value.text(self[format].text("%.6g"))
+    case .number: value.formattedString(self[format].formattedString("%.6g"))
     }
   }
 
   /// Compiles a dynamic regular expression. Results are cached, since most programs use the same for every record.
-  private mutating func regex(_ text: String) -> PosixRegex? {
+  private mutating func compileCachedRegex(_ text: String) -> PosixRegex? {
     if let known = regexes[text] { return known }
     if regexes.count == 32 { regexes = [:] }
     let made = try? PosixRegex(text, isExtended: true)

@@ -26,7 +26,7 @@ extension AwkParser {
 
   private mutating func parseTernary() throws(ParseError) -> AwkExpression {
     let condition = try parseOr()
-    guard try accept("?") else { return condition }
+    guard try consumeIfPresent("?") else { return condition }
     try skipNewlines()
     let yes = try parseExpression()
     try skipNewlines()
@@ -37,7 +37,7 @@ extension AwkParser {
 
   private mutating func parseOr() throws(ParseError) -> AwkExpression {
     var left = try parseAnd()
-    while try accept("||") {
+    while try consumeIfPresent("||") {
       try countOperator()
       try skipNewlines()
       left = .either(left, try parseAnd())
@@ -47,7 +47,7 @@ extension AwkParser {
 
   private mutating func parseAnd() throws(ParseError) -> AwkExpression {
     var left = try parseMembership()
-    while try accept("&&") {
+    while try consumeIfPresent("&&") {
       try countOperator()
       try skipNewlines()
       left = .both(left, try parseMembership())
@@ -139,7 +139,7 @@ extension AwkParser {
 
   private mutating func parsePower() throws(ParseError) -> AwkExpression {
     let base = try parsePostfix()
-    guard try accept("^") else { return base }
+    guard try consumeIfPresent("^") else { return base }
     return .binary(
       "^", base, try withNestingLimit { (reader: inout AwkParser) throws(ParseError) in try reader.parseUnary() })
   }
@@ -167,7 +167,7 @@ extension AwkParser {
     case .text(let text):
       try advance()
       return .text(text)
-    case .sign("/"), .sign("/="): return .regex(try lexer.regex())
+    case .sign("/"), .sign("/="): return .regex(try lexer.readRegexLiteral())
     case .sign("$"):
       try advance()
       if token == .sign("++") || token == .sign("--") { return .field(try parsePostfix()) }
@@ -199,7 +199,7 @@ extension AwkParser {
     case .name(let name):
       try advance()
       if name == "length" { return .call(name, []) }
-      guard try accept("[") else { return .variable(name) }
+      guard try consumeIfPresent("[") else { return .variable(name) }
       let subscripts = try parseExpressionList()
       try expect("]")
       return .element(name, subscripts)

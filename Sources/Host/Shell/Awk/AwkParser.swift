@@ -48,7 +48,7 @@ struct AwkParser {
     var pattern = AwkRule.Pattern.always
     if token != .sign("{") {
       let first = try parseExpression()
-      if try accept(",") {
+      if try consumeIfPresent(",") {
         try skipNewlines()
         pattern = .range(first, try parseExpression())
       } else {
@@ -71,7 +71,7 @@ struct AwkParser {
     while case .name(let parameter) = token {
       parameters.append(parameter)
       try advance()
-      if try !accept(",") { break }
+      if try !consumeIfPresent(",") { break }
       try skipNewlines()
     }
     try expect(")")
@@ -150,7 +150,7 @@ struct AwkParser {
 
   private mutating func parseBody() throws(ParseError) -> AwkStatement {
     try skipNewlines()
-    if try accept(";") { return .block([]) }
+    if try consumeIfPresent(";") { return .block([]) }
     return try parseStatement()
   }
 
@@ -164,7 +164,7 @@ struct AwkParser {
         try advance()
         if case .name(let array) = token {
           try advance()
-          if try accept(")") { return .each(name, in: array, try parseBody()) }
+          if try consumeIfPresent(")") { return .each(name, in: array, try parseBody()) }
         }
       }
       lexer = saved
@@ -200,7 +200,7 @@ struct AwkParser {
       try advance()
       guard case .name(let array) = token else { throw unexpectedTokenError() }
       try advance()
-      guard try accept("[") else { return .delete(array, nil) }
+      guard try consumeIfPresent("[") else { return .delete(array, nil) }
       let subscripts = try parseExpressionList()
       try expect("]")
       return .delete(array, subscripts)
@@ -216,11 +216,11 @@ struct AwkParser {
     if !endsStatement && token != .sign(">") && token != .sign(">>") {
       // `print (a, b) > "f"`: the parentheses belong to the list, not to a value.
       let saved = lexer
-      if try accept("(") {
+      if try consumeIfPresent("(") {
         forbidsGreater = false
         values = try parseExpressionList()
         forbidsGreater = true
-        if try !accept(")") || !(endsStatement || token == .sign(">") || token == .sign(">>")) {
+        if try !consumeIfPresent(")") || !(endsStatement || token == .sign(">") || token == .sign(">>")) {
           lexer = saved
           values = try parseExpressionList()
         }
@@ -244,7 +244,7 @@ struct AwkParser {
 
   mutating func parseExpressionList() throws(ParseError) -> [AwkExpression] {
     var values = [try parseExpression()]
-    while try accept(",") {
+    while try consumeIfPresent(",") {
       try skipNewlines()
       values.append(try parseExpression())
     }
@@ -264,14 +264,14 @@ struct AwkParser {
     ParseError(message: token == .end ? "Unexpected end of string" : "Unexpected token")
   }
 
-  mutating func accept(_ sign: String) throws(ParseError) -> Bool {
+  mutating func consumeIfPresent(_ sign: String) throws(ParseError) -> Bool {
     guard token == .sign(sign) else { return false }
     try advance()
     return true
   }
 
   mutating func expect(_ sign: String) throws(ParseError) {
-    if try !accept(sign) { throw unexpectedTokenError() }
+    if try !consumeIfPresent(sign) { throw unexpectedTokenError() }
   }
 
   mutating func skipNewlines() throws(ParseError) { while token == .newline { try advance() } }

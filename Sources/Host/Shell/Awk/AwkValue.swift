@@ -16,16 +16,16 @@ enum AwkValue: Sendable {
     }
   }
 
-  func text(_ format: String) -> String {
+  func formattedString(_ format: String) -> String {
     switch self {
-    case .number(let value): AwkValue.text(of: value, format)
+    case .number(let value): AwkValue.formatNumber(of: value, format)
     case .text(let text), .input(let text): text
     case .unset: ""
     }
   }
 
   /// Formats a number: integers without a fraction, other numbers with the given `printf` format.
-  static func text(of value: Double, _ format: String) -> String {
+  static func formatNumber(of value: Double, _ format: String) -> String {
     if value == value.rounded(), value.magnitude < 1e16 { return String(Int64(value)) }
     guard
       case .conversion(let conversion)? = PrintfFormat(format, resolvesEscapes: false).pieces.first(where: {
@@ -55,16 +55,16 @@ enum AwkValue: Sendable {
 
   static func looksNumeric(_ text: String) -> Bool {
     let bare = text.trimmed()
-    return !bare.isEmpty && numberLength(Array(bare.utf8)) == bare.utf8.count
+    return !bare.isEmpty && numericPrefixLength(Array(bare.utf8)) == bare.utf8.count
   }
 
   /// Returns the number at the start of a string, or 0 if there is none.
   static func leadingNumber(_ text: String) -> Double {
     let bytes = Array(text.utf8.drop { $0 == 32 || (9...13).contains($0) })
-    return Double(String(decoding: bytes.prefix(numberLength(bytes)), as: UTF8.self)) ?? 0
+    return Double(String(decoding: bytes.prefix(numericPrefixLength(bytes)), as: UTF8.self)) ?? 0
   }
 
-  private static func numberLength(_ bytes: [UInt8]) -> Int {
+  private static func numericPrefixLength(_ bytes: [UInt8]) -> Int {
     var at = 0
     if at < bytes.count, bytes[at] == UInt8(ascii: "-") || bytes[at] == UInt8(ascii: "+") { at += 1 }
     let start = at

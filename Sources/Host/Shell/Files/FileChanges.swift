@@ -25,7 +25,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
 
   /// Returns whether any changed path is the given directory, or lies above or below it.
   public func overlaps(_ directory: String) -> Bool {
-    (entries.keys + attributes.keys).contains { FileTree.overlap($0, directory) }
+    (entries.keys + attributes.keys).contains { FileTree.pathsOverlap($0, directory) }
   }
 
   public mutating func archive(_ a: inout Archive) {
@@ -49,8 +49,8 @@ extension FileTree {
   /// Applies changes. A path that can no longer exist, for example below a regular file, is skipped.
   public mutating func apply(_ changes: FileChanges) {
     for (name, entry) in changes.entries {
-      let path = FileTree.normalized(name)
-      let parent = FileTree.directory(of: path)
+      let path = FileTree.normalizedPath(name)
+      let parent = FileTree.parentDirectory(of: path)
       if let entry { try? makeDirectory(parent, parents: true, at: entry.modified) }
       guard path != "/", entries[parent]?.isDirectory == true else { continue }
       if entry?.isDirectory != true { try? remove(path, recursive: true) }
@@ -64,15 +64,15 @@ extension FileTree {
   }
 
   /// Whether two absolute paths are the same, or one is below the other.
-  public static func overlap(_ first: String, _ second: String) -> Bool {
-    let first = normalized(first)
-    let second = normalized(second)
+  public static func pathsOverlap(_ first: String, _ second: String) -> Bool {
+    let first = normalizedPath(first)
+    let second = normalizedPath(second)
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
   /// Copies in the entries of `other` that differ from `base`. A replaced entry is saved as `PATH.orig`, unless it is
   /// identical to the entry in `fresh`.
-  public mutating func adopt(_ other: FileTree, beyond base: FileTree, fresh: FileTree) {
+  public mutating func mergeChangedEntries(_ other: FileTree, beyond base: FileTree, fresh: FileTree) {
     var changes = FileChanges()
     for case (let path, let entry?) in FileChanges(from: base, to: other).entries {
       changes.entries[path] = entry

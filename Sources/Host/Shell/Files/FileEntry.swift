@@ -132,7 +132,7 @@ public enum FileError: Error, Sendable, Equatable {
 
 extension FileTree {
   /// Searches the directories of a `PATH` for a program. Returns its path, or nil if it is not found.
-  public func program(named name: String, on path: some StringProtocol) -> String? {
+  public func findProgram(named name: String, on path: some StringProtocol) -> String? {
     path.split(separator: ":").map { "\($0)/\(name)" }.first { entry($0)?.isDirectory == false }
   }
 

@@ -12,7 +12,7 @@ extension FileTree {
   }
 
   /// Returns whether the current user has the given access to a path.
-  func allows(_ use: Access, _ path: String) -> Bool {
+  func allowsAccess(_ use: Access, _ path: String) -> Bool {
     guard let real = realPath(path), (try? checkAccess(use, real)) != nil else { return false }
     return use != .write || (try? checkWritable(real)) != nil
   }
@@ -20,9 +20,9 @@ extension FileTree {
   /// Throws if the permissions of the entry or of a parent directory deny the access.
   func checkAccess(_ use: Access, _ real: String) throws(FileError) {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
-    if real != "/" { try checkAccess(.enter, FileTree.directory(of: real)) }
-    guard let entry = linkEntry(real) else { return }
-    let shift: UInt16 = entry.user == user.userID ? 6 : user.isMember(entry.group) ? 3 : 0
+    if real != "/" { try checkAccess(.enter, FileTree.parentDirectory(of: real)) }
+    guard let entry = entryWithoutFollowingLink(real) else { return }
+    let shift: UInt16 = entry.user == user.userID ? 6 : user.isMemberOfGroup(entry.group) ? 3 : 0
     if (entry.mode >> shift) & use.rawValue == 0 { throw .denied }
   }
 
@@ -30,26 +30,26 @@ extension FileTree {
   func checkRemovable(_ real: String) throws(FileError) {
     if readOnly.contains(real) { throw .busy }
     try checkWritable(real)
-    let directory = FileTree.directory(of: real)
+    let directory = FileTree.parentDirectory(of: real)
     try checkAccess(.write, directory)
-    if !owns(real), !owns(directory), let above = linkEntry(directory), above.mode & 0o1000 != 0 { throw .notPermitted }
+    if !currentUserOwns(real), !currentUserOwns(directory), let above = entryWithoutFollowingLink(directory), above.mode & 0o1000 != 0 { throw .notPermitted }
   }
 
   /// Returns whether the current user owns the entry or has `CAP_FOWNER`.
-  func owns(_ real: String) -> Bool {
-    guard let user, !user.capabilities.contains(.ownAll), let entry = linkEntry(real) else { return true }
+  func currentUserOwns(_ real: String) -> Bool {
+    guard let user, !user.capabilities.contains(.ownAll), let entry = entryWithoutFollowingLink(real) else { return true }
     return entry.user == user.userID
   }
 
   /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
   func mayChangeOwner(_ real: String, to owner: UInt32, _ group: UInt32) -> Bool {
-    guard let user, !user.capabilities.contains(.changeOwner), let entry = linkEntry(real) else { return true }
-    return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMember(group))
+    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(real) else { return true }
+    return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMemberOfGroup(group))
   }
 
   /// Throws if the path is on a read-only mount.
   func checkWritable(_ real: String) throws(FileError) {
-    if let kernel, !kernel.isWritable, KernelFiles.covers(real) { throw .readOnly }
+    if let kernel, !kernel.isWritable, KernelFiles.isKernelPath(real) { throw .readOnly }
     // The longest path that covers this one decides.
     var decisive = (length: 0, isOpen: true)
     for rule in readOnly {
@@ -65,5 +65,5 @@ extension FileTree {
 }
 
 extension UserIdentity {
-  fileprivate func isMember(_ group: UInt32) -> Bool { groupID == group || groups.contains(Int(group)) }
+  fileprivate func isMemberOfGroup(_ group: UInt32) -> Bool { groupID == group || groups.contains(Int(group)) }
 }

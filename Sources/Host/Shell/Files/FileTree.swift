@@ -35,20 +35,20 @@ public struct FileTree: Sendable, Equatable {
 
   // MARK: Reading
 
-  private func find(_ real: String) -> FileEntry? {
-    entries[real] ?? (KernelFiles.covers(real) ? kernel?.make().entries[real] : nil)
+  private func storedOrKernelEntry(_ real: String) -> FileEntry? {
+    entries[real] ?? (KernelFiles.isKernelPath(real) ? kernel?.make().entries[real] : nil)
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
   public func entry(_ path: String) -> FileEntry? {
-    guard let real = try? resolve(path) else { return nil }
-    return find(real)
+    guard let real = try? resolveSymlinks(path) else { return nil }
+    return storedOrKernelEntry(real)
   }
 
   /// Returns the entry at `path` without following a final symbolic link, or nil if there is none.
-  public func linkEntry(_ path: String) -> FileEntry? {
-    guard let real = try? resolve(path, followingLast: false) else { return nil }
-    return find(real)
+  public func entryWithoutFollowingLink(_ path: String) -> FileEntry? {
+    guard let real = try? resolveSymlinks(path, followingLast: false) else { return nil }
+    return storedOrKernelEntry(real)
   }
 
   /// Returns whether `path` exists, following symbolic links.
@@ -59,23 +59,23 @@ public struct FileTree: Sendable, Equatable {
 
   /// Returns the contents of the file at `path`.
   public func read(_ path: String) throws(FileError) -> [UInt8] {
-    let real = try resolve(path)
+    let real = try resolveSymlinks(path)
     try checkAccess(.read, real)
-    guard let entry = find(real) else { throw .notFound }
+    guard let entry = storedOrKernelEntry(real) else { throw .notFound }
     guard case .file(let bytes) = entry.content else { throw .isDirectory }
     return bytes
   }
 
   /// Returns the text of the file at `path`, or nil if it cannot be read. Invalid UTF-8 is replaced.
-  public func text(_ path: String) -> String? {
+  public func readText(_ path: String) -> String? {
     guard let bytes = try? read(path) else { return nil }
     return String(decoding: bytes, as: UTF8.self)
   }
 
   /// Returns the names in the directory at `path`, sorted bytewise.
-  public func list(_ path: String) throws(FileError) -> [String] {
-    let real = try resolve(path)
-    guard let entry = find(real) else { throw .notFound }
+  public func listDirectory(_ path: String) throws(FileError) -> [String] {
+    let real = try resolveSymlinks(path)
+    guard let entry = storedOrKernelEntry(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
     try checkAccess(.read, real)
     let prefix = real == "/" ? "/" : real + "/"
@@ -85,21 +85,21 @@ public struct FileTree: Sendable, Equatable {
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
     }
-    guard KernelFiles.covers(prefix), let shown = try? kernel?.make().list(real) else { return names }
+    guard KernelFiles.isKernelPath(prefix), let shown = try? kernel?.make().listDirectory(real) else { return names }
     return (names + shown.filter { !names.contains($0) }).sorted()
   }
 
   /// Returns the path with all symbolic links resolved, or nil if it does not exist.
   public func realPath(_ path: String) -> String? {
-    guard let real = try? resolve(path), find(real) != nil else { return nil }
+    guard let real = try? resolveSymlinks(path), storedOrKernelEntry(real) != nil else { return nil }
     return real
   }
 
   /// Recursively lists the files under `path`. A relative `path` is resolved against `directory`.
   func filesBelow(_ path: String, from directory: String) -> [String] {
-    let absolute = FileTree.absolute(path, from: directory)
+    let absolute = FileTree.absolutePath(path, from: directory)
     guard isDirectory(absolute) else { return [path] }
-    return ((try? list(absolute)) ?? []).flatMap {
+    return ((try? listDirectory(absolute)) ?? []).flatMap {
       filesBelow(path.hasSuffix("/") ? path + $0 : path + "/" + $0, from: directory)
     }
   }
@@ -122,7 +122,7 @@ public struct FileTree: Sendable, Equatable {
         if let mode { entry.mode = mode }
       }
       logWrite(.content, at: real)
-    case .link, nil: try add(FileEntry(.file(bytes), mode: mode ?? 0o644, modified: now), at: real)
+    case .link, nil: try insertEntry(FileEntry(.file(bytes), mode: mode ?? 0o644, modified: now), at: real)
     }
   }
 
@@ -146,10 +146,10 @@ public struct FileTree: Sendable, Equatable {
   ) throws(FileError) {
     if parents {
       var prefix = ""
-      for part in FileTree.normalized(path).split(separator: "/") {
+      for part in FileTree.normalizedPath(path).split(separator: "/") {
         prefix += "/" + part
         guard let there = entry(prefix) else {
-          try add(FileEntry(.directory, mode: mode, modified: now), at: try resolveForWriting(prefix))
+          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: try resolveForWriting(prefix))
           continue
         }
         if !there.isDirectory { throw .notDirectory }
@@ -158,47 +158,47 @@ public struct FileTree: Sendable, Equatable {
     }
     let real = try resolveForWriting(path)
     if entries.contains(real) { throw .exists }
-    try add(FileEntry(.directory, mode: mode, modified: now), at: real)
+    try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real)
   }
 
   /// Creates a symbolic link at `path` that points to `target`.
-  public mutating func link(_ path: String, to target: String, at now: Instant) throws(FileError) {
-    let real = try resolve(path, followingLast: false)
+  public mutating func createSymlink(_ path: String, to target: String, at now: Instant) throws(FileError) {
+    let real = try resolveSymlinks(path, followingLast: false)
     if entries.contains(real) { throw .exists }
     _ = try resolveForWriting(path, followingLast: false)
-    try add(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
+    try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
   /// Removes the entry at `path`. A non-empty directory requires `recursive`.
   public mutating func remove(_ path: String, recursive: Bool = false) throws(FileError) {
-    let real = try resolve(path, followingLast: false)
+    let real = try resolveSymlinks(path, followingLast: false)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
     try checkRemovable(real)
     if entry.isDirectory {
-      let inside = subtree(real)
+      let inside = descendantPaths(real)
       if !inside.isEmpty && !recursive { throw .notEmpty }
-      for key in inside where user != nil { try checkAccess(.write, FileTree.directory(of: key)) }
-      for key in inside { drop(key) }
+      for key in inside where user != nil { try checkAccess(.write, FileTree.parentDirectory(of: key)) }
+      for key in inside { removeEntry(key) }
     }
-    drop(real)
+    removeEntry(real)
   }
 
   /// Moves `source` to `target`, replacing an existing file or empty directory.
   public mutating func move(_ source: String, to target: String) throws(FileError) {
-    let from = try resolve(source, followingLast: false)
+    let from = try resolveSymlinks(source, followingLast: false)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
     let to = try resolveForWriting(target, followingLast: false)
     if from == to { return }
-    try checkAccess(.write, FileTree.directory(of: to))
+    try checkAccess(.write, FileTree.parentDirectory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
     if let there = entries[to] {
-      if there.isDirectory && !subtree(to).isEmpty { throw .notEmpty }
+      if there.isDirectory && !descendantPaths(to).isEmpty { throw .notEmpty }
       if there.isDirectory && !entry.isDirectory { throw .isDirectory }
-      drop(to)
+      removeEntry(to)
     }
-    for key in [from] + subtree(from) {
+    for key in [from] + descendantPaths(from) {
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
       logWrite(.content, at: key)
@@ -208,16 +208,16 @@ public struct FileTree: Sendable, Equatable {
 
   /// Sets the permission bits of the entry at `path`.
   public mutating func setMode(_ path: String, _ mode: UInt16) throws(FileError) {
-    let real = try resolve(path)
+    let real = try resolveSymlinks(path)
     try checkWritable(real)
-    if !owns(real) { throw .notPermitted }
+    if !currentUserOwns(real) { throw .notPermitted }
     if entries.update(real, { $0.mode = mode }) == nil { throw .notFound }
     logWrite(.attributes, at: real)
   }
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
   public mutating func setOwner(_ path: String, user: UInt32, group: UInt32) throws(FileError) {
-    let real = try resolve(path, followingLast: false)
+    let real = try resolveSymlinks(path, followingLast: false)
     try checkWritable(real)
     if !mayChangeOwner(real, to: user, group) { throw .notPermitted }
     let found: Void? = entries.update(real) {
@@ -238,11 +238,11 @@ public struct FileTree: Sendable, Equatable {
   private static var longestPath: Int { 4_095 }
 
   /// Returns the disk usage in bytes of the entries whose paths satisfy the predicate.
-  public func size(where counts: (String) -> Bool = { _ in true }) -> Int {
-    entries.reduce(0) { $0 + (counts($1.key) ? FileTree.size($1.value, at: $1.key) : 0) }
+  public func diskUsage(where counts: (String) -> Bool = { _ in true }) -> Int {
+    entries.reduce(0) { $0 + (counts($1.key) ? FileTree.diskUsage($1.value, at: $1.key) : 0) }
   }
 
-  private static func size(_ entry: FileEntry, at real: String) -> Int {
+  private static func diskUsage(_ entry: FileEntry, at real: String) -> Int {
     let size = entrySize + real.utf8.count
     return if case .file(let bytes) = entry.content { size + bytes.count } else { size }
   }
@@ -256,18 +256,18 @@ public struct FileTree: Sendable, Equatable {
     freeSpace = freeSpace.map { $0 - count }
   }
 
-  private mutating func add(_ entry: FileEntry, at real: String) throws(FileError) {
+  private mutating func insertEntry(_ entry: FileEntry, at real: String) throws(FileError) {
     var entry = entry
     if let user {
-      let directory = FileTree.directory(of: real)
+      let directory = FileTree.parentDirectory(of: real)
       try checkAccess(.write, directory)
       entry.user = UInt32(clamping: user.userID)
       entry.group = UInt32(clamping: user.groupID)
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
-      if !entries.contains(directory) { try add(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
+      if !entries.contains(directory) { try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory) }
     }
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
-    let beside = FileTree.size(entry, at: real) - bytes
+    let beside = FileTree.diskUsage(entry, at: real) - bytes
     if let available = freeSpace, beside > available { throw .noSpace }
     try allocateSpace(bytes)
     freeSpace = freeSpace.map { $0 - beside }
@@ -275,16 +275,16 @@ public struct FileTree: Sendable, Equatable {
     logWrite(.content, at: real)
   }
 
-  private mutating func drop(_ real: String) {
+  private mutating func removeEntry(_ real: String) {
     guard let entry = entries.removeValue(real) else { return }
     logWrite(.content, at: real)
-    if let available = freeSpace { freeSpace = available + FileTree.size(entry, at: real) }
+    if let available = freeSpace { freeSpace = available + FileTree.diskUsage(entry, at: real) }
   }
 
   /// Updates the modification time of `path`, creating an empty file if it does not exist.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try resolveForWriting(path)
-    if !owns(real) { try checkAccess(.write, real) }
+    if !currentUserOwns(real) { try checkAccess(.write, real) }
     if entries.update(real, { $0.modified = now }) == nil { try write(path, [], at: now) }
     logWrite(.attributes, at: real)
   }
@@ -292,8 +292,8 @@ public struct FileTree: Sendable, Equatable {
   // MARK: Paths
 
   /// Removes repeated slashes, `.` and `..` from a path, without resolving symbolic links.
-  public static func normalized(_ path: String) -> String {
-    if isNormal(path) { return path }
+  public static func normalizedPath(_ path: String) -> String {
+    if isNormalizedPath(path) { return path }
     var parts: [Substring] = []
     for part in path.split(separator: "/") {
       if part == ".." { _ = parts.popLast() } else if part != "." { parts.append(part) }
@@ -302,7 +302,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Returns true if a path is certainly normalized. This fast check avoids splitting, which costs more than a lookup.
-  private static func isNormal(_ path: String) -> Bool {
+  private static func isNormalizedPath(_ path: String) -> Bool {
     let slash = UInt8(ascii: "/")
     let dot = UInt8(ascii: ".")
     var last: UInt8 = 0
@@ -314,16 +314,16 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Returns the parent directory of a path.
-  public static func directory(of path: String) -> String {
+  public static func parentDirectory(of path: String) -> String {
     "/" + path.split(separator: "/").dropLast().joined(separator: "/")
   }
 
   /// Resolves `path` against `directory` and normalizes it.
-  public static func absolute(_ path: String, from directory: String) -> String {
-    normalized(path.hasPrefix("/") ? path : directory + "/" + path)
+  public static func absolutePath(_ path: String, from directory: String) -> String {
+    normalizedPath(path.hasPrefix("/") ? path : directory + "/" + path)
   }
 
-  private func subtree(_ real: String) -> [String] {
+  private func descendantPaths(_ real: String) -> [String] {
     let prefix = real == "/" ? "/" : real + "/"
     var keys: [String] = []
     for (key, _) in entries.from(prefix) {
@@ -335,7 +335,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
   private func resolveForWriting(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
-    let real = try resolve(path, followingLast: followingLast)
+    let real = try resolveSymlinks(path, followingLast: followingLast)
     try checkWritable(real)
     if real.utf8.count > FileTree.longestPath { throw .nameTooLong }
     if real.utf8.count > InputLimits.pathLevels,
@@ -345,19 +345,19 @@ public struct FileTree: Sendable, Equatable {
     }
     guard real != "/", let slash = real.lastIndex(of: "/") else { return real }
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
-    guard let directory = find(parent) else { throw .notFound }
+    guard let directory = storedOrKernelEntry(parent) else { throw .notFound }
     if !directory.isDirectory { throw .notDirectory }
     return real
   }
 
   /// Resolves the symbolic links in a path. The path need not exist.
-  private func resolve(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
+  private func resolveSymlinks(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
     // Fast path: most paths contain no link, so one lookup is enough.
-    let plain = FileTree.normalized(path)
+    let plain = FileTree.normalizedPath(path)
     if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
     if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
     // A new name in an existing directory contains no link either.
-    if path == plain, entries[plain] == nil, entries[FileTree.directory(of: plain)]?.isDirectory == true {
+    if path == plain, entries[plain] == nil, entries[FileTree.parentDirectory(of: plain)]?.isDirectory == true {
       return plain
     }
     var rest = path.split(separator: "/").map(String.init)

@@ -39,23 +39,23 @@ extension FileTree {
   public mutating func extract(
     _ item: TarArchive.Item, under root: String, keepingOwner: Bool = false, at now: Instant
   ) throws(FileError) {
-    let path = FileTree.normalized(root + item.path)
+    let path = FileTree.normalizedPath(root + item.path)
     if path == "/" { return }
-    let parent = FileTree.directory(of: path)
+    let parent = FileTree.parentDirectory(of: path)
     if !isDirectory(parent) { try makeDirectory(parent, parents: true, at: now) }
     switch item.kind {
     case .directory:
       if !isDirectory(path) { try makeDirectory(path, parents: true, at: now) }
       try setMode(path, item.mode)
     case .file(let bytes):
-      if linkEntry(path)?.isLink ?? false { try remove(path) }
+      if entryWithoutFollowingLink(path)?.isLink ?? false { try remove(path) }
       try write(path, bytes, mode: item.mode, at: item.modified)
     case .link(let target):
-      if linkEntry(path) != nil { try remove(path) }
-      try link(path, to: target, at: item.modified)
+      if entryWithoutFollowingLink(path) != nil { try remove(path) }
+      try createSymlink(path, to: target, at: item.modified)
     case .hardLink(let target):
       var copy = item
-      copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normalized(root + target)))
+      copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normalizedPath(root + target)))
       try extract(copy, under: root, at: now)
     }
     if keepingOwner { try setOwner(path, user: item.user, group: item.group) }

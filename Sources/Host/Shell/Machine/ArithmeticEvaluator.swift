@@ -10,13 +10,13 @@ struct ArithmeticEvaluator {
   private var at = 0
   /// Whether the current operand is parsed without side effects: the untaken side of `&&`, `||` or `?:`.
   private var isSkipping = false
-  private(set) var variables: Variables
+  private(set) var variables: ShellVariables
   /// The current nesting depth of operators and parentheses, including those of variables being evaluated.
   private var depth: Int
   /// The number of expressions that may still be evaluated. Variables can hold expressions that name other variables.
   private var expressionsLeft: Int
 
-  private init(_ text: String, _ variables: Variables, depth: Int, expressionsLeft: Int) {
+  private init(_ text: String, _ variables: ShellVariables, depth: Int, expressionsLeft: Int) {
     bytes = Array(text.utf8)
     self.variables = variables
     self.depth = depth
@@ -24,13 +24,13 @@ struct ArithmeticEvaluator {
   }
 
   /// Evaluates an expression and applies its assignments to `variables`. An empty expression is 0.
-  static func evaluate(_ text: String, _ variables: inout Variables) throws(EvaluationError) -> Int64 {
+  static func evaluate(_ text: String, _ variables: inout ShellVariables) throws(EvaluationError) -> Int64 {
     var left = 10_000
     return try evaluate(text, &variables, depth: 0, &left)
   }
 
   private static func evaluate(
-    _ text: String, _ variables: inout Variables, depth: Int, _ expressionsLeft: inout Int
+    _ text: String, _ variables: inout ShellVariables, depth: Int, _ expressionsLeft: inout Int
   ) throws(EvaluationError) -> Int64 {
     // A variable may hold an expression, even itself.
     expressionsLeft -= 1
@@ -47,7 +47,7 @@ struct ArithmeticEvaluator {
 
   private mutating func evaluateComma() throws(EvaluationError) -> Int64 {
     var value = try evaluateAssignment()
-    while accept(",") { value = try evaluateAssignment() }
+    while consumeIfPresent(",") { value = try evaluateAssignment() }
     return value
   }
 
@@ -63,14 +63,14 @@ struct ArithmeticEvaluator {
     defer { depth -= 1 }
     let start = at
     skipBlanks()
-    if let name = takeName() {
+    if let name = readVariableName() {
       skipBlanks()
       for sign in ["<<=", ">>=", "+=", "-=", "*=", "/=", "%=", "&=", "|=", "^=", "="]
       where isAtOperator(sign) && !(sign == "=" && isAtOperator("==")) {
         at += sign.utf8.count
         let right = try evaluateAssignment()
-        let value = sign == "=" ? right : try apply(String(sign.dropLast()), try number(of: name), right)
-        assign(name, value)
+        let value = sign == "=" ? right : try applyOperator(String(sign.dropLast()), try evaluateVariable(of: name), right)
+        assignVariable(name, value)
         return value
       }
     }
@@ -80,11 +80,11 @@ struct ArithmeticEvaluator {
 
   private mutating func evaluateTernary() throws(EvaluationError) -> Int64 {
     let condition = try evaluateBinary(0)
-    guard accept("?") else { return condition }
+    guard consumeIfPresent("?") else { return condition }
     let saved = isSkipping
     isSkipping = saved || condition == 0
     let yes = try evaluateAssignment()
-    guard accept(":") else { throw EvaluationError(message: "arithmetic syntax error") }
+    guard consumeIfPresent(":") else { throw EvaluationError(message: "arithmetic syntax error") }
     isSkipping = saved || condition != 0
     let no = try evaluateAssignment()
     isSkipping = saved
@@ -105,7 +105,7 @@ struct ArithmeticEvaluator {
       if sign == "&&" { isSkipping = saved || left == 0 }
       let right = try evaluateBinary(level + 1)
       isSkipping = saved
-      left = try apply(sign, left, right)
+      left = try applyOperator(sign, left, right)
     }
     return left
   }
@@ -128,7 +128,7 @@ struct ArithmeticEvaluator {
     return nil
   }
 
-  private func apply(_ sign: String, _ a: Int64, _ b: Int64) throws(EvaluationError) -> Int64 {
+  private func applyOperator(_ sign: String, _ a: Int64, _ b: Int64) throws(EvaluationError) -> Int64 {
     switch sign {
     case "||": return a != 0 || b != 0 ? 1 : 0
     case "&&": return a != 0 && b != 0 ? 1 : 0
@@ -162,29 +162,29 @@ struct ArithmeticEvaluator {
       let start = at
       at += 2
       skipBlanks()
-      guard let name = takeName() else {
+      guard let name = readVariableName() else {
         // Before a number, `++` and `--` are two unary signs.
         at = start
         break
       }
-      let value = try number(of: name) &+ (sign == "++" ? 1 : -1)
-      assign(name, value)
+      let value = try evaluateVariable(of: name) &+ (sign == "++" ? 1 : -1)
+      assignVariable(name, value)
       return value
     }
-    if accept("!") { return try evaluateUnary() == 0 ? 1 : 0 }
-    if accept("~") { return ~(try evaluateUnary()) }
-    if accept("-") { return 0 &- (try evaluateUnary()) }
-    if accept("+") { return try evaluateUnary() }
-    if accept("(") {
+    if consumeIfPresent("!") { return try evaluateUnary() == 0 ? 1 : 0 }
+    if consumeIfPresent("~") { return ~(try evaluateUnary()) }
+    if consumeIfPresent("-") { return 0 &- (try evaluateUnary()) }
+    if consumeIfPresent("+") { return try evaluateUnary() }
+    if consumeIfPresent("(") {
       let value = try evaluateComma()
-      guard accept(")") else { throw EvaluationError(message: "arithmetic syntax error") }
+      guard consumeIfPresent(")") else { throw EvaluationError(message: "arithmetic syntax error") }
       return value
     }
-    if let name = takeName() {
-      let value = try number(of: name)
+    if let name = readVariableName() {
+      let value = try evaluateVariable(of: name)
       for sign in ["++", "--"] where isAtOperator(sign) {
         at += 2
-        assign(name, value &+ (sign == "++" ? 1 : -1))
+        assignVariable(name, value &+ (sign == "++" ? 1 : -1))
       }
       return value
     }
@@ -208,27 +208,27 @@ struct ArithmeticEvaluator {
     return Int64(text)
   }
 
-  private mutating func number(of name: String) throws(EvaluationError) -> Int64 {
+  private mutating func evaluateVariable(of name: String) throws(EvaluationError) -> Int64 {
     let text = variables[name]?.trimmed() ?? ""
     if text.isEmpty { return 0 }
     if let value = Int64(text) { return value }
     return try ArithmeticEvaluator.evaluate(text, &variables, depth: depth, &expressionsLeft)
   }
 
-  private mutating func assign(_ name: String, _ value: Int64) {
+  private mutating func assignVariable(_ name: String, _ value: Int64) {
     if !isSkipping { variables.set(name, String(value)) }
   }
 
   private func isAtOperator(_ sign: String) -> Bool { bytes[at...].starts(with: sign.utf8) }
 
-  private mutating func accept(_ sign: String) -> Bool {
+  private mutating func consumeIfPresent(_ sign: String) -> Bool {
     skipBlanks()
     guard isAtOperator(sign) else { return false }
     at += sign.utf8.count
     return true
   }
 
-  private mutating func takeName() -> String? {
+  private mutating func readVariableName() -> String? {
     guard at < bytes.count, isNameStart(bytes[at]) else { return nil }
     let start = at
     while at < bytes.count, isNameByte(bytes[at]) { at += 1 }

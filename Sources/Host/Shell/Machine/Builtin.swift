@@ -1,5 +1,5 @@
 /// The shell's builtin commands, which change the shell's state or control its processes.
-enum Builtin: String, CaseIterable, Sendable {
+enum ShellBuiltin: String, CaseIterable, Sendable {
   case colon = ":"
   case `true`, `false`, cd, pwd, exit, `return`, `break`, `continue`, shift, set, export, unset, readonly, local, read,
     eval

@@ -49,7 +49,7 @@ struct OpenFileTable: Sendable {
   // MARK: Opening and closing
 
   /// Whether an open file is one of the three that the shell was started with.
-  func isStandard(_ file: Int) -> Bool {
+  func isStandardStream(_ file: Int) -> Bool {
     switch open[file]?.kind {
     case .input, .output: true
     default: false
@@ -97,7 +97,7 @@ struct OpenFileTable: Sendable {
 
   // MARK: The shell's own input
 
-  mutating func receive(_ bytes: [UInt8]) { input.append(bytes) }
+  mutating func appendStandardInput(_ bytes: [UInt8]) { input.append(bytes) }
   mutating func endInput() { inputHasEnded = true }
 
   // MARK: Reading
@@ -151,16 +151,16 @@ struct OpenFileTable: Sendable {
   /// Reads one line with its newline, which the last line may lack. With `inParts`, an incomplete line is returned as
   /// far as it has arrived; otherwise a line longer than the pipe's capacity would block forever.
   mutating func readLine(_ file: Int, inParts: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
-    func cut(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
+    func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !inParts) { return .nothingYet }
       return bytes.isEmpty ? .end : .bytes(bytes.takeAll())
     }
     switch open[file]?.kind {
-    case .input: return cut(&input, hasEnded: inputHasEnded)
+    case .input: return takeNextLine(&input, hasEnded: inputHasEnded)
     case .reader(let pipe):
       let hasEnded = pipes[pipe]?.hasWriter == false
-      return pipes.update(pipe) { cut(&$0.bytes, hasEnded: hasEnded) } ?? .end
+      return pipes.update(pipe) { takeNextLine(&$0.bytes, hasEnded: hasEnded) } ?? .end
     case .file(let path, let offset, let appends):
       guard let bytes = try? files.read(path), offset < bytes.count else { return .end }
       let end = bytes.firstLineFeed(in: offset..<bytes.count).map { $0 + 1 } ?? bytes.count
@@ -190,14 +190,14 @@ struct OpenFileTable: Sendable {
     case .writer(let pipe):
       guard pipes[pipe]?.hasReader == true else { return .noReader }
       pipes[existing: pipe].bytes.append(bytes)
-    case .file(let path, let offset, let appends): return write(bytes, to: path, offset, appends, file, now, &files)
+    case .file(let path, let offset, let appends): return writeRegularFile(bytes, to: path, offset, appends, file, now, &files)
     case .null, .zeros, .noise: break
     case .input, .reader, nil: return .failed(.badDescriptor)
     }
     return .done
   }
 
-  private mutating func write(
+  private mutating func writeRegularFile(
     _ bytes: [UInt8], to path: String, _ offset: Int, _ appends: Bool, _ file: Int, _ now: Instant,
     _ files: inout FileTree
   ) -> WriteResult {

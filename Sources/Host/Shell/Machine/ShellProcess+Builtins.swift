@@ -2,7 +2,7 @@ import SimBase
 
 /// Runs the shell's builtin commands.
 extension ShellProcess {
-  mutating func run(_ builtin: Builtin, _ words: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runBuiltin(_ builtin: ShellBuiltin, _ words: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     let arguments = Array(words.dropFirst())
     var status = 0
     switch builtin {
@@ -10,7 +10,7 @@ extension ShellProcess {
     case .ulimit: status = runUlimit(arguments, &task, &context)
     case .false: status = 1
     case .cd: status = changeDirectory(arguments, &task, &context)
-    case .pwd: print(task.directory, &task, &context)
+    case .pwd: printLine(task.directory, &task, &context)
     case .exit:
       if let word = arguments.first, Int(word) == nil {
         writeError("exit: Illegal number: \(word)", task, &context)
@@ -18,7 +18,7 @@ extension ShellProcess {
       } else {
         task.status = (arguments.first.flatMap { Int($0) } ?? task.status) & 0xFF
       }
-      unwind(&task, to: 0)
+      unwindFrames(&task, to: 0)
       return exitTask(&task, &context)
     case .return: return runReturn(arguments, &task, &context)
     case .break, .continue: return runLoopControl(builtin, arguments, &task)
@@ -29,17 +29,17 @@ extension ShellProcess {
     case .set: status = runSet(arguments, &task, &context)
     case .export, .readonly: status = runExportOrReadonly(builtin, arguments, &task, &context)
     case .local: declareLocal(arguments, &task)
-    case .unset: unset(arguments, &task)
-    case .read: return beginRead(arguments, &task, &context)
+    case .unset: runUnset(arguments, &task)
+    case .read: return beginReadBuiltin(arguments, &task, &context)
     case .eval:
       task.status = 0
-      task.frames.append(context.parse(arguments.joined(separator: " ")))
+      task.frames.append(context.parseScriptFrame(arguments.joined(separator: " ")))
       return
     case .dot, .source: return runSource(arguments, &task, &context)
     case .wait: return runWait(arguments, &task, &context)
     case .trap: status = runTrap(arguments, &task, &context)
-    case .type, .which: status = locate(builtin, arguments, &task, &context)
-    case .command, .builtin: return runCommand(arguments, &task, &context)
+    case .type, .which: status = printCommandLocations(builtin, arguments, &task, &context)
+    case .command, .builtin: return runCommandBuiltin(arguments, &task, &context)
     case .kill: return runKill(words, &task, &context)
     case .getopts: status = runGetopts(arguments, &task, &context)
     case .let:
@@ -51,24 +51,24 @@ extension ShellProcess {
           status = 1
         }
       }
-    case .umask: if arguments.isEmpty { print("0022", &task, &context) }
+    case .umask: if arguments.isEmpty { printLine("0022", &task, &context) }
     case .jobs:
       for (place, job) in task.running.enumerated() {
         let title = tasks[job]?.title ?? ""
-        print(
+        printLine(
           "[\(place + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", &task, &context)
       }
-    case .exec: return exec(arguments, [], &task, &context)
+    case .exec: return runExec(arguments, [], &task, &context)
     case .nohup, .time, .busybox:
       if arguments.isEmpty { break }
-      return dispatch(arguments, &task, &context)
+      return dispatchCommand(arguments, &task, &context)
     case .timeout: return runTimeout(arguments, &task, &context)
     case .sh, .ash, .bash: return runShell(words, &task, &context)
     }
-    complete(&task, status, &context)
+    completeCommand(&task, status, &context)
   }
 
-  mutating func print(_ line: String, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func printLine(_ line: String, _ task: inout ShellTask, _ context: inout ShellContext) {
     write(Array((line + "\n").utf8), to: 1, &task, &context)
   }
 
@@ -78,8 +78,8 @@ extension ShellProcess {
     var target = arguments.first { !["-L", "-P", "--"].contains($0) } ?? task.variables["HOME"] ?? "/"
     let isBack = target == "-"
     if isBack { target = task.variables["OLDPWD"] ?? task.directory }
-    let path = task.absolute(target)
-    guard context.files.isDirectory(path), context.files.allows(.enter, path) else {
+    let path = task.absolutePath(target)
+    guard context.files.isDirectory(path), context.files.allowsAccess(.enter, path) else {
       let errorIfNotDirectory: FileError = context.files.exists(path) ? .notDirectory : .notFound
       let error: FileError = context.files.isDirectory(path) ? .denied : errorIfNotDirectory
       writeError("cd: can't cd to \(target): \(error.message)", task, &context)
@@ -88,7 +88,7 @@ extension ShellProcess {
     task.variables.set("OLDPWD", task.directory)
     task.variables.set("PWD", path)
     task.directory = path
-    if isBack { print(path, &task, &context) }
+    if isBack { printLine(path, &task, &context) }
     return 0
   }
 
@@ -102,11 +102,11 @@ extension ShellProcess {
       default: false
       }
     }
-    unwind(&task, to: end ?? 0)
+    unwindFrames(&task, to: end ?? 0)
     if end == nil { exitTask(&task, &context) }
   }
 
-  private mutating func runLoopControl(_ builtin: Builtin, _ arguments: [String], _ task: inout ShellTask) {
+  private mutating func runLoopControl(_ builtin: ShellBuiltin, _ arguments: [String], _ task: inout ShellTask) {
     var levels = max(1, arguments.first.flatMap { Int($0) } ?? 1)
     var target: Int?
     for place in task.frames.indices.reversed() where levels > 0 {
@@ -118,7 +118,7 @@ extension ShellProcess {
     }
     task.status = 0
     guard let target else { return }
-    unwind(&task, to: target + (builtin == .continue ? 1 : 0))
+    unwindFrames(&task, to: target + (builtin == .continue ? 1 : 0))
     // After `continue` in a loop's condition, the next iteration starts with that condition.
     if builtin == .continue, case .loopCondition(let loop, let status)? = task.frames.last {
       task.frames.removeLast()

@@ -3,7 +3,7 @@ import SimBase
 /// Runs expanded commands and applies their redirections.
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program of the host.
-  mutating func dispatch(
+  mutating func dispatchCommand(
     _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext, skippingFunctions: Bool = false
   ) {
     let name = arguments[0]
@@ -13,27 +13,27 @@ extension ShellProcess {
       task.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = Builtin(rawValue: name) { return run(builtin, arguments, &task, &context) }
-    if name.contains("/") { return runPath(arguments, &task, &context) }
+    if let builtin = ShellBuiltin(rawValue: name) { return runBuiltin(builtin, arguments, &task, &context) }
+    if name.contains("/") { return runCommandAtPath(arguments, &task, &context) }
     if !configuration.programs.contains(name) {
       if startApplet(arguments, &task, &context) { return }
-      if let path = context.files.program(named: name, on: task.variables["PATH"] ?? "") {
-        return runPath([path] + arguments.dropFirst(), &task, &context)
+      if let path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "") {
+        return runCommandAtPath([path] + arguments.dropFirst(), &task, &context)
       }
     }
-    runExternal(arguments, &task, &context)
+    runExternalProgram(arguments, &task, &context)
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or a program of the host.
-  private mutating func runPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
-    let path = task.absolute(arguments[0])
+  private mutating func runCommandAtPath(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+    let path = task.absolutePath(arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
     let binaries = ["/bin", "/usr/bin", "/sbin", "/usr/sbin", "/usr/local/bin"]
     if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
         writeError("\(arguments[0]): Permission denied", task, &context)
-        return complete(&task, 126, &context)
+        return completeCommand(&task, 126, &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
@@ -43,20 +43,20 @@ extension ShellProcess {
     }
     if context.files.isDirectory(path) {
       writeError("\(arguments[0]): Permission denied", task, &context)
-      return complete(&task, 126, &context)
+      return completeCommand(&task, 126, &context)
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
-      if let builtin = Builtin(rawValue: base), builtin.isAlsoAFile { return run(builtin, bare, &task, &context) }
+      if let builtin = ShellBuiltin(rawValue: base), builtin.isAlsoAFile { return runBuiltin(builtin, bare, &task, &context) }
       if !configuration.programs.contains(base), startApplet(bare, &task, &context) { return }
     }
-    runExternal(arguments, &task, &context)
+    runExternalProgram(arguments, &task, &context)
   }
 
-  mutating func runExternal(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func runExternalProgram(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     lastExternal += 1
     externals[lastExternal] = ExternalProcess(task: task.processID)
-    let id = ExternalID(number: lastExternal)
+    let id = ExternalProcessID(number: lastExternal)
     let command = ExternalCommand(
       arguments: arguments, environment: task.variables.environment, directory: task.directory,
       isLast: isRunningLastCommand(task))
@@ -96,8 +96,8 @@ extension ShellProcess {
         switch letter {
         case "c": takesScript = true
         case "s": readsInput = true
-        case "o": options.set(named: rest.popFirst() ?? "", word.hasPrefix("-"))
-        default: options.set(letter, word.hasPrefix("-"))
+        case "o": options.setOption(named: rest.popFirst() ?? "", word.hasPrefix("-"))
+        default: options.setOption(letter, word.hasPrefix("-"))
         }
       }
     }
@@ -105,20 +105,20 @@ extension ShellProcess {
     if takesScript {
       guard let text = rest.popFirst() else {
         writeError("-c requires an argument", task, &context)
-        return complete(&task, 2, &context)
+        return completeCommand(&task, 2, &context)
       }
       script = text
       if let first = rest.popFirst() { name = first }
     } else if !readsInput, let path = rest.popFirst() {
       name = path
       do throws(FileError) {
-        script = String(decoding: try context.files.read(task.absolute(path)), as: UTF8.self)
+        script = String(decoding: try context.files.read(task.absolutePath(path)), as: UTF8.self)
       } catch {
         writeError("can't open '\(path)': \(error.message)", task, &context)
-        return complete(&task, error == .notFound ? 127 : 126, &context)
+        return completeCommand(&task, error == .notFound ? 127 : 126, &context)
       }
     }
-    becomeShell(script, name: name, Array(rest), options, &task, &context)
+    startNewShell(script, name: name, Array(rest), options, &task, &context)
   }
 
   private mutating func runScript(
@@ -126,40 +126,40 @@ extension ShellProcess {
   ) {
     var options = ShellTask.Options()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
-    becomeShell(script, name: name, arguments, options, &task, &context)
+    startNewShell(script, name: name, arguments, options, &task, &context)
   }
 
   /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
-  private mutating func becomeShell(
+  private mutating func startNewShell(
     _ script: String?, name: String, _ arguments: [String], _ options: ShellTask.Options, _ task: inout ShellTask,
     _ context: inout ShellContext
   ) {
-    let frame = script.map { context.parse($0) } ?? .interactive(pending: "", hasPrompted: false)
-    func reset(_ shell: inout ShellTask) {
+    let frame = script.map { context.parseScriptFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
+    func initializeShell(_ shell: inout ShellTask) {
       shell.shellID = shell.processID
       shell.name = name
       shell.positional = arguments
       shell.options = options
       shell.functions = SortedMap()
-      shell.variables = Variables(exported: shell.variables.environment)
+      shell.variables = ShellVariables(exported: shell.variables.environment)
       shell.isTested = false
     }
     if task.frames.count == 1, case .leave = task.frames[0] {
       task.frames = [frame]
-      reset(&task)
+      initializeShell(&task)
     } else if canFork(&task, &context) {
-      let child = spawn(below: &task, [frame], title: task.title)
-      tasks.update(child, reset)
+      let child = spawnChildTask(below: &task, [frame], title: task.title)
+      tasks.update(child, initializeShell)
       task.frames.append(.children([child]))
     }
   }
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
-  mutating func exec(
+  mutating func runExec(
     _ arguments: [String], _ saved: [SavedDescriptor], _ task: inout ShellTask, _ context: inout ShellContext
   ) {
     for one in saved { if let file = one.file { openFiles.release(file) } }
-    if arguments.isEmpty { return complete(&task, 0, &context) }
+    if arguments.isEmpty { return completeCommand(&task, 0, &context) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in task.frames {
       switch frame {
@@ -183,9 +183,9 @@ extension ShellProcess {
   {
     guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
     context.work += WorkBudget.copyCost(bytes.count)
-    if openFiles.isStandard(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
+    if openFiles.isStandardStream(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
-    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminate(of: Signal.pipe, &task, &context) }
+    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminateTask(of: Signal.pipe, &task, &context) }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
@@ -212,7 +212,7 @@ extension ShellProcess {
     var target: String
   }
 
-  func resolve(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError)
+  func expandRedirections(_ redirections: [Redirection], _ expander: inout WordExpander) throws(WordExpander.ExpansionError)
     -> [ResolvedRedirection]
   {
     var resolved: [ResolvedRedirection] = []
@@ -224,20 +224,20 @@ extension ShellProcess {
   }
 
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
-  mutating func redirect(
+  mutating func applyRedirections(
     _ redirections: [ResolvedRedirection], _ task: inout ShellTask, _ context: inout ShellContext
   ) -> [SavedDescriptor]? {
     var saved: [SavedDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
-        let file = try open(one, task, &context)
-        replace(one.descriptor, file, &task, &saved)
+        let file = try openRedirectionTarget(one, task, &context)
+        replaceDescriptor(one.descriptor, file, &task, &saved)
         if case .both = one.kind, let file {
           openFiles.retain(file)
-          replace(2, file, &task, &saved)
+          replaceDescriptor(2, file, &task, &saved)
         }
       } catch {
-        restore(saved, &task)
+        restoreSavedDescriptors(saved, &task)
         writeError(error.message, task, &context)
         return nil
       }
@@ -247,13 +247,13 @@ extension ShellProcess {
 
   private struct RedirectionError: Error { var message: String }
 
-  func replace(_ descriptor: Int, _ file: Int?, _ task: inout ShellTask, _ saved: inout [SavedDescriptor]) {
+  func replaceDescriptor(_ descriptor: Int, _ file: Int?, _ task: inout ShellTask, _ saved: inout [SavedDescriptor]) {
     saved.append(SavedDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
     task.descriptors[descriptor] = file
   }
 
   /// Restores saved file descriptors, in reverse order.
-  mutating func restore(_ saved: [SavedDescriptor], _ task: inout ShellTask) {
+  mutating func restoreSavedDescriptors(_ saved: [SavedDescriptor], _ task: inout ShellTask) {
     for one in saved.reversed() {
       if let file = task.descriptors[one.descriptor] { openFiles.release(file) }
       task.descriptors[one.descriptor] = one.file
@@ -261,7 +261,7 @@ extension ShellProcess {
   }
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
-  private mutating func open(
+  private mutating func openRedirectionTarget(
     _ one: ResolvedRedirection, _ task: ShellTask, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int? {
     switch one.kind {
@@ -271,7 +271,7 @@ extension ShellProcess {
       if one.target == "-" { return nil }
       guard let number = Int(one.target) else {
         // `>&file`, as in `&>file`.
-        return try open(
+        return try openRedirectionTarget(
           ResolvedRedirection(descriptor: one.descriptor, kind: .write, target: one.target), task, &context)
       }
       guard let file = task.descriptors[number] else {
@@ -279,26 +279,26 @@ extension ShellProcess {
       }
       openFiles.retain(file)
       return file
-    case .read: return try open(one.target, reads: true, truncates: false, appends: false, task, &context)
-    case .write: return try open(one.target, reads: false, truncates: true, appends: false, task, &context)
-    case .readWrite: return try open(one.target, reads: false, truncates: false, appends: false, task, &context)
-    case .append: return try open(one.target, reads: false, truncates: false, appends: true, task, &context)
+    case .read: return try openRedirectionFile(one.target, reads: true, truncates: false, appends: false, task, &context)
+    case .write: return try openRedirectionFile(one.target, reads: false, truncates: true, appends: false, task, &context)
+    case .readWrite: return try openRedirectionFile(one.target, reads: false, truncates: false, appends: false, task, &context)
+    case .append: return try openRedirectionFile(one.target, reads: false, truncates: false, appends: true, task, &context)
     case .both(let append):
-      return try open(one.target, reads: false, truncates: !append, appends: append, task, &context)
+      return try openRedirectionFile(one.target, reads: false, truncates: !append, appends: append, task, &context)
     }
   }
 
-  private mutating func open(
+  private mutating func openRedirectionFile(
     _ name: String, reads: Bool, truncates: Bool, appends: Bool, _ task: ShellTask, _ context: inout ShellContext
   ) throws(RedirectionError) -> Int {
-    let path = task.absolute(name)
+    let path = task.absolutePath(name)
     if let device = openDevice(path, task) { return device }
     do throws(FileError) {
       if reads {
         _ = try context.files.read(path)
       } else if truncates || !context.files.exists(path) {
         try context.files.write(path, [], at: context.now)
-      } else if !context.files.allows(.write, path) || context.files.isDirectory(path) {
+      } else if !context.files.allowsAccess(.write, path) || context.files.isDirectory(path) {
         // Attempt an empty write to get the specific error.
         try context.files.append(path, [], at: context.now)
       }
@@ -313,15 +313,15 @@ extension ShellProcess {
 
   /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
   mutating func openDevice(_ path: String, _ task: ShellTask) -> Int? {
-    func same(_ descriptor: Int) -> Int? { task.descriptors[descriptor] }
+    func openFileOfDescriptor(_ descriptor: Int) -> Int? { task.descriptors[descriptor] }
     let twin: Int?
     switch path {
     case "/dev/null": return openFiles.add(.null)
     case "/dev/zero": return openFiles.add(.zeros)
     case "/dev/random", "/dev/urandom": return openFiles.add(.noise)
-    case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = same(0)
-    case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = same(1)
-    case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = same(2)
+    case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = openFileOfDescriptor(0)
+    case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = openFileOfDescriptor(1)
+    case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = openFileOfDescriptor(2)
     default: return nil
     }
     if let twin { openFiles.retain(twin) }
@@ -332,7 +332,7 @@ extension ShellProcess {
 extension ShellTask.Options {
   /// Sets a shell option by its letter. Returns false for an unknown option.
   @discardableResult
-  mutating func set(_ letter: Character, _ isOn: Bool) -> Bool {
+  mutating func setOption(_ letter: Character, _ isOn: Bool) -> Bool {
     switch letter {
     case "e": exitsOnError = isOn
     case "u": failsOnUnset = isOn
@@ -346,7 +346,7 @@ extension ShellTask.Options {
 
   /// Sets a shell option by its `-o` name. Returns false for an unknown option.
   @discardableResult
-  mutating func set(named name: String, _ isOn: Bool) -> Bool {
+  mutating func setOption(named name: String, _ isOn: Bool) -> Bool {
     switch name {
     case "errexit": exitsOnError = isOn
     case "nounset": failsOnUnset = isOn

@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   mutating func executeFrame(_ frame: ExecutionFrame, _ task: inout ShellTask, _ context: inout ShellContext) {
     switch frame {
-    case .begin(let command): begin(command, &task, &context)
+    case .begin(let command): beginCommand(command, &task, &context)
     case .script(let commands, let next, let error):
       if next < commands.count {
         task.frames.append(.script(commands, next: next + 1, error: error))
@@ -20,7 +20,7 @@ extension ShellProcess {
       guard next < commands.count else { return }
       if next + 1 < commands.count { task.frames.append(.sequence(commands, next: next + 1)) }
       task.frames.append(.begin(commands[next]))
-    case .expand(let expansion): expand(expansion, &task, &context)
+    case .expand(let expansion): performExpansion(expansion, &task, &context)
     case .collect(let reader, let child, let expansion): collectSubstitution(reader, child, expansion, &task, &context)
     case .negate: task.status = task.status == 0 ? 1 : 0
     case .then(let command, let onSuccess):
@@ -58,27 +58,27 @@ extension ShellProcess {
       if !write(lines, to: 1, &task, &context) {
         task.frames.removeLast()
         reportDiskFull("yes", &task, &context)
-        complete(&task, 1, &context)
+        completeCommand(&task, 1, &context)
       }
-    case .dispatch(let arguments): dispatch(arguments, &task, &context)
+    case .dispatch(let arguments): dispatchCommand(arguments, &task, &context)
     case .xargs(let run): continueXargs(run, &task, &context)
-    case .read(let read): continueRead(read, &task, &context)
+    case .read(let read): continueReadBuiltin(read, &task, &context)
     case .interactive(let pending, let hasPrompted): promptAndReadLine(pending, hasPrompted, &task, &context)
     case .status(let status): task.status = status
     case .leave:
-      unwind(&task, to: 0)
+      unwindFrames(&task, to: 0)
       exitTask(&task, &context)
-    case .call, .sourced, .restoreDescriptors, .restoreVariables: undo(frame, &task)
+    case .call, .sourced, .restoreDescriptors, .restoreVariables: undoFrame(frame, &task)
     }
   }
 
   // MARK: Beginning commands
 
-  private mutating func begin(_ command: Command, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func beginCommand(_ command: ParsedShellCommand, _ task: inout ShellTask, _ context: inout ShellContext) {
     switch command {
     case .simple(let simple):
       task.substitutionStatus = nil
-      task.frames.append(.expand(Expansion(purpose: .simple(simple))))
+      task.frames.append(.expand(PendingExpansion(purpose: .simple(simple))))
     case .pipeline(let stages, let isNegated):
       if isNegated { task.frames.append(.negate) }
       if stages.count == 1 {
@@ -92,29 +92,29 @@ extension ShellProcess {
     case .background(let command):
       guard canFork(&task, &context) else { return }
       let null = openFiles.add(.null)
-      let child = spawn(below: &task, [.begin(command)], replacing: [(0, null)])
+      let child = spawnChildTask(below: &task, [.begin(command)], replacing: [(0, null)])
       openFiles.release(null)
       task.lastBackground = child
       task.status = 0
     case .subshell(let body):
       guard canFork(&task, &context) else { return }
-      let child = spawn(below: &task, [.begin(body)])
+      let child = spawnChildTask(below: &task, [.begin(body)])
       task.frames.append(.children([child]))
     case .conditional(let clauses, let otherwise):
       task.frames += [.conditional(clauses[...], otherwise: otherwise), .begin(clauses[0].condition)]
     case .loop(let loop): task.frames += [.loopCondition(loop, status: 0), .begin(loop.condition)]
-    case .forEach(let loop): task.frames.append(.expand(Expansion(purpose: .forEach(loop))))
+    case .forEach(let loop): task.frames.append(.expand(PendingExpansion(purpose: .forEach(loop))))
     case .choice(let subject, let cases):
-      task.frames.append(.expand(Expansion(purpose: .choice(subject, cases))))
+      task.frames.append(.expand(PendingExpansion(purpose: .choice(subject, cases))))
     case .function(let name, let body):
       task.functions[name] = body
       task.status = 0
     case .redirected(let command, let redirections):
-      task.frames.append(.expand(Expansion(purpose: .redirect(command, redirections))))
+      task.frames.append(.expand(PendingExpansion(purpose: .redirect(command, redirections))))
     }
   }
 
-  private mutating func beginPipeline(_ stages: [Command], _ task: inout ShellTask) {
+  private mutating func beginPipeline(_ stages: [ParsedShellCommand], _ task: inout ShellTask) {
     var children: [Int] = []
     var reader: Int?
     for (place, stage) in stages.enumerated() {
@@ -122,7 +122,7 @@ extension ShellProcess {
       let next = place + 1 < stages.count ? openFiles.makePipe() : nil
       if let reader { replaced.append((0, reader)) }
       if let next { replaced.append((1, next.writer)) }
-      children.append(spawn(below: &task, [.begin(stage)], replacing: replaced))
+      children.append(spawnChildTask(below: &task, [.begin(stage)], replacing: replaced))
       if let reader { openFiles.release(reader) }
       if let next { openFiles.release(next.writer) }
       reader = next?.reader
@@ -130,7 +130,7 @@ extension ShellProcess {
     task.frames.append(.children(children))
   }
 
-  private mutating func selectBranch(_ clauses: ArraySlice<IfClause>, _ otherwise: Command?, _ task: inout ShellTask) {
+  private mutating func selectBranch(_ clauses: ArraySlice<IfClause>, _ otherwise: ParsedShellCommand?, _ task: inout ShellTask) {
     guard let clause = clauses.first else { return }
     if task.status == 0 {
       task.frames.append(.begin(clause.body))
@@ -153,12 +153,12 @@ extension ShellProcess {
     }
     let statuses = children.map { task.ended.removeValue($0) ?? 127 }
     let worst = task.options.failsInPipes ? statuses.last { $0 != 0 } : statuses.last
-    complete(&task, worst ?? 0, &context)
+    completeCommand(&task, worst ?? 0, &context)
   }
 
   // MARK: Expansions
 
-  private mutating func expand(_ expansion: Expansion, _ task: inout ShellTask, _ context: inout ShellContext) {
+  private mutating func performExpansion(_ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext) {
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
     var expander = WordExpander(
@@ -166,7 +166,7 @@ extension ShellProcess {
     defer { context.work += expander.bytesProduced }
     do throws(WordExpander.ExpansionError) {
       switch expansion.purpose {
-      case .simple(let command): try expandSimple(command, &expander, &task, &context)
+      case .simple(let command): try expandAndRunSimpleCommand(command, &expander, &task, &context)
       case .forEach(let loop):
         let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words)
         }
@@ -178,10 +178,10 @@ extension ShellProcess {
         task.variables = expander.variables
         if let body = chosen?.body { task.frames.append(.begin(body)) } else { task.status = 0 }
       case .redirect(let command, let redirections):
-        let resolved = try resolve(redirections, &expander)
+        let resolved = try expandRedirections(redirections, &expander)
         expander.releaseFiles()
         task.variables = expander.variables
-        guard let saved = redirect(resolved, &task, &context) else { return complete(&task, 1, &context) }
+        guard let saved = applyRedirections(resolved, &task, &context) else { return completeCommand(&task, 1, &context) }
         task.frames += [.restoreDescriptors(saved), .begin(command)]
       }
     } catch {
@@ -189,7 +189,7 @@ extension ShellProcess {
     }
   }
 
-  private func matchCase(_ subject: Word, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander
+  private func matchCase(_ subject: ShellWord, _ cases: [CaseBranch], _ expander: inout WordExpander) throws(WordExpander
     .ExpansionError) -> CaseBranch?
   {
     let text = try expander.expandText(subject)
@@ -200,12 +200,12 @@ extension ShellProcess {
   }
 
   private mutating func handleExpansionError(
-    _ stop: WordExpander.ExpansionError, _ expansion: Expansion, _ task: inout ShellTask, _ context: inout ShellContext
+    _ stop: WordExpander.ExpansionError, _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
   ) {
     switch stop {
     case .outOfMemory:
       memory.hasKilled = true
-      terminate(of: Signal.kill, &task, &context)
+      terminateTask(of: Signal.kill, &task, &context)
     case .failure(let message):
       writeError(message, task, &context)
       task.status = message.hasSuffix("syntax error") ? 2 : 1
@@ -217,7 +217,7 @@ extension ShellProcess {
     case .ask(.output(let command), let variables):
       guard canFork(&task, &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
-      let child = spawn(below: &task, [.begin(command)], replacing: [(1, pipe.writer)])
+      let child = spawnChildTask(below: &task, [.begin(command)], replacing: [(1, pipe.writer)])
       tasks.update(child) { $0.variables = variables.inherited }
       openFiles.release(pipe.writer)
       task.frames.append(.collect(reader: pipe.reader, child: child, expansion))
@@ -226,7 +226,7 @@ extension ShellProcess {
 
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
   private mutating func collectSubstitution(
-    _ reader: Int, _ child: Int, _ expansion: Expansion, _ task: inout ShellTask, _ context: inout ShellContext
+    _ reader: Int, _ child: Int, _ expansion: PendingExpansion, _ task: inout ShellTask, _ context: inout ShellContext
   ) {
     guard !task.running.contains(child) else {
       task.frames.append(.collect(reader: reader, child: child, expansion))
@@ -242,46 +242,46 @@ extension ShellProcess {
     task.frames.append(.expand(answered))
   }
 
-  private mutating func expandSimple(
+  private mutating func expandAndRunSimpleCommand(
     _ command: SimpleCommand, _ expander: inout WordExpander, _ task: inout ShellTask, _ context: inout ShellContext
   ) throws(WordExpander.ExpansionError) {
     let fields = try expander.expandFields(command.words)
-    let redirections = try resolve(command.redirections, &expander)
+    let redirections = try expandRedirections(command.redirections, &expander)
     let before = expander.variables
     expander.releaseFiles()
     for assignment in command.assignments { try expander.assign(assignment) }
-    if task.options.traces { trace(command.assignments, fields, expander.variables, &task, &context) }
-    guard let saved = redirect(redirections, &task, &context) else {
+    if task.options.traces { printCommandTrace(command.assignments, fields, expander.variables, &task, &context) }
+    guard let saved = applyRedirections(redirections, &task, &context) else {
       task.variables = before
-      return complete(&task, 1, &context)
+      return completeCommand(&task, 1, &context)
     }
     if fields.isEmpty {
       task.variables = expander.variables
-      restore(saved, &task)
+      restoreSavedDescriptors(saved, &task)
       let status = task.substitutionStatus ?? 0
       task.substitutionStatus = nil
-      return complete(&task, status, &context)
+      return completeCommand(&task, status, &context)
     }
     task.variables = before
     task.substitutionStatus = nil
     if !command.assignments.isEmpty {
       task.frames.append(
-        .restoreVariables(command.assignments.map { SavedVariable(name: $0.name, variable: before.saved($0.name)) }))
+        .restoreVariables(command.assignments.map { SavedVariable(name: $0.name, variable: before.snapshotOfVariable($0.name)) }))
       for assignment in command.assignments {
         task.variables.set(assignment.name, expander.variables[assignment.name] ?? "")
         task.variables.export(assignment.name)
       }
     }
     if fields[0] == "exec" {
-      exec(Array(fields.dropFirst()), saved, &task, &context)
+      runExec(Array(fields.dropFirst()), saved, &task, &context)
       return
     }
     if !saved.isEmpty { task.frames.append(.restoreDescriptors(saved)) }
-    dispatch(fields, &task, &context)
+    dispatchCommand(fields, &task, &context)
   }
 
-  private mutating func trace(
-    _ assignments: [Assignment], _ fields: [String], _ variables: Variables, _ task: inout ShellTask,
+  private mutating func printCommandTrace(
+    _ assignments: [VariableAssignment], _ fields: [String], _ variables: ShellVariables, _ task: inout ShellTask,
     _ context: inout ShellContext
   ) {
     let words = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
@@ -298,9 +298,9 @@ extension ShellProcess {
   /// Aborts the command after a fatal error: a non-interactive shell exits; an interactive one returns to its prompt.
   private mutating func abortCommand(_ task: inout ShellTask, _ context: inout ShellContext) {
     if let place = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      unwind(&task, to: place + 1)
+      unwindFrames(&task, to: place + 1)
     } else {
-      unwind(&task, to: 0)
+      unwindFrames(&task, to: 0)
       exitTask(&task, &context)
     }
   }
@@ -316,22 +316,22 @@ extension ShellProcess {
   }
 
   /// Records a command's exit status and applies `set -e`.
-  mutating func complete(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
+  mutating func completeCommand(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
     task.status = status
     if status != 0, task.options.exitsOnError, !task.isInCondition {
-      unwind(&task, to: 0)
+      unwindFrames(&task, to: 0)
       exitTask(&task, &context)
     }
   }
 
   /// Pops and undoes frames until `count` are left.
-  mutating func unwind(_ task: inout ShellTask, to count: Int) {
-    while task.frames.count > count, let frame = task.frames.popLast() { undo(frame, &task) }
+  mutating func unwindFrames(_ task: inout ShellTask, to count: Int) {
+    while task.frames.count > count, let frame = task.frames.popLast() { undoFrame(frame, &task) }
   }
 
-  private mutating func undo(_ frame: ExecutionFrame, _ task: inout ShellTask) {
+  private mutating func undoFrame(_ frame: ExecutionFrame, _ task: inout ShellTask) {
     switch frame {
-    case .restoreDescriptors(let saved): restore(saved, &task)
+    case .restoreDescriptors(let saved): restoreSavedDescriptors(saved, &task)
     case .restoreVariables(let saved): for one in saved { task.variables.restore(one.name, one.variable) }
     case .call(let positional, let locals):
       task.positional = positional

@@ -5,14 +5,14 @@ extension ShellProcess {
   mutating func runSource(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
     guard let path = arguments.first else {
       writeError(".: filename argument required", task, &context)
-      return complete(&task, 2, &context)
+      return completeCommand(&task, 2, &context)
     }
-    let absolute = task.absolute(path)
-    guard let text = absolute == "/dev/null" ? "" : context.files.text(absolute) else {
+    let absolute = task.absolutePath(path)
+    guard let text = absolute == "/dev/null" ? "" : context.files.readText(absolute) else {
       writeError(".: can't open '\(path)': No such file or directory", task, &context)
-      return complete(&task, 2, &context)
+      return completeCommand(&task, 2, &context)
     }
-    let script = context.parse(text)
+    let script = context.parseScriptFrame(text)
     task.frames.append(.sourced(positional: arguments.count > 1 ? task.positional : nil))
     if arguments.count > 1 { task.positional = Array(arguments.dropFirst()) }
     task.status = 0
@@ -24,7 +24,7 @@ extension ShellProcess {
     for word in arguments {
       guard let child = resolveJob(word, task) else {
         writeError("wait: \(word): no such job", task, &context)
-        return complete(&task, 127, &context)
+        return completeCommand(&task, 127, &context)
       }
       children.append(child)
     }
@@ -47,14 +47,14 @@ extension ShellProcess {
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
       for (signal, command) in task.traps {
-        print("trap -- \(shellQuoted(command)) \(Signal.name(signal))", &task, &context)
+        printLine("trap -- \(shellQuoted(command)) \(Signal.signalName(signal))", &task, &context)
       }
       return 0
     }
     let isReset = rest.first == "-" || rest.first.flatMap { Int($0) } != nil
     let command = rest.first == "-" || !isReset ? rest.removeFirst() : "-"
     for word in rest {
-      guard let signal = Signal.number(word) else {
+      guard let signal = Signal.parseSignal(word) else {
         writeError("trap: \(word): invalid signal specification", task, &context)
         return 1
       }
@@ -70,25 +70,25 @@ extension ShellProcess {
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
       rest.removeFirst()
       if option == "-l" {
-        print(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), &task, &context)
-        return complete(&task, 0, &context)
+        printLine(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), &task, &context)
+        return completeCommand(&task, 0, &context)
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
-      guard let number = Signal.number(name) else {
+      guard let number = Signal.parseSignal(name) else {
         writeError("kill: bad signal name '\(name)'", task, &context)
-        return complete(&task, 1, &context)
+        return completeCommand(&task, 1, &context)
       }
       signal = number
     }
     if rest.isEmpty {
       writeError("kill: you need to specify whom to kill", task, &context)
-      return complete(&task, 1, &context)
+      return completeCommand(&task, 1, &context)
     }
     var targets: [Int] = []
     for word in rest where word != "--" {
       let own = Int(word).flatMap { tasks.contains($0) || $0 == task.processID ? $0 : nil }
       guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, task) : nil) else {
-        return runExternal(words, &task, &context)
+        return runExternalProgram(words, &task, &context)
       }
       targets.append(target)
     }
@@ -97,44 +97,44 @@ extension ShellProcess {
     for target in targets where signal != 0 && !(isShielded && target == configuration.processID) {
       signals.append((target, signal))
     }
-    complete(&task, 0, &context)
+    completeCommand(&task, 0, &context)
   }
 
-  mutating func runCommand(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
-    guard let first = arguments.first else { return complete(&task, 0, &context) }
+  mutating func runCommandBuiltin(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+    guard let first = arguments.first else { return completeCommand(&task, 0, &context) }
     if first == "-v" || first == "-V" {
-      let kind: Builtin = first == "-v" ? .command : .type
-      return complete(&task, locate(kind, Array(arguments.dropFirst()), &task, &context), &context)
+      let kind: ShellBuiltin = first == "-v" ? .command : .type
+      return completeCommand(&task, printCommandLocations(kind, Array(arguments.dropFirst()), &task, &context), &context)
     }
     let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
-    if words.isEmpty { return complete(&task, 0, &context) }
-    dispatch(words, &task, &context, skippingFunctions: true)
+    if words.isEmpty { return completeCommand(&task, 0, &context) }
+    dispatchCommand(words, &task, &context, skippingFunctions: true)
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
-  mutating func locate(
-    _ asker: Builtin, _ names: [String], _ task: inout ShellTask, _ context: inout ShellContext
+  mutating func printCommandLocations(
+    _ asker: ShellBuiltin, _ names: [String], _ task: inout ShellTask, _ context: inout ShellContext
   ) -> Int {
     var status = 0
     for name in names where name != "-a" {
-      let builtin = Builtin(rawValue: name)
+      let builtin = ShellBuiltin(rawValue: name)
       var path: String?
       if name.contains("/") {
-        path = context.files.exists(task.absolute(name)) ? name : nil
+        path = context.files.exists(task.absolutePath(name)) ? name : nil
       } else if configuration.programs.contains(name) {
         path = "/usr/local/bin/\(name)"
-      } else if applet(named: name) != nil || builtin?.isAlsoAFile == true {
+      } else if findApplet(named: name) != nil || builtin?.isAlsoAFile == true {
         path = "/bin/\(name)"
       } else {
-        path = context.files.program(named: name, on: task.variables["PATH"] ?? "")
+        path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "")
       }
       switch asker {
-      case .which: if let path { print(path, &task, &context) } else { status = 1 }
+      case .which: if let path { printLine(path, &task, &context) } else { status = 1 }
       case .command:
         if task.functions.contains(name) || builtin != nil {
-          print(name, &task, &context)
+          printLine(name, &task, &context)
         } else if let path {
-          print(path, &task, &context)
+          printLine(path, &task, &context)
         } else {
           status = 127
         }
@@ -143,9 +143,9 @@ extension ShellProcess {
           task.functions.contains(name)
           ? "a shell function" : builtin != nil ? "a shell builtin" : path.map { "\($0)" }
         if let what {
-          print("\(name) is \(what)", &task, &context)
+          printLine("\(name) is \(what)", &task, &context)
         } else {
-          print("\(name): not found", &task, &context)
+          printLine("\(name): not found", &task, &context)
           status = 127
         }
       }
@@ -204,7 +204,7 @@ extension ShellProcess {
   }
 
   /// Returns the time at which `timeout` will stop an external program, or nil if it has no time limit.
-  public func timeoutDeadline(of id: ExternalID) -> Instant? {
+  public func timeoutDeadline(of id: ExternalProcessID) -> Instant? {
     guard var current = externals[id.number]?.task else { return nil }
     var earliest: Instant?
     while let parent = tasks.first(where: { $0.value.running.contains(current) }) {
@@ -222,15 +222,15 @@ extension ShellProcess {
     var signal = 15
     while let word = rest.first, word.hasPrefix("-") {
       rest.removeFirst()
-      if word == "-s" { signal = Signal.number(rest.popFirst() ?? "") ?? 15 }
+      if word == "-s" { signal = Signal.parseSignal(rest.popFirst() ?? "") ?? 15 }
       if word == "-k" { rest = rest.dropFirst() }
     }
-    guard let text = rest.popFirst(), let limit = Applet.duration(text), !rest.isEmpty else {
+    guard let text = rest.popFirst(), let limit = Applet.parseSleepDuration(text), !rest.isEmpty else {
       writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task, &context)
-      return complete(&task, 1, &context)
+      return completeCommand(&task, 1, &context)
     }
     guard canFork(&task, &context) else { return }
-    let child = spawn(below: &task, [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
+    let child = spawnChildTask(below: &task, [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
     task.frames.append(.limited(child: child, until: context.now + limit, signal: signal))
   }
 }

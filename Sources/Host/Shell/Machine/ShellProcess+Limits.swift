@@ -18,7 +18,7 @@ public struct ProcessLimit: Sendable {
 ///
 /// Source: busybox `shell/shell_common.c` (`shell_builtin_ulimit`).
 extension ShellProcess {
-  private struct Resource {
+  private struct UlimitResource {
     let letter: String
     let name: String
     let title: String
@@ -35,50 +35,50 @@ extension ShellProcess {
     }
   }
 
-  private static let resources: [Resource] = [
-    Resource("c", "core", "core file size (blocks)", unit: 512),
-    Resource("d", "data", "data seg size (kb)", unit: 1_024),
-    Resource("e", "nice", "scheduling priority", hard: 0), Resource("f", "fsize", "file size (blocks)", unit: 512),
-    Resource("i", "sigpending", "pending signals", hard: 96_345),
-    Resource("l", "memlock", "max locked memory (kb)", unit: 1_024, hard: 8_388_608),
-    Resource("m", "rss", "max memory size (kb)", unit: 1_024), Resource("n", "nofile", "open files", hard: 1_048_576),
-    Resource("q", "msgqueue", "POSIX message queues (bytes)", hard: 819_200),
-    Resource("r", "rtprio", "real-time priority", hard: 0),
-    Resource("s", "stack", "stack size (kb)", unit: 1_024, soft: 8_388_608), Resource("t", "cpu", "cpu time (seconds)"),
-    Resource("u", "nproc", "max user processes"), Resource("v", "as", "virtual memory (kb)", unit: 1_024),
-    Resource("x", "locks", "file locks"),
+  private static let resources: [UlimitResource] = [
+    UlimitResource("c", "core", "core file size (blocks)", unit: 512),
+    UlimitResource("d", "data", "data seg size (kb)", unit: 1_024),
+    UlimitResource("e", "nice", "scheduling priority", hard: 0), UlimitResource("f", "fsize", "file size (blocks)", unit: 512),
+    UlimitResource("i", "sigpending", "pending signals", hard: 96_345),
+    UlimitResource("l", "memlock", "max locked memory (kb)", unit: 1_024, hard: 8_388_608),
+    UlimitResource("m", "rss", "max memory size (kb)", unit: 1_024), UlimitResource("n", "nofile", "open files", hard: 1_048_576),
+    UlimitResource("q", "msgqueue", "POSIX message queues (bytes)", hard: 819_200),
+    UlimitResource("r", "rtprio", "real-time priority", hard: 0),
+    UlimitResource("s", "stack", "stack size (kb)", unit: 1_024, soft: 8_388_608), UlimitResource("t", "cpu", "cpu time (seconds)"),
+    UlimitResource("u", "nproc", "max user processes"), UlimitResource("v", "as", "virtual memory (kb)", unit: 1_024),
+    UlimitResource("x", "locks", "file locks"),
   ]
 
   mutating func runUlimit(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
     var reader = OptionReader(arguments)
     var letters: [String] = []
-    while let letter = reader.next() { letters.append(letter) }
+    while let letter = reader.nextOption() { letters.append(letter) }
     let isHard = letters.contains("H")
     let isSoft = letters.contains("S")
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
-    func refuse(_ text: String) -> Int {
+    func failWithMessage(_ text: String) -> Int {
       writeError(text, task, &context)
       return 1
     }
-    guard let first = meant.first else { return refuse("ulimit: unrecognized option: \(letters.last ?? "")") }
+    guard let first = meant.first else { return failWithMessage("ulimit: unrecognized option: \(letters.last ?? "")") }
     guard let word = reader.operands.first else {
       for resource in meant {
         let limit = task.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft
         let title = meant.count > 1 ? "\(resource.title.padded(to: 32))(-\(resource.letter)) " : ""
-        print(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &task, &context)
+        printLine(title + (value < 0 ? "unlimited" : String(value / resource.unit)), &task, &context)
       }
       return 0
     }
     guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * first.unit }) else {
-      return refuse("invalid number '\(word)'")
+      return failWithMessage("invalid number '\(word)'")
     }
     var limit = task.limits[first.name] ?? first.usual
     if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
       !configuration.user.capabilities.contains(.raiseLimits)
     {
-      return refuse("error setting limit: \(FileError.notPermitted.message)")
+      return failWithMessage("error setting limit: \(FileError.notPermitted.message)")
     }
     if isSoft || !isHard { limit.soft = value }
     if isHard || !isSoft { limit.hard = value }

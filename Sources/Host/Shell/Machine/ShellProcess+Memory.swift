@@ -34,7 +34,7 @@ extension ShellProcess {
   public var currentMemory: Int { measureMemory().held }
 
   /// Returns whether a process was OOM-killed since the last call.
-  public mutating func takeOutOfMemory() -> Bool {
+  public mutating func takeOOMKillFlag() -> Bool {
     defer { memory.hasKilled = false }
     return memory.hasKilled
   }
@@ -54,13 +54,13 @@ extension ShellProcess {
       // Measuring also costs work, in proportion to the memory in use.
       budgetUsage.work += memory.held / 16
       guard held > configuration.memory, let largest else { break }
-      kill(largest, &context)
+      oomKillProcess(largest, &context)
     }
     memory.workLeft = max((configuration.memory - memory.held) / 4, memory.held / 16, 65_536)
   }
 
-  mutating func killLargest(_ context: inout ShellContext) {
-    if let largest = measureMemory().largest { kill(largest, &context) }
+  mutating func killLargestProcess(_ context: inout ShellContext) {
+    if let largest = measureMemory().largest { oomKillProcess(largest, &context) }
     memory.held = measureMemory().held
   }
 
@@ -89,16 +89,16 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func kill(_ part: ProcessMemory, _ context: inout ShellContext) {
+  private mutating func oomKillProcess(_ part: ProcessMemory, _ context: inout ShellContext) {
     guard var task = tasks.removeValue(part.task) else { return }
     memory.hasKilled = true
     if part.isApplet, let place = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
-      unwind(&task, to: place)
+      unwindFrames(&task, to: place)
       task.wait = nil
       if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, &task, &context) }
-      complete(&task, 128 + Signal.kill, &context)
+      completeCommand(&task, 128 + Signal.kill, &context)
     } else {
-      terminate(of: Signal.kill, &task, &context)
+      terminateTask(of: Signal.kill, &task, &context)
     }
     storeTask(task)
   }

@@ -8,11 +8,11 @@ extension ShellProcess {
   mutating func handleInput(_ input: ShellInput, _ context: inout ShellContext) {
     switch input {
     case .start, .wake: break
-    case .bytes(let bytes): openFiles.receive(bytes)
+    case .bytes(let bytes): openFiles.appendStandardInput(bytes)
     case .endOfInput: openFiles.endInput()
     case .signal(let number): signals.append((configuration.processID, number))
-    case .wrote(let id, let stream, let bytes): deliver(bytes, from: id, stream, &context)
-    case .outOfMemory: killLargest(&context)
+    case .wrote(let id, let stream, let bytes): forwardExternalOutput(bytes, from: id, stream, &context)
+    case .outOfMemory: killLargestProcess(&context)
     case .wantsInput(let id): externals.update(id.number) { $0.wantsInput = true }
     case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
     case .ended(let id, let status): handleExternalExit(id, status: status, &context)
@@ -22,13 +22,13 @@ extension ShellProcess {
       task.wait = nil
       let name = String(task.title.prefix { $0 != " " })
       writeError("\(name): not found" + (configuration.advice.map { "\n" + $0(name) } ?? ""), task, &context)
-      complete(&task, 127, &context)
+      completeCommand(&task, 127, &context)
       storeTask(task)
     }
   }
 
-  private mutating func deliver(
-    _ bytes: [UInt8], from id: ExternalID, _ stream: ShellStream, _ context: inout ShellContext
+  private mutating func forwardExternalOutput(
+    _ bytes: [UInt8], from id: ExternalProcessID, _ stream: ShellStream, _ context: inout ShellContext
   ) {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
@@ -37,11 +37,11 @@ extension ShellProcess {
     if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
   }
 
-  private mutating func handleExternalExit(_ id: ExternalID, status: Int, _ context: inout ShellContext) {
+  private mutating func handleExternalExit(_ id: ExternalProcessID, status: Int, _ context: inout ShellContext) {
     guard let external = externals.removeValue(id.number) else { return }
     guard var task = tasks.removeValue(external.task) else { return }
     task.wait = nil
-    complete(&task, status, &context)
+    completeCommand(&task, status, &context)
     storeTask(task)
   }
 
@@ -51,7 +51,7 @@ extension ShellProcess {
     tasks[task.processID] = task
   }
 
-  mutating func runAll(_ context: inout ShellContext) {
+  mutating func runReadyTasks(_ context: inout ShellContext) {
     if budgetUsage.at != context.now { budgetUsage = BudgetUsage(at: context.now) }
     var budget = WorkBudget.frames - budgetUsage.frames
     var hasRun = true
@@ -63,11 +63,11 @@ extension ShellProcess {
         let wasWait = task.wait
         task.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
-          let status = reap(children, &task)
+          let status = reapChildren(children, &task)
           // `wait` without arguments returns 0, whatever the children's statuses were.
           task.status = isForAll ? 0 : status
         }
-        let used = run(&task, &context, limit: min(ShellProcess.slice, budget))
+        let used = runTimeSlice(&task, &context, limit: min(ShellProcess.slice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
         storeTask(task)
@@ -128,7 +128,7 @@ extension ShellProcess {
   }
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
-  private mutating func run(_ task: inout ShellTask, _ context: inout ShellContext, limit: Int) -> Int {
+  private mutating func runTimeSlice(_ task: inout ShellTask, _ context: inout ShellContext, limit: Int) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
     while used < limit, context.work < WorkBudget.timeSlice, task.wait == nil, signals.isEmpty {
@@ -138,7 +138,7 @@ extension ShellProcess {
         runTrapHandler(signal, &task, &context)
       } else if let frame = task.frames.popLast() {
         executeFrame(frame, &task, &context)
-        if task.frames.count > WorkBudget.depth { terminate(of: Signal.segmentationFault, &task, &context) }
+        if task.frames.count > WorkBudget.depth { terminateTask(of: Signal.segmentationFault, &task, &context) }
       } else {
         exitTask(&task, &context)
       }
@@ -154,7 +154,7 @@ extension ShellProcess {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = tasks[external.task]?.descriptors[0] else { continue }
-      let id = ExternalID(number: number)
+      let id = ExternalProcessID(number: number)
       switch openFiles.read(file, files: context.files, rng: &context.rng) {
       case .bytes(let bytes):
         context.out.post(.feed(id, bytes))
@@ -180,13 +180,13 @@ extension ShellProcess {
         storeTask(task)
         continue
       }
-      receive(signal, &task, &context)
+      handleSignal(signal, &task, &context)
       storeTask(task)
     }
   }
 
-  private mutating func receive(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
-    if signal == Signal.kill { return terminate(of: signal, &task, &context) }
+  private mutating func handleSignal(_ signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+    if signal == Signal.kill { return terminateTask(of: signal, &task, &context) }
     if let command = task.traps[signal] {
       if command.isEmpty { return }
       task.pendingSignals.append(signal)
@@ -202,16 +202,16 @@ extension ShellProcess {
       return
     }
     if let place = task.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      interrupt(signal, above: place, &task, &context)
+      interruptInteractiveShell(signal, above: place, &task, &context)
       return
     }
     let isFirst = configuration.isFirstProcess && task.parent == nil
     if isFirst && !runsSignalHandlingProgram(task) || !Signal.isFatal(signal) { return }
-    terminate(of: signal, &task, &context)
+    terminateTask(of: signal, &task, &context)
   }
 
   /// Returns the program that receives this signal because it replaced the shell, by `exec` or as the last command.
-  public func signalRecipient(for signal: Int) -> ExternalID? {
+  public func signalRecipient(for signal: Int) -> ExternalProcessID? {
     guard let task = tasks[configuration.processID], case .external(let id)? = task.wait,
       task.frames.allSatisfy(\.isExhausted), task.traps[signal] == nil
     else { return nil }
@@ -227,7 +227,7 @@ extension ShellProcess {
   }
 
   /// Aborts an interactive shell's command on SIGINT and prompts again. Other signals are ignored.
-  private mutating func interrupt(
+  private mutating func interruptInteractiveShell(
     _ signal: Int, above place: Int, _ task: inout ShellTask, _ context: inout ShellContext
   ) {
     guard signal == Signal.interrupt else { return }
@@ -236,7 +236,7 @@ extension ShellProcess {
       context.out.post(.signal(id, signal))
     }
     for child in task.running { signals.append((child, signal)) }
-    unwind(&task, to: place)
+    unwindFrames(&task, to: place)
     task.frames.append(.interactive(pending: "", hasPrompted: false))
     task.wait = nil
     task.status = 128 + signal
@@ -252,7 +252,7 @@ extension ShellProcess {
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func terminate(of signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
+  mutating func terminateTask(of signal: Int, _ task: inout ShellTask, _ context: inout ShellContext) {
     if case .external(let id)? = task.wait {
       externals[id.number] = nil
       context.out.post(.signal(id, signal))
@@ -260,18 +260,18 @@ extension ShellProcess {
     for child in task.running { signals.append((child, signal)) }
     task.traps[0] = nil
     task.wait = nil
-    finish(&task, 128 + signal, &context)
+    finishTask(&task, 128 + signal, &context)
   }
 
   // MARK: Children
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
-  mutating func spawn(
+  mutating func spawnChildTask(
     below parent: inout ShellTask, _ frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [],
     title: String? = nil
   ) -> Int {
     lastProcessID += 1
-    var child = parent.child(processID: lastProcessID)
+    var child = parent.makeChildTask(processID: lastProcessID)
     child.frames = frames
     if let title { child.title = title }
     for (descriptor, file) in descriptors { child.descriptors[descriptor] = file }
@@ -282,7 +282,7 @@ extension ShellProcess {
   }
 
   /// Reaps children that have ended and returns the exit status of the last.
-  mutating func reap(_ children: [Int], _ task: inout ShellTask) -> Int {
+  mutating func reapChildren(_ children: [Int], _ task: inout ShellTask) -> Int {
     var status = 0
     for child in children { status = task.ended.removeValue(child) ?? 127 }
     return status
@@ -295,12 +295,12 @@ extension ShellProcess {
       task.frames = [.leave, .status(task.status), .script(commands, next: 0, error: error)]
       return
     }
-    finish(&task, task.status, &context)
+    finishTask(&task, task.status, &context)
   }
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
-  mutating func finish(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
-    unwind(&task, to: 0)
+  mutating func finishTask(_ task: inout ShellTask, _ status: Int, _ context: inout ShellContext) {
+    unwindFrames(&task, to: 0)
     task.status = status
     task.wait = .ended
     if task.parent == nil {
@@ -335,14 +335,14 @@ enum Signal {
   ]
 
   /// Parses a signal name or number, such as `TERM`, `SIGTERM` or `15`.
-  static func number(_ text: String) -> Int? {
+  static func parseSignal(_ text: String) -> Int? {
     if let number = Int(text) { return (0...64).contains(number) ? number : nil }
     let upper = text.uppercased()
     let bare = upper.hasPrefix("SIG") ? String(upper.dropFirst(3)) : upper
     return names.first { $0.name == bare }?.number
   }
 
-  static func name(_ number: Int) -> String { names.first { $0.number == number }?.name ?? String(number) }
+  static func signalName(_ number: Int) -> String { names.first { $0.number == number }?.name ?? String(number) }
 
   static let all = names.dropFirst()
 

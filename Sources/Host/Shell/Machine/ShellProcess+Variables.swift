@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   mutating func runSet(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) -> Int {
     if arguments.isEmpty {
-      for (name, value) in task.variables.all { print("\(name)=\(shellQuoted(value))", &task, &context) }
+      for (name, value) in task.variables.all { printLine("\(name)=\(shellQuoted(value))", &task, &context) }
       return 0
     }
     var rest = arguments[...]
@@ -17,7 +17,7 @@ extension ShellProcess {
       }
       for letter in word.dropFirst() {
         let isKnown =
-          letter == "o" ? task.options.set(named: rest.popFirst() ?? "", isOn) : task.options.set(letter, isOn)
+          letter == "o" ? task.options.setOption(named: rest.popFirst() ?? "", isOn) : task.options.setOption(letter, isOn)
         if !isKnown {
           writeError("set: illegal option \(word)", task, &context)
           return 2
@@ -29,7 +29,7 @@ extension ShellProcess {
   }
 
   mutating func runExportOrReadonly(
-    _ builtin: Builtin, _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext
+    _ builtin: ShellBuiltin, _ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext
   ) -> Int {
     let isExport = builtin == .export
     var names = arguments
@@ -38,7 +38,7 @@ extension ShellProcess {
     if names.isEmpty {
       let listed = isExport ? task.variables.environment.keys : task.variables.readOnlyNames
       for name in listed {
-        print("\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", &task, &context)
+        printLine("\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", &task, &context)
       }
       return 0
     }
@@ -69,14 +69,14 @@ extension ShellProcess {
     for word in arguments {
       let (name, value) = splitAssignment(word)
       if let place, case .call(let positional, let locals) = task.frames[place] {
-        let saved = SavedVariable(name: name, variable: task.variables.saved(name))
+        let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
         task.frames[place] = .call(positional: positional, locals: [saved] + locals)
       }
       if let value { task.variables.set(name, value) } else if place != nil { task.variables.unset(name) }
     }
   }
 
-  func unset(_ arguments: [String], _ task: inout ShellTask) {
+  func runUnset(_ arguments: [String], _ task: inout ShellTask) {
     for name in arguments where name != "-v" {
       if arguments.first == "-f" {
         task.functions[name] = nil
@@ -88,8 +88,8 @@ extension ShellProcess {
 
   // MARK: Reading
 
-  mutating func beginRead(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
-    var read = ReadCommand(names: [])
+  mutating func beginReadBuiltin(_ arguments: [String], _ task: inout ShellTask, _ context: inout ShellContext) {
+    var read = PendingReadBuiltin(names: [])
     var rest = arguments[...]
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()
@@ -101,15 +101,15 @@ extension ShellProcess {
     task.frames.append(.read(read))
   }
 
-  mutating func continueRead(_ read: ReadCommand, _ task: inout ShellTask, _ context: inout ShellContext) {
-    guard let file = task.descriptors[0] else { return complete(&task, 1, &context) }
+  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, _ task: inout ShellTask, _ context: inout ShellContext) {
+    guard let file = task.descriptors[0] else { return completeCommand(&task, 1, &context) }
     switch openFiles.readLine(file, inParts: true, files: context.files, rng: &context.rng) {
     case .nothingYet:
       task.frames.append(.read(read))
       task.wait = .readable(file)
     case .end:
-      assign(read, read.text, &task)
-      complete(&task, 1, &context)
+      assignReadVariables(read, read.text, &task)
+      completeCommand(&task, 1, &context)
     case .bytes(let line):
       var more = read
       more.text += line
@@ -124,13 +124,13 @@ extension ShellProcess {
         task.frames.append(.read(more))
         return
       }
-      assign(read, more.text, &task)
-      complete(&task, isWhole ? 0 : 1, &context)
+      assignReadVariables(read, more.text, &task)
+      completeCommand(&task, isWhole ? 0 : 1, &context)
     }
   }
 
   /// Splits a line into the variables of a `read` command; the last variable gets the remainder.
-  func assign(_ read: ReadCommand, _ line: [UInt8], _ task: inout ShellTask) {
+  func assignReadVariables(_ read: PendingReadBuiltin, _ line: [UInt8], _ task: inout ShellTask) {
     let separators = Array((task.variables["IFS"] ?? " \t\n").utf8)
     func isBlank(_ byte: UInt8) -> Bool { separators.contains(byte) && (byte == 32 || byte == 9 || byte == 10) }
     var rest = line[...]

@@ -5,7 +5,7 @@ import SimBase
 /// Its remaining work is a stack of frames. Its descriptors refer to the `OpenFileTable` that all tasks share.
 struct ShellTask: Sendable {
   /// The condition that a blocked task is waiting for.
-  enum Wait: Sendable {
+  enum TaskWaitCondition: Sendable {
     case until(Instant)
     /// Waits until an open file has data or reaches end of file.
     case readable(Int)
@@ -14,7 +14,7 @@ struct ShellTask: Sendable {
     case children([Int])
     /// Waits for children in the `wait` builtin, which a trapped signal interrupts.
     case waitBuiltin([Int], isForAll: Bool)
-    case external(ExternalID)
+    case external(ExternalProcessID)
     /// Waits for a child, with a deadline.
     case child(Int, until: Instant)
     /// The task has ended. Only the shell's main task stays in the table in this state.
@@ -47,10 +47,10 @@ struct ShellTask: Sendable {
   var title: String
   var frames: [ExecutionFrame] = []
   /// The running filter applet. It is stored here instead of in its frame, so that its buffers are mutated in place.
-  var filter: FilterRun?
-  var wait: Wait?
-  var variables: Variables
-  var functions = SortedMap<String, Command>()
+  var filter: RunningFilter?
+  var wait: TaskWaitCondition?
+  var variables: ShellVariables
+  var functions = SortedMap<String, ParsedShellCommand>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
   /// Whether the positional parameters were set by this task instead of inherited.
   private(set) var hasOwnPositional = true
@@ -75,7 +75,7 @@ struct ShellTask: Sendable {
   /// The position of `getopts` within a group of option letters.
   var optionPlace = 0
 
-  init(processID: Int, parent: Int?, name: String, title: String, variables: Variables, directory: String) {
+  init(processID: Int, parent: Int?, name: String, title: String, variables: ShellVariables, directory: String) {
     self.processID = processID
     shellID = processID
     self.parent = parent
@@ -86,7 +86,7 @@ struct ShellTask: Sendable {
   }
 
   /// Returns the initial state of a subshell: a copy with no frames, no children and default traps.
-  func child(processID child: Int) -> ShellTask {
+  func makeChildTask(processID child: Int) -> ShellTask {
     var task = ShellTask(
       processID: child, parent: processID, name: name, title: title, variables: variables.inherited,
       directory: directory)
@@ -114,25 +114,25 @@ struct ShellTask: Sendable {
       expandsBraces: options.expandsBraces, failsOnUnset: options.failsOnUnset)
   }
 
-  func absolute(_ path: String) -> String { FileTree.absolute(path, from: directory) }
+  func absolutePath(_ path: String) -> String { FileTree.absolutePath(path, from: directory) }
 }
 
 /// A unit of pending work on a task's stack. The top frame runs first and may push more frames.
 enum ExecutionFrame: Sendable {
-  case begin(Command)
+  case begin(ParsedShellCommand)
   /// Runs the commands of a script, then reports the syntax error at which parsing stopped, if any.
-  case script([Command], next: Int, error: SyntaxError?)
-  case sequence([Command], next: Int)
-  case expand(Expansion)
+  case script([ParsedShellCommand], next: Int, error: ShellSyntaxError?)
+  case sequence([ParsedShellCommand], next: Int)
+  case expand(PendingExpansion)
   /// Waits for a command substitution and reads its output from `reader`.
-  case collect(reader: Int, child: Int, Expansion)
+  case collect(reader: Int, child: Int, PendingExpansion)
   case negate
   /// The right side of `&&` or `||`.
-  case then(Command, onSuccess: Bool)
+  case then(ParsedShellCommand, onSuccess: Bool)
   /// Chooses a branch of an `if` after the first clause's condition has run.
-  case conditional(ArraySlice<IfClause>, otherwise: Command?)
-  case loopCondition(Loop, status: Int)
-  case loopBody(Loop)
+  case conditional(ArraySlice<IfClause>, otherwise: ParsedShellCommand?)
+  case loopCondition(WhileLoop, status: Int)
+  case loopBody(WhileLoop)
   case forEach(ForLoop, values: [String], next: Int)
   case children([Int])
   /// Waits for the child of `timeout` and signals it at the deadline.
@@ -148,8 +148,8 @@ enum ExecutionFrame: Sendable {
   case yes([UInt8])
   /// Runs a command whose arguments are fully expanded.
   case dispatch([String])
-  case xargs(XargsRun)
-  case read(ReadCommand)
+  case xargs(XargsBatch)
+  case read(PendingReadBuiltin)
   case interactive(pending: String, hasPrompted: Bool)
   /// Sets `$?`: after a trap, or before the end.
   case status(Int)
@@ -191,12 +191,12 @@ enum ExecutionFrame: Sendable {
 }
 
 /// A word expansion in progress, with the command substitution results collected so far.
-struct Expansion: Sendable {
+struct PendingExpansion: Sendable {
   enum Purpose: Sendable {
     case simple(SimpleCommand)
     case forEach(ForLoop)
-    case choice(Word, [CaseBranch])
-    case redirect(Command, [Redirection])
+    case choice(ShellWord, [CaseBranch])
+    case redirect(ParsedShellCommand, [Redirection])
   }
   var purpose: Purpose
   var answers: [String] = []
@@ -205,7 +205,7 @@ struct Expansion: Sendable {
 /// A variable as it was before a command's own assignment or `local`.
 struct SavedVariable: Sendable {
   var name: String
-  var variable: Variables.Variable?
+  var variable: ShellVariables.Variable?
 }
 
 /// A file descriptor's open file before a redirection; `file` is nil if the descriptor was closed.
@@ -215,7 +215,7 @@ struct SavedDescriptor: Sendable {
 }
 
 /// A `read` builtin that is waiting for its line.
-struct ReadCommand: Sendable {
+struct PendingReadBuiltin: Sendable {
   var names: [String]
   var isRaw = false
   /// The line read so far. A trailing backslash continues it on the next line.

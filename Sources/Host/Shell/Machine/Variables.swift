@@ -1,7 +1,7 @@
 import SimBase
 
 /// A shell's variables: values, and which of them are exported or read-only.
-struct Variables: Sendable {
+struct ShellVariables: Sendable {
   struct Variable: Sendable {
     /// Nil for a name that is exported or read-only but not set.
     var value: String?
@@ -16,11 +16,11 @@ struct Variables: Sendable {
         self.value = value
         self.generation = generation
       }
-      return value.utf8.count - size(in: generation)
+      return value.utf8.count - memoryFootprint(in: generation)
     }
 
     /// Returns the bytes that the value adds to a process's memory use; an inherited value counts as 0.
-    fileprivate func size(in generation: Int32) -> Int { self.generation == generation ? value?.utf8.count ?? 0 : 0 }
+    fileprivate func memoryFootprint(in generation: Int32) -> Int { self.generation == generation ? value?.utf8.count ?? 0 : 0 }
   }
 
   private var table = SortedMap<String, Variable>()
@@ -42,7 +42,7 @@ struct Variables: Sendable {
   func isReadOnly(_ name: String) -> Bool { table[name]?.isReadOnly ?? false }
 
   /// A copy of the variables for a child process.
-  var inherited: Variables {
+  var inherited: ShellVariables {
     var variables = self
     variables.generation += 1
     variables.memoryUsage = 0
@@ -58,9 +58,9 @@ struct Variables: Sendable {
   mutating func makeReadOnly(_ name: String) { table[name, default: Variable()].isReadOnly = true }
 
   /// Returns a variable's value and flags, for a later `restore`.
-  func saved(_ name: String) -> Variable? { table[name] }
+  func snapshotOfVariable(_ name: String) -> Variable? { table[name] }
   mutating func restore(_ name: String, _ variable: Variable?) {
-    memoryUsage += (variable?.size(in: generation) ?? 0) - (table[name]?.size(in: generation) ?? 0)
+    memoryUsage += (variable?.memoryFootprint(in: generation) ?? 0) - (table[name]?.memoryFootprint(in: generation) ?? 0)
     table[name] = variable
   }
 

@@ -10,14 +10,14 @@ import SimBase
 struct WordExpander {
   /// A value that the shell must supply before an expansion can continue.
   enum ValueRequest: Sendable {
-    case output(of: Command)
+    case output(of: ParsedShellCommand)
     case random
   }
 
   /// Why an expansion stopped.
   enum ExpansionError: Error {
     /// The expansion needs a value. Carries the variables as they are at that point, for `${x:=1}$(echo $x)`.
-    case ask(ValueRequest, Variables)
+    case ask(ValueRequest, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.
     case outOfMemory
@@ -52,12 +52,12 @@ struct WordExpander {
   /// The file tree for globbing. It is released after expansion, so that later writes do not copy it.
   private(set) var files: FileTree
   let answers: [String]
-  private(set) var variables: Variables
+  private(set) var variables: ShellVariables
   private var answered = 0
   /// The number of bytes produced so far, including the overhead of each string.
   private(set) var bytesProduced = 0
 
-  init(_ surroundings: ShellState, variables: Variables, files: FileTree, answers: [String]) {
+  init(_ surroundings: ShellState, variables: ShellVariables, files: FileTree, answers: [String]) {
     self.surroundings = surroundings
     self.variables = variables
     self.files = files
@@ -70,22 +70,22 @@ struct WordExpander {
   // MARK: Entry points
 
   /// Expands words into fields, with field splitting and globbing.
-  mutating func expandFields(_ words: [Word]) throws(ExpansionError) -> [String] {
+  mutating func expandFields(_ words: [ShellWord]) throws(ExpansionError) -> [String] {
     var fields: [String] = []
     for word in words {
       if let text = word.plainText {
         try chargeMemory(text.utf8.count)
         fields.append(text)
       } else if surroundings.expandsBraces, let alternatives = try expandBraces(in: word) {
-        for word in alternatives { try add(word, to: &fields) }
+        for word in alternatives { try appendFields(word, to: &fields) }
       } else {
-        try add(word, to: &fields)
+        try appendFields(word, to: &fields)
       }
     }
     return fields
   }
 
-  private mutating func expandBraces(in word: Word) throws(ExpansionError) -> [Word]? {
+  private mutating func expandBraces(in word: ShellWord) throws(ExpansionError) -> [ShellWord]? {
     do throws(BraceExpansion.TooLargeError) {
       return try BraceExpansion.expand(of: word, memory: surroundings.memory - bytesProduced)
     } catch {
@@ -93,20 +93,20 @@ struct WordExpander {
     }
   }
 
-  private mutating func add(_ word: Word, to fields: inout [String]) throws(ExpansionError) {
-    let segments = try segments(word.parts)
+  private mutating func appendFields(_ word: ShellWord, to fields: inout [String]) throws(ExpansionError) {
+    let segments = try expandToSegments(word.parts)
     let separators = Array((variables["IFS"] ?? " \t\n").utf8)
     if segments.count == 1, case .loose(let text) = segments[0], separators.allSatisfy(isBlank) {
-      return try addPieces(of: text, between: separators, to: &fields)
+      return try appendSplitFields(of: text, between: separators, to: &fields)
     }
-    for pieces in split(segments, at: separators) {
+    for pieces in splitIntoFields(segments, at: separators) {
       try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
       fields += expandGlob(pieces)
     }
   }
 
   /// Splits text at blanks. This is the fast path for most expansions, which may yield a million fields.
-  private mutating func addPieces(
+  private mutating func appendSplitFields(
     of text: String, between blanks: [UInt8], to fields: inout [String]
   ) throws(ExpansionError) {
     let bytes = Array(text.utf8)
@@ -117,7 +117,7 @@ struct WordExpander {
       if end > start {
         let piece = String(decoding: bytes[start..<end], as: UTF8.self)
         try chargeMemory(end - start)
-        if GlobPattern.isPattern(piece) { fields += expandGlob([(piece, false)]) } else { fields.append(piece) }
+        if GlobPattern.containsWildcard(piece) { fields += expandGlob([(piece, false)]) } else { fields.append(piece) }
       }
       start = end + 1
     }
@@ -130,25 +130,25 @@ struct WordExpander {
   }
 
   /// Expands a word into one string, without field splitting or globbing.
-  mutating func expandText(_ word: Word) throws(ExpansionError) -> String {
-    let pieces = try pieces(word)
+  mutating func expandText(_ word: ShellWord) throws(ExpansionError) -> String {
+    let pieces = try expandToPieces(word)
     try chargeMemory(pieces.reduce(0) { $0 + $1.text.utf8.count })
     return pieces.count == 1 ? pieces[0].text : pieces.map(\.text).joined()
   }
 
   /// Expands a word into a glob pattern, in which quoted characters are literal.
-  mutating func expandPattern(_ word: Word) throws(ExpansionError) -> GlobPattern { GlobPattern(try pieces(word)) }
+  mutating func expandPattern(_ word: ShellWord) throws(ExpansionError) -> GlobPattern { GlobPattern(try expandToPieces(word)) }
 
   /// Expands the value of an assignment and sets the variable.
-  mutating func assign(_ assignment: Assignment) throws(ExpansionError) {
+  mutating func assign(_ assignment: VariableAssignment) throws(ExpansionError) {
     let value = try expandText(assignment.value)
     if variables.isReadOnly(assignment.name) { throw .failure("\(assignment.name): is read only") }
     variables.set(assignment.name, value)
   }
 
-  private mutating func pieces(_ word: Word) throws(ExpansionError) -> [Piece] {
+  private mutating func expandToPieces(_ word: ShellWord) throws(ExpansionError) -> [Piece] {
     var pieces: [Piece] = []
-    for segment in try segments(word.parts) {
+    for segment in try expandToSegments(word.parts) {
       switch segment {
       case .text(let text, let isQuoted): pieces.append((text, isQuoted))
       case .loose(let text): pieces.append((text, false))
@@ -160,50 +160,50 @@ struct WordExpander {
 
   // MARK: Segments
 
-  private mutating func segments(_ parts: [WordPart]) throws(ExpansionError) -> [Segment] {
+  private mutating func expandToSegments(_ parts: [WordPart]) throws(ExpansionError) -> [Segment] {
     var found: [Segment] = []
     for part in parts {
       switch part {
       case .text(let text, let isQuoted): found.append(.text(text, isQuoted: isQuoted))
-      case .tilde(let user): found.append(.text(home(of: user), isQuoted: true))
+      case .tilde(let user): found.append(.text(homeDirectory(of: user), isQuoted: true))
       case .command(let command, let isQuoted):
-        let output = try answer(.output(of: command)).withoutLastLineFeeds
+        let output = try takeRequestedValue(.output(of: command)).withoutLastLineFeeds
         found.append(isQuoted ? .text(output, isQuoted: true) : .loose(output))
       case .arithmetic(let word, let isQuoted):
         let sum = try expandText(word)
-        let value = String(try arithmetic(sum))
+        let value = String(try evaluateArithmetic(sum))
         found.append(isQuoted ? .text(value, isQuoted: true) : .loose(value))
-      case .parameter(let parameter, let isQuoted): found += try segments(parameter, isQuoted: isQuoted)
+      case .parameter(let parameter, let isQuoted): found += try expandParameter(parameter, isQuoted: isQuoted)
       }
     }
     return found
   }
 
-  private mutating func arithmetic(_ text: String) throws(ExpansionError) -> Int64 {
+  private mutating func evaluateArithmetic(_ text: String) throws(ExpansionError) -> Int64 {
     do throws(ArithmeticEvaluator.EvaluationError) { return try ArithmeticEvaluator.evaluate(text, &variables) } catch {
       throw .failure(error.message)
     }
   }
 
-  private mutating func answer(_ question: ValueRequest) throws(ExpansionError) -> String {
+  private mutating func takeRequestedValue(_ question: ValueRequest) throws(ExpansionError) -> String {
     guard answered < answers.count else { throw .ask(question, variables) }
     answered += 1
     return answers[answered - 1]
   }
 
-  private func home(of user: String) -> String {
+  private func homeDirectory(of user: String) -> String {
     if user.isEmpty { return variables["HOME"] ?? "~" }
     return user == "root" ? "/root" : "~" + user
   }
 
-  private mutating func segments(_ parameter: Parameter, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
+  private mutating func expandParameter(_ parameter: ParameterExpansion, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     let name = parameter.name
     if case .plain = parameter.operation, name == "@" || name == "*" {
       return try expandPositional(name, isQuoted: isQuoted)
     }
-    let value = try self.value(of: name)
+    let value = try self.parameterValue(of: name)
     let isUnset = value == nil
-    func other(_ colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
+    func isUnsetOrNull(_ colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
     var result = value ?? ""
     switch parameter.operation {
     case .plain:
@@ -211,33 +211,33 @@ struct WordExpander {
     case .length:
       result = String(name == "@" || name == "*" ? surroundings.positional.count : result.unicodeScalars.count)
     case .orElse(let word, let colon):
-      if other(colon) { return try substitute(word, isQuoted: isQuoted) }
+      if isUnsetOrNull(colon) { return try expandAlternativeWord(word, isQuoted: isQuoted) }
     case .ifSet(let word, let colon):
-      return try substitute(other(colon) ? Word() : word, isQuoted: isQuoted)
+      return try expandAlternativeWord(isUnsetOrNull(colon) ? ShellWord() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
-      if other(colon) {
+      if isUnsetOrNull(colon) {
         result = try expandText(word)
         variables.set(name, result)
       }
     case .orFail(let word, let colon):
-      if other(colon) {
+      if isUnsetOrNull(colon) {
         let message = try expandText(word)
         let standard = "parameter not set" + (colon ? " or null" : "")
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
       }
     case .removePrefix(let word, let longest):
-      result = try expandPattern(word).removedPrefix(from: result, longest: longest)
+      result = try expandPattern(word).removingMatchingPrefix(from: result, longest: longest)
     case .removeSuffix(let word, let longest):
-      result = try expandPattern(word).removedSuffix(from: result, longest: longest)
+      result = try expandPattern(word).removingMatchingSuffix(from: result, longest: longest)
     case .replace(let word, let replacement, let all):
       let pattern = try expandPattern(word)
       let other = try expandText(replacement)
-      guard let replaced = pattern.replaced(in: result, with: other, all: all, atMost: surroundings.memory) else {
+      guard let replaced = pattern.replacingMatches(in: result, with: other, all: all, atMost: surroundings.memory) else {
         throw .outOfMemory
       }
       result = replaced
     case .slice(let offset, let length):
-      result = try slice(result, offset, length)
+      result = try expandSubstring(result, offset, length)
     }
     return [isQuoted ? .text(result, isQuoted: true) : .loose(result)]
   }
@@ -258,10 +258,10 @@ struct WordExpander {
   }
 
   /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
-  private mutating func substitute(_ word: Word, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
+  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError) -> [Segment] {
     // Empty quotes still produce an empty field.
     if word.parts.isEmpty && isQuoted { return [.text("", isQuoted: true)] }
-    return try segments(word.parts).map { segment in
+    return try expandToSegments(word.parts).map { segment in
       switch segment {
       case .text(let text, let wasQuoted): isQuoted || wasQuoted ? .text(text, isQuoted: true) : .loose(text)
       case .loose(let text): isQuoted ? .text(text, isQuoted: true) : .loose(text)
@@ -270,13 +270,13 @@ struct WordExpander {
     }
   }
 
-  private mutating func slice(_ value: String, _ offset: Word, _ length: Word?) throws(ExpansionError) -> String {
+  private mutating func expandSubstring(_ value: String, _ offset: ShellWord, _ length: ShellWord?) throws(ExpansionError) -> String {
     let characters = Array(value.unicodeScalars)
-    let start = try arithmetic(try expandText(offset))
+    let start = try evaluateArithmetic(try expandText(offset))
     let from = min(max(start < 0 ? Int64(characters.count) + start : start, 0), Int64(characters.count))
     var end = Int64(characters.count)
     if let length {
-      let count = try arithmetic(try expandText(length))
+      let count = try evaluateArithmetic(try expandText(length))
       end = count < 0 ? end + count : min(end, from.saturatingAdd(count))
     }
     var result = String.UnicodeScalarView()
@@ -284,7 +284,7 @@ struct WordExpander {
     return String(result)
   }
 
-  private mutating func value(of name: String) throws(ExpansionError) -> String? {
+  private mutating func parameterValue(of name: String) throws(ExpansionError) -> String? {
     switch name {
     case "?": return String(surroundings.status)
     case "#": return String(surroundings.positional.count)
@@ -293,7 +293,7 @@ struct WordExpander {
     case "-": return surroundings.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
-    case "RANDOM" where variables["RANDOM"] == nil: return try answer(.random)
+    case "RANDOM" where variables["RANDOM"] == nil: return try takeRequestedValue(.random)
     default:
       guard let place = Int(name) else { return variables[name] }
       return place <= surroundings.positional.count ? surroundings.positional[place - 1] : nil
@@ -304,7 +304,7 @@ struct WordExpander {
 
   private func isBlank(_ byte: UInt8) -> Bool { byte == 32 || byte == 9 || byte == 10 }
 
-  private func split(_ segments: [Segment], at separators: [UInt8]) -> [[Piece]] {
+  private func splitIntoFields(_ segments: [Segment], at separators: [UInt8]) -> [[Piece]] {
     let blanks = separators.filter(isBlank)
     var fields: [[Piece]] = []
     var current: [Piece]?
@@ -320,7 +320,7 @@ struct WordExpander {
         current = nil
       case .loose(let text):
         var run: [UInt8] = []
-        func endRun() {
+        func flushPendingBytes() {
           if !run.isEmpty { current = (current ?? []) + [(String(decoding: run, as: UTF8.self), false)] }
           run = []
         }
@@ -330,7 +330,7 @@ struct WordExpander {
             endedByBlank = false
             continue
           }
-          endRun()
+          flushPendingBytes()
           if blanks.contains(byte) {
             if let field = current {
               fields.append(field)
@@ -343,7 +343,7 @@ struct WordExpander {
           }
           current = nil
         }
-        endRun()
+        flushPendingBytes()
       }
     }
     if let field = current { fields.append(field) }
@@ -353,7 +353,7 @@ struct WordExpander {
   /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
   private func expandGlob(_ pieces: [Piece]) -> [String] {
     let literal = pieces.map(\.text).joined()
-    guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.isPattern($0.text) }) else {
+    guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) }) else {
       return [literal]
     }
     var components: [[Piece]] = [[]]
@@ -368,18 +368,18 @@ struct WordExpander {
     for (place, component) in components.enumerated() {
       let isLast = place == components.count - 1
       let text = component.map(\.text).joined()
-      if !component.contains(where: { !$0.isQuoted && GlobPattern.isPattern($0.text) }) {
+      if !component.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) }) {
         found = found.map { $0 + text + (isLast ? "" : "/") }
-        if isLast { found = found.filter { files.exists(FileTree.absolute($0, from: surroundings.directory)) } }
+        if isLast { found = found.filter { files.exists(FileTree.absolutePath($0, from: surroundings.directory)) } }
         continue
       }
       let pattern = GlobPattern(component)
       found = found.flatMap { prefix -> [String] in
-        let directory = FileTree.absolute(prefix.isEmpty ? "." : prefix, from: surroundings.directory)
-        let names = (try? files.list(directory)) ?? []
+        let directory = FileTree.absolutePath(prefix.isEmpty ? "." : prefix, from: surroundings.directory)
+        let names = (try? files.listDirectory(directory)) ?? []
         return names.filter { name in
           (!name.hasPrefix(".") || text.hasPrefix(".")) && pattern.matches(name)
-            && (isLast || files.isDirectory(FileTree.absolute(name, from: directory)))
+            && (isLast || files.isDirectory(FileTree.absolutePath(name, from: directory)))
         }
         .map { prefix + $0 + (isLast ? "" : "/") }
       }

@@ -26,14 +26,14 @@ struct BraceExpansion {
   private static var depth: Int { 100 }
 
   /// Returns the words that a word expands to, or nil if it has no unquoted brace.
-  static func expand(of word: Word, memory: Int) throws(TooLargeError) -> [Word]? {
+  static func expand(of word: ShellWord, memory: Int) throws(TooLargeError) -> [ShellWord]? {
     guard word.parts.contains(where: { if case .text(let text, false) = $0 { text.contains("{") } else { false } })
     else { return nil }
     var expansion = BraceExpansion(word, memory: memory)
     return try expansion.expandRange(in: expansion.elements.indices, depth: 0)
   }
 
-  private init(_ word: Word, memory: Int) {
+  private init(_ word: ShellWord, memory: Int) {
     var elements: [Element] = []
     for part in word.parts {
       if case .text(let text, isQuoted: false) = part {
@@ -53,14 +53,14 @@ struct BraceExpansion {
     bytesLeft = memory
   }
 
-  private mutating func expandRange(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [Word] {
-    var words = [Word()]
+  private mutating func expandRange(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [ShellWord] {
+    var words = [ShellWord()]
     var at = range.lowerBound
     while at < range.upperBound {
       if elements[at].character == "{", let end = ends[at], depth < BraceExpansion.depth,
-        let alternatives = try alternatives(in: (at + 1)..<end, depth: depth)
+        let alternatives = try expandAlternatives(in: (at + 1)..<end, depth: depth)
       {
-        var products: [Word] = []
+        var products: [ShellWord] = []
         for word in words {
           for alternative in alternatives {
             products.append(word + alternative)
@@ -73,7 +73,7 @@ struct BraceExpansion {
       }
       let start = at
       repeat { at += 1 } while at < range.upperBound && elements[at].character != "{"
-      let plain = Word(elements[start..<at])
+      let plain = ShellWord(elements[start..<at])
       for place in words.indices {
         words[place] = words[place] + plain
         try chargeMemory(plain)
@@ -82,13 +82,13 @@ struct BraceExpansion {
     return words
   }
 
-  private mutating func chargeMemory(_ word: Word) throws(TooLargeError) {
+  private mutating func chargeMemory(_ word: ShellWord) throws(TooLargeError) {
     bytesLeft -= word.parts.reduce(100) { if case .text(let text, _) = $1 { $0 + text.utf8.count } else { $0 } }
     if bytesLeft < 0 { throw TooLargeError() }
   }
 
   /// Expands the list or sequence between two braces. Returns nil if it is neither.
-  private mutating func alternatives(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [Word]? {
+  private mutating func expandAlternatives(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [ShellWord]? {
     var pieces: [Range<Int>] = []
     var start = range.lowerBound
     var at = start
@@ -101,13 +101,13 @@ struct BraceExpansion {
       at += 1
     }
     if pieces.isEmpty { return try expandSequence(elements[range]) }
-    var words: [Word] = []
+    var words: [ShellWord] = []
     for piece in pieces + [start..<range.upperBound] { words += try self.expandRange(in: piece, depth: depth + 1) }
     return words
   }
 
   /// Expands a sequence such as `1..5`, `05..1` or `a..e`, with an optional step. Returns nil for other text.
-  private mutating func expandSequence(_ elements: ArraySlice<Element>) throws(TooLargeError) -> [Word]? {
+  private mutating func expandSequence(_ elements: ArraySlice<Element>) throws(TooLargeError) -> [ShellWord]? {
     var text = ""
     for element in elements {
       guard let character = element.character else { return nil }
@@ -129,7 +129,7 @@ struct BraceExpansion {
     {
       from = first
       to = last
-    } else if let first = letter(parts[0]), let last = letter(parts[1]) {
+    } else if let first = parseLetter(parts[0]), let last = parseLetter(parts[1]) {
       from = Int64(first)
       to = Int64(last)
       isLetters = true
@@ -138,30 +138,30 @@ struct BraceExpansion {
     }
     let isPadded = parts[0...1].contains { $0.drop { $0 == "-" }.hasPrefix("0") && $0.count > 1 }
     let width = isPadded ? max(parts[0].count, parts[1].count) : 0
-    var words: [Word] = []
+    var words: [ShellWord] = []
     var value = from
     while from <= to ? value <= to : value >= to {
-      let text = isLetters ? String(UnicodeScalar(UInt8(value))) : number(value, width)
-      words.append(Word(parts: [.text(text, isQuoted: false)]))
+      let text = isLetters ? String(UnicodeScalar(UInt8(value))) : formatZeroPadded(value, width)
+      words.append(ShellWord(parts: [.text(text, isQuoted: false)]))
       try chargeMemory(words[words.count - 1])
       value += from <= to ? step : -step
     }
     return words
   }
 
-  private func number(_ value: Int64, _ width: Int) -> String {
+  private func formatZeroPadded(_ value: Int64, _ width: Int) -> String {
     let digits = String(value.magnitude)
     let sign = value < 0 ? "-" : ""
     return sign + String(repeating: "0", count: max(0, width - digits.count - sign.count)) + digits
   }
 
-  private func letter(_ text: String) -> UInt8? {
+  private func parseLetter(_ text: String) -> UInt8? {
     guard text.utf8.count == 1, let byte = text.utf8.first, isNameStart(byte) else { return nil }
     return byte
   }
 }
 
-extension Word {
+extension ShellWord {
   /// Builds a word, merging adjacent characters into one text part so that glob patterns are recognised.
   fileprivate init(_ elements: ArraySlice<BraceExpansion.Element>) {
     var run = ""
@@ -177,10 +177,10 @@ extension Word {
     if !run.isEmpty { parts.append(.text(run, isQuoted: false)) }
   }
 
-  fileprivate static func + (a: Word, b: Word) -> Word {
+  fileprivate static func + (a: ShellWord, b: ShellWord) -> ShellWord {
     guard case .text(let left, false)? = a.parts.last, case .text(let right, false)? = b.parts.first else {
-      return Word(parts: a.parts + b.parts)
+      return ShellWord(parts: a.parts + b.parts)
     }
-    return Word(parts: a.parts.dropLast() + [.text(left + right, isQuoted: false)] + b.parts.dropFirst())
+    return ShellWord(parts: a.parts.dropLast() + [.text(left + right, isQuoted: false)] + b.parts.dropFirst())
   }
 }

@@ -1,57 +1,57 @@
 /// A parsed shell command.
-indirect enum Command: Sendable {
+indirect enum ParsedShellCommand: Sendable {
   case simple(SimpleCommand)
-  case pipeline([Command], isNegated: Bool)
-  case and(Command, Command)
-  case or(Command, Command)
-  case sequence([Command])
-  case background(Command)
-  case subshell(Command)
-  case conditional([IfClause], otherwise: Command?)
-  case loop(Loop)
+  case pipeline([ParsedShellCommand], isNegated: Bool)
+  case and(ParsedShellCommand, ParsedShellCommand)
+  case or(ParsedShellCommand, ParsedShellCommand)
+  case sequence([ParsedShellCommand])
+  case background(ParsedShellCommand)
+  case subshell(ParsedShellCommand)
+  case conditional([IfClause], otherwise: ParsedShellCommand?)
+  case loop(WhileLoop)
   case forEach(ForLoop)
-  case choice(Word, [CaseBranch])
-  case function(name: String, body: Command)
-  case redirected(Command, [Redirection])
+  case choice(ShellWord, [CaseBranch])
+  case function(name: String, body: ParsedShellCommand)
+  case redirected(ParsedShellCommand, [Redirection])
 }
 
 /// A POSIX simple command: assignments, words and redirections.
 struct SimpleCommand: Sendable {
-  var assignments: [Assignment] = []
-  var words: [Word] = []
+  var assignments: [VariableAssignment] = []
+  var words: [ShellWord] = []
   var redirections: [Redirection] = []
 }
 
 /// A shell variable assignment, `name=word`, before a command.
-struct Assignment: Sendable {
+struct VariableAssignment: Sendable {
   var name: String
-  var value: Word
+  var value: ShellWord
 }
 
 /// An `if` or `elif` condition with its `then` body.
 struct IfClause: Sendable {
-  var condition: Command
-  var body: Command
+  var condition: ParsedShellCommand
+  var body: ParsedShellCommand
 }
 
 /// A `while` or `until` loop.
-struct Loop: Sendable {
-  var condition: Command
-  var body: Command
+struct WhileLoop: Sendable {
+  var condition: ParsedShellCommand
+  var body: ParsedShellCommand
   var isUntil: Bool
 }
 
 /// A `for name in words` loop. Without words, it iterates over the positional parameters.
 struct ForLoop: Sendable {
   var name: String
-  var words: [Word]?
-  var body: Command
+  var words: [ShellWord]?
+  var body: ParsedShellCommand
 }
 
 /// One branch of a shell `case` command: its patterns and its body.
 struct CaseBranch: Sendable {
-  var patterns: [Word]
-  var body: Command?
+  var patterns: [ShellWord]
+  var body: ParsedShellCommand?
 }
 
 /// A redirection of one of a command's file descriptors.
@@ -66,11 +66,11 @@ struct Redirection: Sendable {
   var descriptor: Int
   var kind: Kind
   /// A path, a descriptor's number, or the text of a here-document.
-  var target: Word
+  var target: ShellWord
 }
 
 /// A word of a shell command, before expansion.
-struct Word: Sendable {
+struct ShellWord: Sendable {
   var parts: [WordPart] = []
 
   /// The word's text if it needs no expansion, as is usual; otherwise nil.
@@ -93,34 +93,34 @@ struct Word: Sendable {
 /// A part of a shell word: literal text, or an expansion.
 indirect enum WordPart: Sendable {
   case text(String, isQuoted: Bool)
-  case parameter(Parameter, isQuoted: Bool)
-  case command(Command, isQuoted: Bool)
-  case arithmetic(Word, isQuoted: Bool)
+  case parameter(ParameterExpansion, isQuoted: Bool)
+  case command(ParsedShellCommand, isQuoted: Bool)
+  case arithmetic(ShellWord, isQuoted: Bool)
   /// `~` or `~user` at a word's start.
   case tilde(String)
 }
 
 /// A parameter expansion, `$name` or `${name…}`.
-struct Parameter: Sendable {
+struct ParameterExpansion: Sendable {
   enum Operation: Sendable {
     case plain
     case length
     /// `${x:-w}`; without the colon, an empty value counts as set.
-    case orElse(Word, colon: Bool)
-    case orAssign(Word, colon: Bool)
-    case orFail(Word, colon: Bool)
-    case ifSet(Word, colon: Bool)
-    case removePrefix(Word, longest: Bool)
-    case removeSuffix(Word, longest: Bool)
-    case slice(offset: Word, length: Word?)
-    case replace(Word, with: Word, all: Bool)
+    case orElse(ShellWord, colon: Bool)
+    case orAssign(ShellWord, colon: Bool)
+    case orFail(ShellWord, colon: Bool)
+    case ifSet(ShellWord, colon: Bool)
+    case removePrefix(ShellWord, longest: Bool)
+    case removeSuffix(ShellWord, longest: Bool)
+    case slice(offset: ShellWord, length: ShellWord?)
+    case replace(ShellWord, with: ShellWord, all: Bool)
   }
   var name: String
   var operation: Operation
 }
 
 /// A syntax error in a shell script.
-struct SyntaxError: Error, Sendable {
+struct ShellSyntaxError: Error, Sendable {
   /// The text that the shell prints after `syntax error: `.
   var message: String
   /// Whether more input could complete the command, in which case an interactive shell asks for another line.

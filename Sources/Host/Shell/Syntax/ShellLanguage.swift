@@ -11,5 +11,5 @@ public enum ShellLanguage {
 
   /// The names of all builtins and applets, sorted.
   public static let ownCommands: [String] =
-    (Applet.names + Builtin.allCases.map(\.rawValue)).sorted()
+    (Applet.names + ShellBuiltin.allCases.map(\.rawValue)).sorted()
 }

@@ -4,11 +4,11 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.9.
 extension ShellParser {
-  mutating func parseCommand() throws(SyntaxError) -> Command {
-    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in try parser.parseCommandBody() }
+  mutating func parseCommand() throws(ShellSyntaxError) -> ParsedShellCommand {
+    try withNestingLimit { (parser: inout ShellParser) throws(ShellSyntaxError) in try parser.parseCommandBody() }
   }
 
-  private mutating func parseCommandBody() throws(SyntaxError) -> Command {
+  private mutating func parseCommandBody() throws(ShellSyntaxError) -> ParsedShellCommand {
     skipBlanks()
     if isAtEnd { throw unexpectedEndError(nil) }
     guard let compound = try parseCompoundCommand() else { return try parseSimpleCommand() }
@@ -17,7 +17,7 @@ extension ShellParser {
     return redirections.isEmpty ? compound : .redirected(compound, redirections)
   }
 
-  private mutating func parseCompoundCommand() throws(SyntaxError) -> Command? {
+  private mutating func parseCompoundCommand() throws(ShellSyntaxError) -> ParsedShellCommand? {
     if peek == UInt8(ascii: "(") {
       if let command = try parseArithmeticCommand() { return command }
       at += 1
@@ -30,14 +30,14 @@ extension ShellParser {
     case "{":
       at += 1
       let body = try parseList(until: ["}"])
-      try expect("}")
+      try expectReservedWord("}")
       return body
     case "if": return try parseIf()
     case "while", "until":
       let isUntil = reserved == "until"
       at += 5
       let condition = try parseList(until: ["do"])
-      return .loop(Loop(condition: condition, body: try parseDoGroup(), isUntil: isUntil))
+      return .loop(WhileLoop(condition: condition, body: try parseDoGroup(), isUntil: isUntil))
     case "for": return try parseFor()
     case "case": return try parseCase()
     case "then", "else", "elif", "fi", "do", "done", "esac", "}", "in": throw unexpectedTokenError()
@@ -45,69 +45,69 @@ extension ShellParser {
     }
   }
 
-  private mutating func parseDoGroup() throws(SyntaxError) -> Command {
-    try expect("do")
+  private mutating func parseDoGroup() throws(ShellSyntaxError) -> ParsedShellCommand {
+    try expectReservedWord("do")
     let body = try parseList(until: ["done"])
-    try expect("done")
+    try expectReservedWord("done")
     return body
   }
 
-  private mutating func parseIf() throws(SyntaxError) -> Command {
+  private mutating func parseIf() throws(ShellSyntaxError) -> ParsedShellCommand {
     var clauses: [IfClause] = []
     var opening = "if"
     while true {
-      try expect(opening)
+      try expectReservedWord(opening)
       let condition = try parseList(until: ["then"])
-      try expect("then")
+      try expectReservedWord("then")
       let body = try parseList(until: ["elif", "else", "fi"])
       clauses.append(IfClause(condition: condition, body: body))
       if reserved != "elif" { break }
       opening = "elif"
     }
-    var otherwise: Command?
+    var otherwise: ParsedShellCommand?
     if reserved == "else" {
-      try expect("else")
+      try expectReservedWord("else")
       otherwise = try parseList(until: ["fi"])
     }
-    try expect("fi")
+    try expectReservedWord("fi")
     return .conditional(clauses, otherwise: otherwise)
   }
 
-  private mutating func parseFor() throws(SyntaxError) -> Command {
-    try expect("for")
+  private mutating func parseFor() throws(ShellSyntaxError) -> ParsedShellCommand {
+    try expectReservedWord("for")
     skipBlanks()
-    let counting = try parseArithmeticFor { (parser: inout ShellParser) throws(SyntaxError) in
+    let counting = try parseArithmeticFor { (parser: inout ShellParser) throws(ShellSyntaxError) in
       _ = try parser.parseSeparator()
-      try parser.skipLines()
+      try parser.skipBlankLines()
       return try parser.parseDoGroup()
     }
     if let counting { return counting }
-    guard let name = takeName() else { throw SyntaxError(message: "bad for loop variable") }
-    try skipLines()
-    var words: [Word]?
+    guard let name = readIdentifier() else { throw ShellSyntaxError(message: "bad for loop variable") }
+    try skipBlankLines()
+    var words: [ShellWord]?
     if reserved == "in" {
       at += 2
-      var list: [Word] = []
+      var list: [ShellWord] = []
       while let word = try parseWord() { list.append(word) }
       words = list
     }
     _ = try parseSeparator()
-    try skipLines()
+    try skipBlankLines()
     return .forEach(ForLoop(name: name, words: words, body: try parseDoGroup()))
   }
 
-  private mutating func parseCase() throws(SyntaxError) -> Command {
-    try expect("case")
+  private mutating func parseCase() throws(ShellSyntaxError) -> ParsedShellCommand {
+    try expectReservedWord("case")
     guard let subject = try parseWord() else { throw unexpectedTokenError() }
-    try skipLines()
-    try expect("in")
+    try skipBlankLines()
+    try expectReservedWord("in")
     var cases: [CaseBranch] = []
     while true {
-      try skipLines()
+      try skipBlankLines()
       if isAtEnd { throw unexpectedEndError("esac") }
       if reserved == "esac" { break }
       if peek == UInt8(ascii: "(") { at += 1 }
-      var patterns: [Word] = []
+      var patterns: [ShellWord] = []
       repeat {
         if peek == UInt8(ascii: "|") { at += 1 }
         guard let pattern = try parseWord() else { throw unexpectedTokenError() }
@@ -116,25 +116,25 @@ extension ShellParser {
       } while peek == UInt8(ascii: "|")
       guard peek == UInt8(ascii: ")") else { throw unexpectedTokenError() }
       at += 1
-      try skipLines()
-      var body: Command?
+      try skipBlankLines()
+      var body: ParsedShellCommand?
       if !isAtTerminator([";;", "esac"]) { body = try parseList(until: ["esac", ";;"]) }
       cases.append(CaseBranch(patterns: patterns, body: body))
       if isAtTerminator([";;"]) { at += 2 }
     }
-    try expect("esac")
+    try expectReservedWord("esac")
     return .choice(subject, cases)
   }
 
   /// Parses a function definition, `name() body`. Returns nil if none starts here.
-  private mutating func parseFunction() throws(SyntaxError) -> Command? {
+  private mutating func parseFunction() throws(ShellSyntaxError) -> ParsedShellCommand? {
     let start = at
     if reserved == "function" {
       at += 8
       skipBlanks()
     }
     let isMarked = at != start
-    if let name = takeName(allowing: "-.") {
+    if let name = readIdentifier(allowing: "-.") {
       skipBlanks()
       let hasParentheses = peek == UInt8(ascii: "(")
       if hasParentheses {
@@ -144,7 +144,7 @@ extension ShellParser {
         at += 1
       }
       if hasParentheses || isMarked {
-        try skipLines()
+        try skipBlankLines()
         return .function(name: name, body: try parseCommand())
       }
     }
@@ -152,7 +152,7 @@ extension ShellParser {
     return nil
   }
 
-  private mutating func parseSimpleCommand() throws(SyntaxError) -> Command {
+  private mutating func parseSimpleCommand() throws(ShellSyntaxError) -> ParsedShellCommand {
     var command = SimpleCommand()
     while true {
       if let redirection = try parseRedirection() {
@@ -171,15 +171,15 @@ extension ShellParser {
     return .simple(command)
   }
 
-  private mutating func parseAssignment() throws(SyntaxError) -> Assignment? {
+  private mutating func parseAssignment() throws(ShellSyntaxError) -> VariableAssignment? {
     skipBlanks()
     let start = at
-    guard let name = takeName(), peek == UInt8(ascii: "=") else {
+    guard let name = readIdentifier(), peek == UInt8(ascii: "=") else {
       at = start
       return nil
     }
     at += 1
-    if isWordEnd { return Assignment(name: name, value: Word()) }
-    return Assignment(name: name, value: try parseWord(inAssignment: true) ?? Word())
+    if isWordEnd { return VariableAssignment(name: name, value: ShellWord()) }
+    return VariableAssignment(name: name, value: try parseWord(inAssignment: true) ?? ShellWord())
   }
 }

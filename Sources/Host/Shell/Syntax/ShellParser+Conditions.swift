@@ -8,7 +8,7 @@ import SimBase
 /// Source: GNU bash `parse.y` (`cond_expr`); **Differs from bash:** `=~` leaves no `BASH_REMATCH`.
 extension ShellParser {
   /// Parses the `[[ … ]]` at the current position.
-  mutating func parseCondition() throws(SyntaxError) -> Command {
+  mutating func parseCondition() throws(ShellSyntaxError) -> ParsedShellCommand {
     at += 2
     let tree = try parseConditionOr()
     skipConditionBlanks()
@@ -16,7 +16,7 @@ extension ShellParser {
     return tree
   }
 
-  private mutating func parseConditionOr() throws(SyntaxError) -> Command {
+  private mutating func parseConditionOr() throws(ShellSyntaxError) -> ParsedShellCommand {
     var left = try parseConditionAnd()
     for _ in 0..<ShellParser.longestChain {
       if !acceptConditionOperator("||") { return left }
@@ -25,7 +25,7 @@ extension ShellParser {
     throw ShellParser.tooDeep
   }
 
-  private mutating func parseConditionAnd() throws(SyntaxError) -> Command {
+  private mutating func parseConditionAnd() throws(ShellSyntaxError) -> ParsedShellCommand {
     var left = try parseConditionTerm()
     for _ in 0..<ShellParser.longestChain {
       if !acceptConditionOperator("&&") { return left }
@@ -34,13 +34,13 @@ extension ShellParser {
     throw ShellParser.tooDeep
   }
 
-  private mutating func parseConditionTerm() throws(SyntaxError) -> Command {
-    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in try parser.parseComparison() }
+  private mutating func parseConditionTerm() throws(ShellSyntaxError) -> ParsedShellCommand {
+    try withNestingLimit { (parser: inout ShellParser) throws(ShellSyntaxError) in try parser.parseComparison() }
   }
 
-  private mutating func parseComparison() throws(SyntaxError) -> Command {
+  private mutating func parseComparison() throws(ShellSyntaxError) -> ParsedShellCommand {
     skipConditionBlanks()
-    if isAtEnd { throw SyntaxError(message: "unexpected end of file (expecting \"]]\")", isIncomplete: true) }
+    if isAtEnd { throw ShellSyntaxError(message: "unexpected end of file (expecting \"]]\")", isIncomplete: true) }
     if peek == UInt8(ascii: "!"), peek(1).map(isMetacharacter) ?? true {
       at += 1
       return .pipeline([try parseConditionTerm()], isNegated: true)
@@ -57,35 +57,35 @@ extension ShellParser {
     skipConditionBlanks()
     for sign in ["<", ">"] where acceptConditionOperator(sign) {
       guard let second = try parseOperand() else { throw unexpectedTokenError() }
-      return makeTestCommand([first.quoted, Word(parts: [.text(sign, isQuoted: true)]), second.quoted])
+      return makeTestCommand([first.quoted, ShellWord(parts: [.text(sign, isQuoted: true)]), second.quoted])
     }
-    guard let sign = try parseOperand()?.bareText else { return makeTestCommand([Word(text: "-n"), first.quoted]) }
+    guard let sign = try parseOperand()?.bareText else { return makeTestCommand([ShellWord(text: "-n"), first.quoted]) }
     if sign == "=~" {
-      return makeTestCommand([first.quoted, Word(text: "=~"), try parseRegexOperand()])
+      return makeTestCommand([first.quoted, ShellWord(text: "=~"), try parseRegexOperand()])
     }
     guard let second = try parseOperand() else { throw unexpectedTokenError() }
     switch sign {
     case "=", "==", "!=":
-      let matches = Command.choice(
+      let matches = ParsedShellCommand.choice(
         first.quoted,
         [
           CaseBranch(patterns: [second], body: makeCommand("true")),
-          CaseBranch(patterns: [Word(text: "*")], body: makeCommand("false")),
+          CaseBranch(patterns: [ShellWord(text: "*")], body: makeCommand("false")),
         ])
       return sign == "!=" ? .pipeline([matches], isNegated: true) : matches
-    default: return makeTestCommand([first.quoted, Word(text: sign), second.quoted])
+    default: return makeTestCommand([first.quoted, ShellWord(text: sign), second.quoted])
     }
   }
 
   /// Parses the next word of a condition. Returns nil at `]]` or at an operator.
-  private mutating func parseOperand() throws(SyntaxError) -> Word? {
+  private mutating func parseOperand() throws(ShellSyntaxError) -> ShellWord? {
     skipConditionBlanks()
     if isAtConditionOperator("]]") { return nil }
     return try parseWord()
   }
 
   /// Parses the right side of `=~`, in which parentheses and `|` are literal characters.
-  private mutating func parseRegexOperand() throws(SyntaxError) -> Word {
+  private mutating func parseRegexOperand() throws(ShellSyntaxError) -> ShellWord {
     skipConditionBlanks()
     var end = at
     var depth = 0
@@ -102,14 +102,14 @@ extension ShellParser {
     let doubled = bytes[at..<end].flatMap { $0 == UInt8(ascii: "\\") ? [$0, $0] : [$0] }
     var inner = makeSubparser(doubled.filter { $0 != UInt8(ascii: "'") && $0 != UInt8(ascii: "\"") })
     at = end
-    return Word(parts: try inner.parseQuotedParts(until: nil))
+    return ShellWord(parts: try inner.parseQuotedParts(until: nil))
   }
 
-  private func makeTestCommand(_ words: [Word]) -> Command {
-    .simple(SimpleCommand(words: [Word(text: "[")] + words + [Word(text: "]")]))
+  private func makeTestCommand(_ words: [ShellWord]) -> ParsedShellCommand {
+    .simple(SimpleCommand(words: [ShellWord(text: "[")] + words + [ShellWord(text: "]")]))
   }
 
-  private func makeCommand(_ name: String) -> Command { .simple(SimpleCommand(words: [Word(text: name)])) }
+  private func makeCommand(_ name: String) -> ParsedShellCommand { .simple(SimpleCommand(words: [ShellWord(text: name)])) }
 
   private mutating func skipConditionBlanks() {
     skipBlanks()
@@ -132,50 +132,50 @@ extension ShellParser {
   // MARK: Arithmetic commands
 
   /// Parses `((…))`. Returns nil if the parentheses are two nested subshells.
-  mutating func parseArithmeticCommand() throws(SyntaxError) -> Command? {
-    guard let text = takeDoubleParentheses() else { return nil }
+  mutating func parseArithmeticCommand() throws(ShellSyntaxError) -> ParsedShellCommand? {
+    guard let text = readDoubleParenthesized() else { return nil }
     return makeNonZeroTest(try makeArithmeticWord(text))
   }
 
   /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
   ///
   /// The step runs before every test of the condition except the first, so that `continue` does not skip it.
-  mutating func parseArithmeticFor(body: (inout ShellParser) throws(SyntaxError) -> Command) throws(SyntaxError)
-    -> Command?
+  mutating func parseArithmeticFor(body: (inout ShellParser) throws(ShellSyntaxError) -> ParsedShellCommand) throws(ShellSyntaxError)
+    -> ParsedShellCommand?
   {
     let start = at
-    guard let text = takeDoubleParentheses() else { return nil }
+    guard let text = readDoubleParenthesized() else { return nil }
     let parts = text.split(separator: UInt8(ascii: ";"), omittingEmptySubsequences: false).map { Array($0) }
-    guard parts.count == 3 else { throw SyntaxError(message: "bad for loop variable") }
+    guard parts.count == 3 else { throw ShellSyntaxError(message: "bad for loop variable") }
     let marker = "__round_\(start)"
     let isLater = makeNonZeroTest(try makeArithmeticWord(Array("\(marker)++".utf8)))
-    let step = Command.and(isLater, try makeEvaluationCommand(parts[2]))
+    let step = ParsedShellCommand.and(isLater, try makeEvaluationCommand(parts[2]))
     let holds =
       parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
-    let first = Command.simple(SimpleCommand(assignments: [Assignment(name: marker, value: Word(text: "0"))]))
-    let loop = Loop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
+    let first = ParsedShellCommand.simple(SimpleCommand(assignments: [VariableAssignment(name: marker, value: ShellWord(text: "0"))]))
+    let loop = WhileLoop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
     return .sequence([first, try makeEvaluationCommand(parts[0]), .loop(loop)])
   }
 
-  private func makeEvaluationCommand(_ text: [UInt8]) throws(SyntaxError) -> Command {
-    .simple(SimpleCommand(words: [Word(text: ":"), try makeArithmeticWord(text)]))
+  private func makeEvaluationCommand(_ text: [UInt8]) throws(ShellSyntaxError) -> ParsedShellCommand {
+    .simple(SimpleCommand(words: [ShellWord(text: ":"), try makeArithmeticWord(text)]))
   }
 
-  private func makeArithmeticWord(_ text: [UInt8]) throws(SyntaxError) -> Word {
+  private func makeArithmeticWord(_ text: [UInt8]) throws(ShellSyntaxError) -> ShellWord {
     var inner = makeSubparser(text)
-    return Word(parts: [.arithmetic(Word(parts: try inner.parseQuotedParts(until: nil)), isQuoted: true)])
+    return ShellWord(parts: [.arithmetic(ShellWord(parts: try inner.parseQuotedParts(until: nil)), isQuoted: true)])
   }
 
-  private func makeNonZeroTest(_ word: Word) -> Command { makeTestCommand([word, Word(text: "-ne"), Word(text: "0")]) }
+  private func makeNonZeroTest(_ word: ShellWord) -> ParsedShellCommand { makeTestCommand([word, ShellWord(text: "-ne"), ShellWord(text: "0")]) }
 }
 
-extension Word {
+extension ShellWord {
   /// Creates a word with one unquoted text part.
   fileprivate init(text: String) { parts = [.text(text, isQuoted: false)] }
 
   /// The word as if in double quotes, so that its expansion is not split.
-  fileprivate var quoted: Word {
-    Word(
+  fileprivate var quoted: ShellWord {
+    ShellWord(
       parts: parts.map { part in
         switch part {
         case .text(let text, _): .text(text, isQuoted: true)

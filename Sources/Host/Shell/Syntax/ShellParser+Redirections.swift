@@ -4,7 +4,7 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.7.
 extension ShellParser {
-  mutating func parseRedirection() throws(SyntaxError) -> Redirection? {
+  mutating func parseRedirection() throws(ShellSyntaxError) -> Redirection? {
     skipBlanks()
     let start = at
     var number: Int?
@@ -48,12 +48,12 @@ extension ShellParser {
     }
   }
 
-  private mutating func parseRedirectionTarget() throws(SyntaxError) -> Word {
+  private mutating func parseRedirectionTarget() throws(ShellSyntaxError) -> ShellWord {
     guard let word = try parseWord() else { throw unexpectedTokenError() }
     return word
   }
 
-  private mutating func parseHereDocument() throws(SyntaxError) -> Word {
+  private mutating func parseHereDocument() throws(ShellSyntaxError) -> ShellWord {
     var stripsTabs = false
     if peek == UInt8(ascii: "-") {
       stripsTabs = true
@@ -84,10 +84,10 @@ extension ShellParser {
 
   private mutating func parseHereDocumentBody(
     _ body: [UInt8], isLiteral: Bool, isCutOff: Bool
-  ) throws(SyntaxError) -> Word {
+  ) throws(ShellSyntaxError) -> ShellWord {
     if isCutOff { hasOpenHereDocument = true }
-    if isLiteral { return Word(parts: [.text(String(decoding: body, as: UTF8.self), isQuoted: true)]) }
+    if isLiteral { return ShellWord(parts: [.text(String(decoding: body, as: UTF8.self), isQuoted: true)]) }
     var inner = makeSubparser(body)
-    return Word(parts: try inner.parseQuotedParts(until: nil))
+    return ShellWord(parts: try inner.parseQuotedParts(until: nil))
   }
 }

@@ -5,16 +5,16 @@ extension ShellParser {
   var isWordEnd: Bool { peek.map(isMetacharacter) ?? true }
 
   /// Parses the next word. Returns nil if no word starts here.
-  mutating func parseWord(inAssignment: Bool = false) throws(SyntaxError) -> Word? {
+  mutating func parseWord(inAssignment: Bool = false) throws(ShellSyntaxError) -> ShellWord? {
     if !inAssignment { skipBlanks() }
     if isWordEnd { return nil }
     var parts: [WordPart] = []
-    if peek == UInt8(ascii: "~") { takeTilde(&parts) }
+    if peek == UInt8(ascii: "~") { parseTildePrefix(&parts) }
     while !isWordEnd { try parseWordPart(&parts) }
-    return Word(parts: parts)
+    return ShellWord(parts: parts)
   }
 
-  private mutating func takeTilde(_ parts: inout [WordPart]) {
+  private mutating func parseTildePrefix(_ parts: inout [WordPart]) {
     var end = at + 1
     while end < bytes.count, isNameByte(bytes[end]) || bytes[end] == UInt8(ascii: "-") { end += 1 }
     guard end == bytes.count || bytes[end] == UInt8(ascii: "/") || isMetacharacter(bytes[end]) else { return }
@@ -23,7 +23,7 @@ extension ShellParser {
   }
 
   /// Parses the next part of a word, outside double quotes.
-  private mutating func parseWordPart(_ parts: inout [WordPart]) throws(SyntaxError) {
+  private mutating func parseWordPart(_ parts: inout [WordPart]) throws(ShellSyntaxError) {
     guard let byte = peek else { return }
     switch byte {
     case UInt8(ascii: "'"):
@@ -52,15 +52,15 @@ extension ShellParser {
         at += 2
         parts.append(.text(try parseANSIQuoted(), isQuoted: true))
       } else {
-        parts.append(try parseDollar(isQuoted: false))
+        parts.append(try parseDollarExpansion(isQuoted: false))
       }
     case UInt8(ascii: "`"): parts.append(try parseBackquoted(isQuoted: false))
-    default: takeText(&parts, isQuoted: false) { isMetacharacter($0) || specials.contains($0) }
+    default: parseLiteralText(&parts, isQuoted: false) { isMetacharacter($0) || specials.contains($0) }
     }
   }
 
   /// Parses word parts up to and including the closing quote. With nil, parses to the end, as for a here-document.
-  mutating func parseQuotedParts(until end: UInt8?) throws(SyntaxError) -> [WordPart] {
+  mutating func parseQuotedParts(until end: UInt8?) throws(ShellSyntaxError) -> [WordPart] {
     var parts: [WordPart] = []
     while let byte = peek {
       if byte == end {
@@ -68,7 +68,7 @@ extension ShellParser {
         return parts
       }
       switch byte {
-      case UInt8(ascii: "$"): parts.append(try parseDollar(isQuoted: true))
+      case UInt8(ascii: "$"): parts.append(try parseDollarExpansion(isQuoted: true))
       case UInt8(ascii: "`"): parts.append(try parseBackquoted(isQuoted: true))
       case UInt8(ascii: "\\"):
         at += 1
@@ -79,14 +79,14 @@ extension ShellParser {
         case UInt8(ascii: "\"") where end != nil: parts.append(.text(takeCharacter(), isQuoted: true))
         default: parts.append(.text("\\", isQuoted: true))
         }
-      default: takeText(&parts, isQuoted: true) { quotedSpecials.contains($0) || $0 == end }
+      default: parseLiteralText(&parts, isQuoted: true) { quotedSpecials.contains($0) || $0 == end }
       }
     }
     if end != nil { throw unterminatedQuoteError() }
     return parts
   }
 
-  private mutating func takeText(_ parts: inout [WordPart], isQuoted: Bool, until ends: (UInt8) -> Bool) {
+  private mutating func parseLiteralText(_ parts: inout [WordPart], isQuoted: Bool, until ends: (UInt8) -> Bool) {
     let start = at
     while let byte = peek, at == start || !ends(byte) { _ = (byte, at += 1) }
     parts.append(.text(String(decoding: bytes[start..<at], as: UTF8.self), isQuoted: isQuoted))
@@ -102,13 +102,13 @@ extension ShellParser {
 
   // MARK: Expansions
 
-  private mutating func parseDollar(isQuoted: Bool) throws(SyntaxError) -> WordPart {
-    try withNestingLimit { (parser: inout ShellParser) throws(SyntaxError) in
+  private mutating func parseDollarExpansion(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
+    try withNestingLimit { (parser: inout ShellParser) throws(ShellSyntaxError) in
       try parser.parseExpansion(isQuoted: isQuoted)
     }
   }
 
-  private mutating func parseExpansion(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseExpansion(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
     at += 1
     guard let byte = peek else { return .text("$", isQuoted: isQuoted) }
     if byte == UInt8(ascii: "(") {
@@ -120,17 +120,17 @@ extension ShellParser {
       at += 1
       return .parameter(try parseBracedParameter(isQuoted: isQuoted), isQuoted: isQuoted)
     }
-    if let name = takeName() { return .parameter(Parameter(name: name, operation: .plain), isQuoted: isQuoted) }
+    if let name = readIdentifier() { return .parameter(ParameterExpansion(name: name, operation: .plain), isQuoted: isQuoted) }
     if isDigit(byte) || specialParameters.contains(byte) {
       at += 1
       let name = String(decoding: [byte], as: UTF8.self)
-      return .parameter(Parameter(name: name, operation: .plain), isQuoted: isQuoted)
+      return .parameter(ParameterExpansion(name: name, operation: .plain), isQuoted: isQuoted)
     }
     return .text("$", isQuoted: isQuoted)
   }
 
   /// Parses a command substitution after its opening `$(`.
-  private mutating func parseSubstitution(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseSubstitution(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
     var probe = self
     probe.skipBlanks()
     if probe.peek == UInt8(ascii: ")") {
@@ -143,14 +143,14 @@ extension ShellParser {
   }
 
   /// Parses `$((…))`. Returns nil and consumes nothing if it is really a subshell in a command substitution.
-  private mutating func parseArithmetic(isQuoted: Bool) throws(SyntaxError) -> WordPart? {
-    guard let sum = takeDoubleParentheses() else { return nil }
+  private mutating func parseArithmetic(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart? {
+    guard let sum = readDoubleParenthesized() else { return nil }
     var inner = makeSubparser(sum)
-    return .arithmetic(Word(parts: try inner.parseQuotedParts(until: nil)), isQuoted: isQuoted)
+    return .arithmetic(ShellWord(parts: try inner.parseQuotedParts(until: nil)), isQuoted: isQuoted)
   }
 
   /// Consumes `((…))` and returns its content. Returns nil and consumes nothing if there is no matching `))`.
-  mutating func takeDoubleParentheses() -> [UInt8]? {
+  mutating func readDoubleParenthesized() -> [UInt8]? {
     guard peek == UInt8(ascii: "("), peek(1) == UInt8(ascii: "(") else { return nil }
     var depth = 0
     var end = at + 2
@@ -168,7 +168,7 @@ extension ShellParser {
     return Array(bytes[(at + 2)..<end])
   }
 
-  private mutating func parseBackquoted(isQuoted: Bool) throws(SyntaxError) -> WordPart {
+  private mutating func parseBackquoted(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
     at += 1
     var inner: [UInt8] = []
     while let byte = peek, byte != UInt8(ascii: "`") {
@@ -180,21 +180,21 @@ extension ShellParser {
       inner.append(bytes[at])
       at += 1
     }
-    if isAtEnd { throw SyntaxError(message: "EOF in backquote substitution", isIncomplete: true) }
+    if isAtEnd { throw ShellSyntaxError(message: "EOF in backquote substitution", isIncomplete: true) }
     at += 1
     let script = ShellParser.parseScript(String(decoding: inner, as: UTF8.self))
-    if let error = script.error { throw SyntaxError(message: error.message) }
+    if let error = script.error { throw ShellSyntaxError(message: error.message) }
     return .command(.sequence(script.commands), isQuoted: isQuoted)
   }
 
   /// Parses a parameter expansion after its opening `${`.
-  private mutating func parseBracedParameter(isQuoted: Bool) throws(SyntaxError) -> Parameter {
+  private mutating func parseBracedParameter(isQuoted: Bool) throws(ShellSyntaxError) -> ParameterExpansion {
     if peek == UInt8(ascii: "#"), peek(1) != UInt8(ascii: "}") {
       at += 1
       let name = try parseParameterName()
-      guard peek == UInt8(ascii: "}") else { throw SyntaxError(message: "bad substitution") }
+      guard peek == UInt8(ascii: "}") else { throw ShellSyntaxError(message: "bad substitution") }
       at += 1
-      return Parameter(name: name, operation: .length)
+      return ParameterExpansion(name: name, operation: .length)
     }
     let name = try parseParameterName()
     let colon = peek == UInt8(ascii: ":")
@@ -203,33 +203,33 @@ extension ShellParser {
     guard let byte = peek else { throw unterminatedQuoteError() }
     at += 1
     switch byte {
-    case UInt8(ascii: "}") where !colon: return Parameter(name: name, operation: .plain)
+    case UInt8(ascii: "}") where !colon: return ParameterExpansion(name: name, operation: .plain)
     case UInt8(ascii: "-"):
-      return Parameter(name: name, operation: .orElse(try parseBracedWord(isQuoted: isQuoted), colon: colon))
+      return ParameterExpansion(name: name, operation: .orElse(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "="):
-      return Parameter(name: name, operation: .orAssign(try parseBracedWord(isQuoted: isQuoted), colon: colon))
+      return ParameterExpansion(name: name, operation: .orAssign(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "?"):
-      return Parameter(name: name, operation: .orFail(try parseBracedWord(isQuoted: isQuoted), colon: colon))
+      return ParameterExpansion(name: name, operation: .orFail(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "+"):
-      return Parameter(name: name, operation: .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon))
+      return ParameterExpansion(name: name, operation: .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "#") where !colon:
       let longest = acceptByte(byte)
-      return Parameter(name: name, operation: .removePrefix(try parseBracedWord(), longest: longest))
+      return ParameterExpansion(name: name, operation: .removePrefix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "%") where !colon:
       let longest = acceptByte(byte)
-      return Parameter(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
+      return ParameterExpansion(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "/") where !colon:
       let all = acceptByte(byte)
       let pattern = try parseBracedWord(alsoUntil: UInt8(ascii: "/"))
       let hasReplacement = bytes[at - 1] == UInt8(ascii: "/")
-      let replacement = hasReplacement ? try parseBracedWord() : Word()
-      return Parameter(name: name, operation: .replace(pattern, with: replacement, all: all))
+      let replacement = hasReplacement ? try parseBracedWord() : ShellWord()
+      return ParameterExpansion(name: name, operation: .replace(pattern, with: replacement, all: all))
     default:
-      guard colon else { throw SyntaxError(message: "bad substitution") }
+      guard colon else { throw ShellSyntaxError(message: "bad substitution") }
       at = start + 1
       let offset = try parseBracedWord(alsoUntil: UInt8(ascii: ":"))
       let length = bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil
-      return Parameter(name: name, operation: .slice(offset: offset, length: length))
+      return ParameterExpansion(name: name, operation: .slice(offset: offset, length: length))
     }
   }
 
@@ -239,8 +239,8 @@ extension ShellParser {
     return true
   }
 
-  private mutating func parseParameterName() throws(SyntaxError) -> String {
-    if let name = takeName() { return name }
+  private mutating func parseParameterName() throws(ShellSyntaxError) -> String {
+    if let name = readIdentifier() { return name }
     guard let byte = peek else { throw unterminatedQuoteError() }
     let start = at
     if isDigit(byte) {
@@ -248,7 +248,7 @@ extension ShellParser {
     } else if specialParameters.contains(byte) {
       at += 1
     } else {
-      throw SyntaxError(message: "bad substitution")
+      throw ShellSyntaxError(message: "bad substitution")
     }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
@@ -256,20 +256,20 @@ extension ShellParser {
   /// Parses a word up to and including `}` or `other`. Within double quotes, a single quote is a literal character.
   private mutating func parseBracedWord(
     alsoUntil other: UInt8? = nil, isQuoted: Bool = false
-  ) throws(SyntaxError) -> Word {
+  ) throws(ShellSyntaxError) -> ShellWord {
     var parts: [WordPart] = []
-    if peek == UInt8(ascii: "~") { takeTilde(&parts) }
+    if peek == UInt8(ascii: "~") { parseTildePrefix(&parts) }
     while let byte = peek {
       if byte == UInt8(ascii: "}") || byte == other {
         at += 1
-        return Word(parts: parts)
+        return ShellWord(parts: parts)
       }
       if isMetacharacter(byte) || (isQuoted && byte == UInt8(ascii: "'")) {
         parts.append(.text(takeCharacter(), isQuoted: false))
       } else if specials.contains(byte) {
         try parseWordPart(&parts)
       } else {
-        takeText(&parts, isQuoted: false) {
+        parseLiteralText(&parts, isQuoted: false) {
           isMetacharacter($0) || specials.contains($0) || $0 == UInt8(ascii: "}") || $0 == other
         }
       }
@@ -278,17 +278,17 @@ extension ShellParser {
   }
 
   /// Parses an ANSI-C quoted string after its opening `$'`.
-  private mutating func parseANSIQuoted() throws(SyntaxError) -> String {
+  private mutating func parseANSIQuoted() throws(ShellSyntaxError) -> String {
     let start = at
     while let byte = peek, byte != UInt8(ascii: "'") { at += byte == UInt8(ascii: "\\") ? 2 : 1 }
     if isAtEnd { throw unterminatedQuoteError() }
     let raw = Array(bytes[start..<at])
     at += 1
-    return String(decoding: Escapes.resolved(raw).bytes, as: UTF8.self)
+    return String(decoding: BackslashEscapes.unescape(raw).bytes, as: UTF8.self)
   }
 
-  private func unterminatedQuoteError() -> SyntaxError {
-    SyntaxError(message: "unterminated quoted string", isIncomplete: true)
+  private func unterminatedQuoteError() -> ShellSyntaxError {
+    ShellSyntaxError(message: "unterminated quoted string", isIncomplete: true)
   }
 }
 

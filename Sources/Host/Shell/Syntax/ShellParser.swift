@@ -27,10 +27,10 @@ struct ShellParser {
   }
 
   /// Parses a script. Returns its complete commands, and the syntax error at which parsing stopped, if any.
-  static func parseScript(_ text: String) -> (commands: [Command], error: SyntaxError?) {
+  static func parseScript(_ text: String) -> (commands: [ParsedShellCommand], error: ShellSyntaxError?) {
     var parser = ShellParser(text)
-    var commands: [Command] = []
-    do throws(SyntaxError) {
+    var commands: [ParsedShellCommand] = []
+    do throws(ShellSyntaxError) {
       while let command = try parser.parseCompleteCommand() { commands.append(command) }
       return (commands, nil)
     } catch {
@@ -46,10 +46,10 @@ struct ShellParser {
   }
 
   /// Parses the next complete command, up to the end of its line. Returns nil at the end of the text.
-  mutating func parseCompleteCommand() throws(SyntaxError) -> Command? {
-    try skipLines()
+  mutating func parseCompleteCommand() throws(ShellSyntaxError) -> ParsedShellCommand? {
+    try skipBlankLines()
     if isAtEnd { return nil }
-    var items: [Command] = []
+    var items: [ParsedShellCommand] = []
     var isOpen = true
     while isOpen {
       let item = try parseAndOr()
@@ -58,7 +58,7 @@ struct ShellParser {
       if end == .none && !isAtEnd { throw unexpectedTokenError() }
       skipBlanks()
       isOpen = end != .newline && !isAtEnd && peek != newlineByte
-      if end != .newline && peek == newlineByte { takeNewline() }
+      if end != .newline && peek == newlineByte { consumeNewline() }
     }
     return items.count == 1 ? items[0] : .sequence(items)
   }
@@ -67,11 +67,11 @@ struct ShellParser {
 
   enum Separator { case none, semicolon, newline, ampersand }
 
-  mutating func parseSeparator() throws(SyntaxError) -> Separator {
+  mutating func parseSeparator() throws(ShellSyntaxError) -> Separator {
     skipBlanks()
     switch peek {
     case newlineByte:
-      takeNewline()
+      consumeNewline()
       return .newline
     case UInt8(ascii: ";") where peek(1) != UInt8(ascii: ";"):
       at += 1
@@ -84,10 +84,10 @@ struct ShellParser {
   }
 
   /// Parses commands up to one of the terminators, which are reserved words, `)` or `;;`.
-  mutating func parseList(until ends: [String]) throws(SyntaxError) -> Command {
-    var items: [Command] = []
+  mutating func parseList(until ends: [String]) throws(ShellSyntaxError) -> ParsedShellCommand {
+    var items: [ParsedShellCommand] = []
     while true {
-      try skipLines()
+      try skipBlankLines()
       if isAtEnd { throw unexpectedEndError(ends.last) }
       if isAtTerminator(ends) { break }
       let item = try parseAndOr()
@@ -114,17 +114,17 @@ struct ShellParser {
     }
   }
 
-  private mutating func parseAndOr() throws(SyntaxError) -> Command {
+  private mutating func parseAndOr() throws(ShellSyntaxError) -> ParsedShellCommand {
     var left = try parsePipeline()
     for _ in 0..<ShellParser.longestChain {
       skipBlanks()
       if peek == UInt8(ascii: "&") && peek(1) == UInt8(ascii: "&") {
         at += 2
-        try skipLines()
+        try skipBlankLines()
         left = .and(left, try parsePipeline())
       } else if peek == UInt8(ascii: "|") && peek(1) == UInt8(ascii: "|") {
         at += 2
-        try skipLines()
+        try skipBlankLines()
         left = .or(left, try parsePipeline())
       } else {
         return left
@@ -133,7 +133,7 @@ struct ShellParser {
     throw ShellParser.tooDeep
   }
 
-  private mutating func parsePipeline() throws(SyntaxError) -> Command {
+  private mutating func parsePipeline() throws(ShellSyntaxError) -> ParsedShellCommand {
     skipBlanks()
     var isNegated = false
     while reserved == "!" {
@@ -150,10 +150,10 @@ struct ShellParser {
         // `|&` also pipes standard error.
         at += 1
         let both = Redirection(
-          descriptor: 2, kind: .duplicate, target: Word(parts: [.text("1", isQuoted: false)]))
+          descriptor: 2, kind: .duplicate, target: ShellWord(parts: [.text("1", isQuoted: false)]))
         stages[stages.count - 1] = .redirected(stages[stages.count - 1], [both])
       }
-      try skipLines()
+      try skipBlankLines()
       stages.append(try parseCommand())
     }
     return stages.count == 1 && !isNegated ? stages[0] : .pipeline(stages, isNegated: isNegated)
@@ -166,12 +166,12 @@ struct ShellParser {
   /// The maximum number of commands joined by `&&` and `||`; each adds a level to the syntax tree.
   static var longestChain: Int { 1_000 }
 
-  static let tooDeep = SyntaxError(message: "commands nested too deeply")
+  static let tooDeep = ShellSyntaxError(message: "commands nested too deeply")
 
   /// Runs a recursive parsing step, enforcing the nesting limit.
   mutating func withNestingLimit<Result>(
-    _ read: (inout ShellParser) throws(SyntaxError) -> Result
-  ) throws(SyntaxError) -> Result {
+    _ read: (inout ShellParser) throws(ShellSyntaxError) -> Result
+  ) throws(ShellSyntaxError) -> Result {
     depth += 1
     defer { depth -= 1 }
     if depth > ShellParser.maxDepth { throw ShellParser.tooDeep }
@@ -206,15 +206,15 @@ struct ShellParser {
     }
   }
 
-  mutating func skipLines() throws(SyntaxError) {
+  mutating func skipBlankLines() throws(ShellSyntaxError) {
     skipBlanks()
     while peek == newlineByte {
-      takeNewline()
+      consumeNewline()
       skipBlanks()
     }
   }
 
-  mutating func takeNewline() {
+  mutating func consumeNewline() {
     at += 1
     if let resume = resumeAfterLine {
       at = resume
@@ -235,7 +235,7 @@ struct ShellParser {
     return reservedWords.contains(text) ? text : nil
   }
 
-  mutating func expect(_ word: String) throws(SyntaxError) {
+  mutating func expectReservedWord(_ word: String) throws(ShellSyntaxError) {
     skipBlanks()
     if isAtEnd { throw unexpectedEndError(word) }
     guard reserved == word else {
@@ -246,7 +246,7 @@ struct ShellParser {
     at += word.utf8.count
   }
 
-  mutating func takeName(allowing more: String = "") -> String? {
+  mutating func readIdentifier(allowing more: String = "") -> String? {
     guard let first = peek, isNameStart(first) else { return nil }
     let start = at
     while let byte = peek, isNameByte(byte) || more.utf8.contains(byte) { _ = (byte, at += 1) }
@@ -254,9 +254,9 @@ struct ShellParser {
   }
 
   /// Returns the syntax error for the token at the current position.
-  func unexpectedTokenError() -> SyntaxError {
+  func unexpectedTokenError() -> ShellSyntaxError {
     guard let byte = peek else { return unexpectedEndError(nil) }
-    if byte == newlineByte { return SyntaxError(message: "unexpected newline") }
+    if byte == newlineByte { return ShellSyntaxError(message: "unexpected newline") }
     var end = at
     let operators = Array("&|;<>()".utf8)
     if operators.contains(byte) {
@@ -267,14 +267,14 @@ struct ShellParser {
     }
     let text = String(decoding: bytes[at..<end], as: UTF8.self)
     if operators.contains(byte) || reservedWords.contains(text) {
-      return SyntaxError(message: "unexpected \"\(text)\"")
+      return ShellSyntaxError(message: "unexpected \"\(text)\"")
     }
-    return SyntaxError(message: "unexpected word")
+    return ShellSyntaxError(message: "unexpected word")
   }
 
-  func unexpectedEndError(_ expected: String?) -> SyntaxError {
+  func unexpectedEndError(_ expected: String?) -> ShellSyntaxError {
     let hint = expected.map { " (expecting \"\($0)\")" } ?? ""
-    return SyntaxError(message: "unexpected end of file\(hint)", isIncomplete: true)
+    return ShellSyntaxError(message: "unexpected end of file\(hint)", isIncomplete: true)
   }
 }
 

@@ -58,17 +58,17 @@ enum DecimalFormatter {
     return true
   }
 
-  private static func text(_ digits: some Sequence<UInt8>) -> String {
+  private static func digitString(_ digits: some Sequence<UInt8>) -> String {
     String(decoding: digits.map { $0 + 48 }, as: UTF8.self)
   }
 
-  static func fixed(_ value: Double, _ precision: Int) -> String {
+  static func formatFixed(_ value: Double, _ precision: Int) -> String {
     let (whole, fraction) = exactDigits(value)
     var digits = whole + fraction
     let carries = round(&digits, to: whole.count + precision)
     let split = whole.count + (carries ? 1 : 0)
     if carries { digits.insert(1, at: 0) }
-    return text(digits[..<split]) + (precision > 0 ? "." + text(digits[split...]) : "")
+    return digitString(digits[..<split]) + (precision > 0 ? "." + digitString(digits[split...]) : "")
   }
 
   /// Returns the first `count` significant digits and the decimal exponent of the first.
@@ -87,16 +87,16 @@ enum DecimalFormatter {
     return (digits, exponent)
   }
 
-  static func scientific(_ value: Double, _ precision: Int) -> String {
+  static func formatScientific(_ value: Double, _ precision: Int) -> String {
     let (digits, exponent) = significantDigits(value, precision + 1)
-    let mantissa = text(digits.prefix(1)) + (precision > 0 ? "." + text(digits.dropFirst()) : "")
+    let mantissa = digitString(digits.prefix(1)) + (precision > 0 ? "." + digitString(digits.dropFirst()) : "")
     let power = String(exponent.magnitude)
     return mantissa + (exponent < 0 ? "e-" : "e+") + (power.count < 2 ? "0" : "") + power
   }
 
   /// Formats a number as `%g` does: fixed or scientific notation, without trailing zeros.
-  static func general(_ value: Double, _ precision: Int) -> String {
-    func trimmed(_ text: String) -> String {
+  static func formatGeneral(_ value: Double, _ precision: Int) -> String {
+    func trimTrailingZeros(_ text: String) -> String {
       guard text.contains(".") else { return text }
       var rest = text
       while rest.hasSuffix("0") { rest.removeLast() }
@@ -105,9 +105,9 @@ enum DecimalFormatter {
     }
     let exponent = significantDigits(value, precision).exponent
     if exponent < -4 || exponent >= precision {
-      let parts = scientific(value, precision - 1).split(separator: "e").map(String.init)
-      return trimmed(parts[0]) + "e" + parts[1]
+      let parts = formatScientific(value, precision - 1).split(separator: "e").map(String.init)
+      return trimTrailingZeros(parts[0]) + "e" + parts[1]
     }
-    return trimmed(fixed(value, max(0, precision - 1 - exponent)))
+    return trimTrailingZeros(formatFixed(value, max(0, precision - 1 - exponent)))
   }
 }

@@ -1,7 +1,7 @@
 /// Decodes backslash escapes as `echo -e`, `printf` and `$'…'` do.
-enum Escapes {
+enum BackslashEscapes {
   /// Resolves the backslash escapes in `raw`. `isCut` is true if `\c` ended the text.
-  static func resolved(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {
+  static func unescape(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {
     var bytes: [UInt8] = []
     var at = 0
     while at < raw.count {
@@ -24,17 +24,17 @@ enum Escapes {
       case UInt8(ascii: "\\"), UInt8(ascii: "'"), UInt8(ascii: "\""): bytes.append(kind)
       case UInt8(ascii: "c"): return (bytes, true)
       case UInt8(ascii: "x"):
-        bytes += number(raw, &at, base: 16, digits: 2, orElse: [UInt8(ascii: "\\"), kind])
+        bytes += parseNumericEscape(raw, &at, base: 16, digits: 2, orElse: [UInt8(ascii: "\\"), kind])
       case UInt8(ascii: "0")...UInt8(ascii: "7") where !octalNeedsZero || kind == UInt8(ascii: "0"):
         if !octalNeedsZero { at -= 1 }
-        bytes += number(raw, &at, base: 8, digits: 3, orElse: [0])
+        bytes += parseNumericEscape(raw, &at, base: 8, digits: 3, orElse: [0])
       default: bytes += [UInt8(ascii: "\\"), kind]
       }
     }
     return (bytes, false)
   }
 
-  private static func number(
+  private static func parseNumericEscape(
     _ raw: [UInt8], _ at: inout Int, base: Int, digits: Int, orElse other: [UInt8]
   ) -> [UInt8] {
     var value = 0

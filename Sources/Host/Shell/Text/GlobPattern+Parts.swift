@@ -4,21 +4,21 @@
 /// an NFA, in a single pass over the text.
 extension GlobPattern {
   /// Returns the text without its shortest or longest matching prefix.
-  func removedPrefix(from text: String, longest: Bool) -> String {
+  func removingMatchingPrefix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
     guard let end = matchEnd(from: 0, in: bytes, longest: longest) else { return text }
     return String(decoding: bytes[end...], as: UTF8.self)
   }
 
   /// Returns the text without its shortest or longest matching suffix.
-  func removedSuffix(from text: String, longest: Bool) -> String {
+  func removingMatchingSuffix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
     let start = matchingSuffixes(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
   /// Replaces the first longest match, or all of them. Returns nil if the result would exceed `limit` bytes.
-  func replaced(in text: String, with other: String, all: Bool, atMost limit: Int) -> String? {
+  func replacingMatches(in text: String, with other: String, all: Bool, atMost limit: Int) -> String? {
     let bytes = Array(text.utf8)
     let replacement = Array(other.utf8)
     var open = self

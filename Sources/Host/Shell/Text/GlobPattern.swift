@@ -17,7 +17,7 @@ struct GlobPattern: Sendable {
   init(_ texts: [(text: String, isQuoted: Bool)]) {
     for (text, isQuoted) in texts {
       let bytes = Array(text.utf8)
-      if isQuoted { pieces += bytes.map(Piece.exactly) } else { read(bytes) }
+      if isQuoted { pieces += bytes.map(Piece.exactly) } else { parseUnquotedPattern(bytes) }
     }
   }
 
@@ -25,7 +25,7 @@ struct GlobPattern: Sendable {
   init(_ text: String) { self.init([(text, false)]) }
 
   /// Returns whether the text contains `*`, `?` or `[`.
-  static func isPattern(_ text: String) -> Bool { text.utf8.contains { $0 == 42 || $0 == 63 || $0 == 91 } }
+  static func containsWildcard(_ text: String) -> Bool { text.utf8.contains { $0 == 42 || $0 == 63 || $0 == 91 } }
 
   /// Returns whether the whole text matches the pattern.
   func matches(_ text: String) -> Bool { matches(Array(text.utf8)[...]) }
@@ -43,7 +43,7 @@ struct GlobPattern: Sendable {
           piece += 1
           continue
         }
-        if at < bytes.endIndex, let width = width(of: pieces[piece], bytes, at) {
+        if at < bytes.endIndex, let width = matchLength(of: pieces[piece], bytes, at) {
           at += width
           piece += 1
           continue
@@ -58,7 +58,7 @@ struct GlobPattern: Sendable {
   }
 
   /// Returns the number of bytes that the piece matches at this offset, or nil if it does not match.
-  private func width(of piece: Piece, _ bytes: ArraySlice<UInt8>, _ at: Int) -> Int? {
+  private func matchLength(of piece: Piece, _ bytes: ArraySlice<UInt8>, _ at: Int) -> Int? {
     switch piece {
     case .exactly(let byte): return bytes[at] == byte ? 1 : nil
     case .any: return characterWidth(bytes, at)
@@ -69,7 +69,7 @@ struct GlobPattern: Sendable {
     }
   }
 
-  private mutating func read(_ bytes: [UInt8]) {
+  private mutating func parseUnquotedPattern(_ bytes: [UInt8]) {
     var at = 0
     while at < bytes.count {
       let byte = bytes[at]
@@ -78,7 +78,7 @@ struct GlobPattern: Sendable {
       case UInt8(ascii: "*"): pieces.append(.many)
       case UInt8(ascii: "?"): pieces.append(.any)
       case UInt8(ascii: "["):
-        if let bracket = ByteClass.parseBracket(bytes, &at, negation: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
+        if let bracket = BracketExpression.parseBracket(bytes, &at, negation: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
           pieces.append(.oneOf(ranges: bracket.ranges, isNegated: bracket.isNegated))
         } else {
           pieces.append(.exactly(byte))
@@ -97,7 +97,7 @@ func characterWidth(_ bytes: ArraySlice<UInt8>, _ at: Int) -> Int {
 }
 
 /// Parses bracket expressions, for both glob patterns and regular expressions.
-enum ByteClass {
+enum BracketExpression {
   /// Parses a bracket expression after its `[`. Returns nil and consumes nothing if there is no `]`.
   static func parseBracket(
     _ bytes: [UInt8], _ at: inout Int, negation: [UInt8]
@@ -111,7 +111,7 @@ enum ByteClass {
       if bytes[place] == UInt8(ascii: "["), place + 1 < bytes.count, bytes[place + 1] == UInt8(ascii: ":"),
         let end = bytes[place...].firstRange(of: Array(":]".utf8))
       {
-        ranges += named(String(decoding: bytes[place + 2..<end.lowerBound], as: UTF8.self))
+        ranges += posixClassRanges(String(decoding: bytes[place + 2..<end.lowerBound], as: UTF8.self))
         place = end.upperBound
       } else if place + 2 < bytes.count, bytes[place + 1] == UInt8(ascii: "-"),
         bytes[place + 2] != UInt8(ascii: "]")
@@ -129,7 +129,7 @@ enum ByteClass {
   }
 
   /// Returns the byte ranges of a POSIX character class such as `alpha`.
-  static func named(_ name: String) -> [ClosedRange<UInt8>] {
+  static func posixClassRanges(_ name: String) -> [ClosedRange<UInt8>] {
     switch name {
     case "alpha": [65...90, 97...122]
     case "digit": [48...57]

@@ -34,7 +34,7 @@ struct NFASimulation {
         best = present[program.steps.count - 1]..<at
       }
       if at == bytes.count { break }
-      let isAlive = move(over: at, notAfter: best?.lowerBound ?? .max)
+      let isAlive = advanceStates(over: at, notAfter: best?.lowerBound ?? .max)
       if best != nil && !isAlive { break }
     }
     return best
@@ -58,7 +58,7 @@ struct NFASimulation {
   }
 
   /// Consumes one byte. Returns whether a match that starts no later than `limit` is still possible.
-  private mutating func move(over at: Int, notAfter limit: Int) -> Bool {
+  private mutating func advanceStates(over at: Int, notAfter limit: Int) -> Bool {
     var isAlive = false
     let before = present
     for step in present.indices { present[step] = .max }
@@ -74,7 +74,7 @@ struct NFASimulation {
         next = step
       default: continue
       }
-      guard let width = program.width(of: single, bytes, at) else { continue }
+      guard let width = program.matchLength(of: single, bytes, at) else { continue }
       isAlive = true
       if width == 1 { addState(next, start, at + 1) } else { inside[next] = min(inside[next], start) }
     }

@@ -16,7 +16,7 @@ package struct PosixRegex: Sendable {
     var groups: [Range<Int>?]
 
     /// Returns the byte range of a capture group, or nil if it did not match. Group 0 is the whole match.
-    func group(_ number: Int) -> Range<Int>? {
+    func captureRange(_ number: Int) -> Range<Int>? {
       number == 0 ? range : number <= groups.count ? groups[number - 1] : nil
     }
   }
@@ -161,11 +161,11 @@ private struct RegexParser {
   private mutating func parseInterval() throws(PosixRegex.CompileError) -> (Int, Int?)? {
     let start = at
     _ = acceptOperator("{")
-    let least = number()
+    let least = parseRepeatCount()
     var most = least
     if at < bytes.count, bytes[at] == UInt8(ascii: ",") {
       at += 1
-      most = number()
+      most = parseRepeatCount()
     } else if least == nil {
       at = start
       if isExtended { return nil }
@@ -178,7 +178,7 @@ private struct RegexParser {
     return (least ?? 0, most)
   }
 
-  private mutating func number() -> Int? {
+  private mutating func parseRepeatCount() -> Int? {
     var value: Int?
     while at < bytes.count, isDigit(bytes[at]) {
       value = min((value ?? 0) * 10 + Int(bytes[at] - 48), 10_000)
@@ -206,7 +206,7 @@ private struct RegexParser {
     case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"):
       return .lineEnd
     case UInt8(ascii: "["):
-      guard let set = ByteClass.parseBracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
+      guard let set = BracketExpression.parseBracket(bytes, &at, negation: [UInt8(ascii: "^")]) else {
         throw PosixRegex.CompileError(message: "Unmatched [, [^, [:, [., or [=")
       }
       return .set(set.ranges, isNegated: set.isNegated)
@@ -215,18 +215,18 @@ private struct RegexParser {
       guard at < bytes.count else { throw PosixRegex.CompileError(message: "Trailing backslash") }
       at += 1
       if (49...57).contains(bytes[at - 1]) { hasBackReferences = true }
-      return escaped(bytes[at - 1])
+      return nodeForEscape(bytes[at - 1])
     default: return .byte(byte)
     }
   }
 
-  private func escaped(_ byte: UInt8) -> PosixRegex.Node {
+  private func nodeForEscape(_ byte: UInt8) -> PosixRegex.Node {
     let word: [ClosedRange<UInt8>] = [48...57, 65...90, 95...95, 97...122]
     switch byte {
     case UInt8(ascii: "w"): return .set(word, isNegated: false)
     case UInt8(ascii: "W"): return .set(word, isNegated: true)
-    case UInt8(ascii: "s"): return .set(ByteClass.named("space"), isNegated: false)
-    case UInt8(ascii: "S"): return .set(ByteClass.named("space"), isNegated: true)
+    case UInt8(ascii: "s"): return .set(BracketExpression.posixClassRanges("space"), isNegated: false)
+    case UInt8(ascii: "S"): return .set(BracketExpression.posixClassRanges("space"), isNegated: true)
     case UInt8(ascii: "b"): return .wordEdge
     case UInt8(ascii: "<"): return .wordStart
     case UInt8(ascii: ">"): return .wordEnd

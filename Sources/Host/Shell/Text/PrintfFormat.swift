@@ -29,8 +29,8 @@ struct PrintfFormat: Sendable {
     let bytes = Array(text.utf8)
     var at = 0
     var plain: [UInt8] = []
-    func endPlain() -> (bytes: [UInt8], isCut: Bool) {
-      resolvesEscapes ? Escapes.resolved(plain) : (plain, false)
+    func unescapePendingText() -> (bytes: [UInt8], isCut: Bool) {
+      resolvesEscapes ? BackslashEscapes.unescape(plain) : (plain, false)
     }
     while at < bytes.count {
       guard bytes[at] == UInt8(ascii: "%"), at + 1 < bytes.count else {
@@ -49,7 +49,7 @@ struct PrintfFormat: Sendable {
         at += 2
         continue
       }
-      let end = endPlain()
+      let end = unescapePendingText()
       pieces.append(.text(end.bytes))
       if end.isCut {
         pieces.append(.cut)
@@ -57,14 +57,14 @@ struct PrintfFormat: Sendable {
       }
       plain = []
       at += 1
-      pieces.append(.conversion(PrintfFormat.conversion(bytes, &at)))
+      pieces.append(.conversion(PrintfFormat.parseConversion(bytes, &at)))
     }
-    let end = endPlain()
+    let end = unescapePendingText()
     pieces.append(.text(end.bytes))
     if end.isCut { pieces.append(.cut) }
   }
 
-  private static func conversion(_ bytes: [UInt8], _ at: inout Int) -> Conversion {
+  private static func parseConversion(_ bytes: [UInt8], _ at: inout Int) -> Conversion {
     var spec = Conversion()
     flags: while at < bytes.count {
       switch bytes[at] {
@@ -77,7 +77,7 @@ struct PrintfFormat: Sendable {
       }
       at += 1
     }
-    func number() -> Int? {
+    func parseNumber() -> Int? {
       var value: Int?
       while at < bytes.count, isDigit(bytes[at]) {
         value = min((value ?? 0) * 10 + Int(bytes[at] - 48), 10_000)
@@ -89,7 +89,7 @@ struct PrintfFormat: Sendable {
       spec.widthIsWord = true
       at += 1
     } else {
-      spec.width = number() ?? 0
+      spec.width = parseNumber() ?? 0
     }
     if at < bytes.count, bytes[at] == UInt8(ascii: ".") {
       at += 1
@@ -97,7 +97,7 @@ struct PrintfFormat: Sendable {
         spec.precisionIsWord = true
         at += 1
       } else {
-        spec.precision = number() ?? 0
+        spec.precision = parseNumber() ?? 0
       }
     }
     while at < bytes.count, Array("lhLqjzt".utf8).contains(bytes[at]), bytes[at] != UInt8(ascii: "q") { at += 1 }
@@ -118,7 +118,7 @@ extension PrintfFormat.Conversion {
   /// Sets the precision; a negative value means no precision.
   mutating func setPrecision(_ value: Int) { precision = value < 0 ? nil : min(value, 10_000) }
 
-  func padded(_ bytes: [UInt8]) -> [UInt8] {
+  func padToWidth(_ bytes: [UInt8]) -> [UInt8] {
     // The width counts characters, so that columns of names line up.
     let count = bytes.reduce(0) { $0 + ($1 & 0xC0 != 0x80 ? 1 : 0) }
     let blanks = [UInt8](repeating: 32, count: max(0, width - count))
@@ -126,7 +126,7 @@ extension PrintfFormat.Conversion {
   }
 
   func formatString(_ text: String) -> [UInt8] {
-    padded(Array((precision.map { String(text.unicodeScalars.prefix($0)) } ?? text).utf8))
+    padToWidth(Array((precision.map { String(text.unicodeScalars.prefix($0)) } ?? text).utf8))
   }
 
   func formatInteger(_ value: Int64) -> [UInt8] {
@@ -145,29 +145,29 @@ extension PrintfFormat.Conversion {
       if isAlternate && value != 0 { sign = letter == "X" ? "0X" : "0x" }
     }
     if let precision { digits = String(repeating: "0", count: max(0, precision - digits.count)) + digits }
-    return signed(sign, digits, allowsZeros: precision == nil)
+    return padSignedNumber(sign, digits, allowsZeros: precision == nil)
   }
 
-  private func signed(_ sign: String, _ digits: String, allowsZeros: Bool) -> [UInt8] {
+  private func padSignedNumber(_ sign: String, _ digits: String, allowsZeros: Bool) -> [UInt8] {
     if hasZeros && !isLeft && allowsZeros {
       let zeros = String(repeating: "0", count: max(0, width - sign.count - digits.count))
       return Array((sign + zeros + digits).utf8)
     }
-    return padded(Array((sign + digits).utf8))
+    return padToWidth(Array((sign + digits).utf8))
   }
 
   /// Formats a number for `%f`, `%e` or `%g`.
   func formatFloat(_ value: Double) -> [UInt8] {
     let sign = value.sign == .minus && !value.isNaN ? "-" : hasPlus ? "+" : hasBlank ? " " : ""
-    if value.isNaN { return padded(Array("nan".utf8)) }
-    if value.isInfinite { return padded(Array((sign + "inf").utf8)) }
+    if value.isNaN { return padToWidth(Array("nan".utf8)) }
+    if value.isInfinite { return padToWidth(Array((sign + "inf").utf8)) }
     let magnitude = value.magnitude
     let digits: String
     switch letter {
-    case "e", "E": digits = DecimalFormatter.scientific(magnitude, precision ?? 6)
-    case "g", "G": digits = DecimalFormatter.general(magnitude, max(1, precision ?? 6))
-    default: digits = DecimalFormatter.fixed(magnitude, precision ?? 6)
+    case "e", "E": digits = DecimalFormatter.formatScientific(magnitude, precision ?? 6)
+    case "g", "G": digits = DecimalFormatter.formatGeneral(magnitude, max(1, precision ?? 6))
+    default: digits = DecimalFormatter.formatFixed(magnitude, precision ?? 6)
     }
-    return signed(sign, letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
+    return padSignedNumber(sign, letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
   }
 }

@@ -43,7 +43,7 @@ struct RegexMatcher {
         while at < bytes.count, bytes[at] != first { at += 1 }
         if at == bytes.count { return nil }
       }
-      switch match(at, endingAt: nil) {
+      switch matchByBacktracking(at, endingAt: nil) {
       case .match(let match): return match
       case .none: at += 1
       case .exhausted: return searchWithNFA(from: at)
@@ -59,14 +59,14 @@ struct RegexMatcher {
     var walk = NFASimulation(program, bytes)
     guard let range = walk.firstMatch(from: start) else { return nil }
     stepsLeft = RegexMatcher.stepLimitPerLine
-    if program.groupCount > 0, case .match(let match) = match(range.lowerBound, endingAt: range.upperBound) {
+    if program.groupCount > 0, case .match(let match) = matchByBacktracking(range.lowerBound, endingAt: range.upperBound) {
       return match
     }
     return PosixRegex.Match(range: range, groups: Array(repeating: nil, count: program.groupCount))
   }
 
   /// Returns a match at `start`: the first found, the longest if that is required, or one that ends at `wanted`.
-  private mutating func match(_ start: Int, endingAt wanted: Int?) -> Outcome {
+  private mutating func matchByBacktracking(_ start: Int, endingAt wanted: Int?) -> Outcome {
     choices.removeAll(keepingCapacity: true)
     for place in groups.indices { groups[place] = nil }
     var best: PosixRegex.Match?
@@ -92,11 +92,11 @@ struct RegexMatcher {
   private mutating func executeStep(_ step: inout Int, _ at: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):
-      guard let width = program.width(of: single, bytes, at) else { return false }
+      guard let width = program.matchLength(of: single, bytes, at) else { return false }
       at += width
     case .run(let single):
       let start = at
-      while let width = program.width(of: single, bytes, at) { at += width }
+      while let width = program.matchLength(of: single, bytes, at) { at += width }
       if at > start { choices.append(.run(step: step + 1, from: start, to: at)) }
     case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
       guard program.assertionHolds(program.steps[step], bytes, at) else { return false }
@@ -156,7 +156,7 @@ struct RegexMatcher {
 
 extension RegexProgram {
   /// Returns the byte length of the character at `at` if it matches, or nil otherwise.
-  func width(of single: CharacterTest, _ bytes: [UInt8], _ at: Int) -> Int? {
+  func matchLength(of single: CharacterTest, _ bytes: [UInt8], _ at: Int) -> Int? {
     guard at < bytes.count else { return nil }
     let byte = bytes[at]
     switch single {
@@ -169,14 +169,14 @@ extension RegexProgram {
   }
 
   /// Returns whether an anchor or word boundary assertion holds at this offset.
-  func assertionHolds(_ step: Step, _ bytes: [UInt8], _ at: Int) -> Bool {
-    func isWord(_ place: Int) -> Bool { place >= 0 && place < bytes.count && isNameByte(bytes[place]) }
+  func assertionHolds(_ step: RegexInstruction, _ bytes: [UInt8], _ at: Int) -> Bool {
+    func isWordCharacter(_ place: Int) -> Bool { place >= 0 && place < bytes.count && isNameByte(bytes[place]) }
     return switch step {
     case .lineStart: at == 0
     case .lineEnd: at == bytes.count
-    case .wordStart: !isWord(at - 1) && isWord(at)
-    case .wordEnd: isWord(at - 1) && !isWord(at)
-    default: isWord(at - 1) != isWord(at)
+    case .wordStart: !isWordCharacter(at - 1) && isWordCharacter(at)
+    case .wordEnd: isWordCharacter(at - 1) && !isWordCharacter(at)
+    default: isWordCharacter(at - 1) != isWordCharacter(at)
     }
   }
 

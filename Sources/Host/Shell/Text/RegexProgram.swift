@@ -9,7 +9,7 @@ struct RegexProgram: Sendable {
     case set([ClosedRange<UInt8>], isNegated: Bool)
   }
 
-  enum Step: Sendable {
+  enum RegexInstruction: Sendable {
     case single(CharacterTest)
     /// A greedy repetition of a single-character test.
     case run(CharacterTest)
@@ -26,7 +26,7 @@ struct RegexProgram: Sendable {
     case end
   }
 
-  private(set) var steps: [Step] = []
+  private(set) var steps: [RegexInstruction] = []
   let groupCount: Int
   private(set) var markCount = 0
   let ignoresCase: Bool
@@ -50,7 +50,7 @@ struct RegexProgram: Sendable {
   }
 
   mutating func compile(_ root: PosixRegex.Node) throws(PosixRegex.CompileError) {
-    try add(root)
+    try compileNode(root)
     steps.append(.end)
     findFirstByte()
   }
@@ -66,10 +66,10 @@ struct RegexProgram: Sendable {
     }
   }
 
-  private mutating func add(_ node: PosixRegex.Node) throws(PosixRegex.CompileError) {
+  private mutating func compileNode(_ node: PosixRegex.Node) throws(PosixRegex.CompileError) {
     if steps.count > RegexProgram.maxSteps { throw PosixRegex.CompileError(message: "Regular expression too big") }
     switch node {
-    case .byte, .any, .set: if let single = RegexProgram.single(node) { steps.append(.single(single)) }
+    case .byte, .any, .set: if let single = RegexProgram.characterTest(node) { steps.append(.single(single)) }
     case .lineStart: steps.append(.lineStart)
     case .lineEnd: steps.append(.lineEnd)
     case .wordStart: steps.append(.wordStart)
@@ -77,30 +77,30 @@ struct RegexProgram: Sendable {
     case .wordEdge: steps.append(.wordEdge)
     case .group(let inner, let number):
       steps.append(.open(number - 1))
-      try add(inner)
+      try compileNode(inner)
       steps.append(.close(number - 1))
     case .again(let number): steps.append(.again(number - 1))
-    case .sequence(let nodes): for node in nodes { try add(node) }
+    case .sequence(let nodes): for node in nodes { try compileNode(node) }
     case .alternatives(let branches):
       var ends: [Int] = []
       for (place, branch) in branches.enumerated() {
         let split = steps.count
         if place + 1 < branches.count { steps.append(.split(split + 1, 0)) }
-        try add(branch)
+        try compileNode(branch)
         if place + 1 == branches.count { break }
         ends.append(steps.count)
         steps.append(.jump(0))
         steps[split] = .split(split + 1, steps.count)
       }
       for end in ends { steps[end] = .jump(steps.count) }
-    case .many(let inner, let least, let most): try add(inner, least: least, most: most)
+    case .many(let inner, let least, let most): try compileRepetition(inner, least: least, most: most)
     }
   }
 
-  private mutating func add(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex.CompileError) {
-    for _ in 0..<least { try add(inner) }
+  private mutating func compileRepetition(_ inner: PosixRegex.Node, least: Int, most: Int?) throws(PosixRegex.CompileError) {
+    for _ in 0..<least { try compileNode(inner) }
     guard let most else {
-      if let single = RegexProgram.single(inner) {
+      if let single = RegexProgram.characterTest(inner) {
         steps.append(.run(single))
         return
       }
@@ -108,7 +108,7 @@ struct RegexProgram: Sendable {
       markCount += 1
       let start = steps.count
       steps += [.split(start + 1, 0), .mark(mark)]
-      try add(inner)
+      try compileNode(inner)
       steps += [.moved(mark), .jump(start)]
       steps[start] = .split(start + 1, steps.count)
       return
@@ -117,12 +117,12 @@ struct RegexProgram: Sendable {
     for _ in least..<max(least, most) {
       splits.append(steps.count)
       steps.append(.split(0, 0))
-      try add(inner)
+      try compileNode(inner)
     }
     for split in splits { steps[split] = .split(split + 1, steps.count) }
   }
 
-  private static func single(_ node: PosixRegex.Node) -> CharacterTest? {
+  private static func characterTest(_ node: PosixRegex.Node) -> CharacterTest? {
     switch node {
     case .byte(let byte): .byte(byte)
     case .any: .any

@@ -53,29 +53,29 @@ struct UTCDateTime: Sendable {
         text.append(character)
         continue
       }
-      text += field(mark)
+      text += formatDirective(mark)
     }
     return text
   }
 
-  private func field(_ mark: Character) -> String {
-    func zeros(_ number: Int, _ width: Int) -> String {
+  private func formatDirective(_ mark: Character) -> String {
+    func zeroPadded(_ number: Int, _ width: Int) -> String {
       let digits = String(number)
       return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
     switch mark {
     case "Y": return String(year)
-    case "y": return zeros(year % 100, 2)
-    case "C": return zeros(year / 100, 2)
-    case "m": return zeros(month, 2)
-    case "d": return zeros(day, 2)
-    case "e": return padded(day, 2)
-    case "j": return zeros(dayOfYear, 3)
-    case "H": return zeros(hour, 2)
-    case "I": return zeros((hour + 11) % 12 + 1, 2)
-    case "M": return zeros(minute, 2)
-    case "S": return zeros(second, 2)
-    case "N": return zeros(nanosecond, 9)
+    case "y": return zeroPadded(year % 100, 2)
+    case "C": return zeroPadded(year / 100, 2)
+    case "m": return zeroPadded(month, 2)
+    case "d": return zeroPadded(day, 2)
+    case "e": return rightAlignedNumber(day, 2)
+    case "j": return zeroPadded(dayOfYear, 3)
+    case "H": return zeroPadded(hour, 2)
+    case "I": return zeroPadded((hour + 11) % 12 + 1, 2)
+    case "M": return zeroPadded(minute, 2)
+    case "S": return zeroPadded(second, 2)
+    case "N": return zeroPadded(nanosecond, 9)
     case "p": return hour < 12 ? "AM" : "PM"
     case "s": return String(unixSeconds)
     case "a": return String(UTCDateTime.days[weekday].prefix(3))
@@ -103,21 +103,21 @@ struct UTCDateTime: Sendable {
 
 /// The `date` applet.
 enum DateApplet {
-  static func start(_ call: inout Applet.Call) -> Applet.StartResult {
+  static func start(_ call: inout Applet.AppletInvocation) -> Applet.StartResult {
     var format = "%a %b %e %H:%M:%S %Z %Y"
     var seconds = call.zeroSeconds + call.now.nanoseconds / 1_000_000_000
     var nanosecond = Int(call.now.nanoseconds % 1_000_000_000)
     var reader = OptionReader(call.arguments)
-    while let option = reader.next() {
+    while let option = reader.nextOption() {
       switch option {
       case "u", "--utc": break
       case "I":
-        let kind = reader.value() ?? ""
+        let kind = reader.takeOptionValue() ?? ""
         format = kind.hasPrefix("s") ? "%Y-%m-%dT%H:%M:%S+00:00" : "%Y-%m-%d"
       case "--iso-8601", "--rfc-3339=date": format = "%Y-%m-%d"
       case "R": format = "%a, %d %b %Y %H:%M:%S +0000"
       case "d":
-        let text = reader.value() ?? ""
+        let text = reader.takeOptionValue() ?? ""
         guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
           return call.fail("invalid date '\(text)'")
         }

@@ -42,7 +42,7 @@ struct CaddyReader {
     if context.option("config")?.hasSuffix(".json") == true {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
-    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { context.variable(String($0.1)) ?? String($0.2 ?? "") }
+    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { context.environmentVariable(String($0.1)) ?? String($0.2 ?? "") }
     var rest = text.split(separator: "\n").map { configurationWords($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
     var sites = parse(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }

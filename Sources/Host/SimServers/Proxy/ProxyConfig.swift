@@ -194,7 +194,7 @@ extension ProgramContext {
 
   /// Replaces `${NAME}` and `$NAME` with the container's environment variables. Unset names are left unchanged.
   func substitutingVariables(in text: String) -> String {
-    text.replacing(/\$(?:\{(\w+)\}|(\w+))/) { variable(String($0.1 ?? $0.2 ?? "")) ?? String($0.0) }
+    text.replacing(/\$(?:\{(\w+)\}|(\w+))/) { environmentVariable(String($0.1 ?? $0.2 ?? "")) ?? String($0.0) }
   }
 }
 

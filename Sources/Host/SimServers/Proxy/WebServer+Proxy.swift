@@ -60,7 +60,7 @@ extension WebServer {
         return relay(answer, of: number, in: place, at: now, into: &out)
       }
     case .finished(.own(let number)), .reset(.own(let number)):
-      let answer = proxy?.forwards.update(number) { $0.reader.end() } ?? nil
+      let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
       return relay(answer, of: number, in: place, at: now, into: &out)
     case .failed(.own(let number), let failure): tryNextServer(number, failure, in: place, at: now, into: &out)
     case .due:
@@ -80,7 +80,7 @@ extension WebServer {
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
-    for name in SortedMap(names.map { ($0, true) }).keys { out.post(.resolve(NameLookup(name))) }
+    for name in SortedMap(names.map { ($0, true) }).keys { out.post(.resolve(DNSLookup(name))) }
     proxy?.config.discovery?.nextPoll = now
     reportUnmodelledFeatures(into: &out)
   }
@@ -98,7 +98,7 @@ extension WebServer {
   }
 
   private mutating func handleDNSAnswer(
-    _ name: String, _ answer: NameAnswer, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
+    _ name: String, _ answer: DNSLookupResult, in place: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
     proxy?.addresses[name] = found
@@ -161,7 +161,7 @@ extension WebServer {
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
       exchanges[socket] = Exchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
-      for name in names { out.post(.resolve(NameLookup(name))) }
+      for name in names { out.post(.resolve(DNSLookup(name))) }
       if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
     }
   }

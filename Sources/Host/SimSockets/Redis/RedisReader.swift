@@ -14,7 +14,7 @@ public struct RedisProtocolError: Error, Hashable {
 /// An incremental parser for the Redis protocol (RESP 2).
 ///
 /// A server's reader also accepts inline commands, as typed into `nc` or telnet, and returns them as arrays.
-public struct RedisReader: Sendable {
+public struct RedisProtocolParser: Sendable {
   private let takesInline: Bool
   private var buffer: [UInt8] = []
 
@@ -32,7 +32,7 @@ public struct RedisReader: Sendable {
     do {
       while offset < buffer.count {
         var next = offset
-        guard let reply = try value(&next, depth: 0) else { break }
+        guard let reply = try parseValue(&next, depth: 0) else { break }
         offset = next
         replies.append(reply)
       }
@@ -40,14 +40,14 @@ public struct RedisReader: Sendable {
       if replies.isEmpty { throw error }
     }
     if offset == buffer.count { buffer = [] } else if offset > 0 { buffer.removeFirst(offset) }
-    if buffer.count > 2 * RedisReader.longest {
+    if buffer.count > 2 * RedisProtocolParser.longest {
       throw RedisProtocolError("ERR Protocol error: too big mbulk count string")
     }
     return replies
   }
 
   /// Parses the value at `offset` and advances past it. Returns nil if the value is incomplete.
-  private func value(_ offset: inout Int, depth: Int) throws(RedisProtocolError) -> RedisReply? {
+  private func parseValue(_ offset: inout Int, depth: Int) throws(RedisProtocolError) -> RedisReply? {
     guard let end = buffer[offset...].firstIndex(of: 10) else {
       if buffer.count - offset > 64 << 10 { throw RedisProtocolError("ERR Protocol error: too big inline request") }
       return nil
@@ -59,7 +59,7 @@ public struct RedisReader: Sendable {
       guard let words = RedisArgumentSplitter.split(line) else {
         throw RedisProtocolError("ERR Protocol error: unbalanced quotes in request")
       }
-      return .list(words)
+      return .bulkArray(words)
     }
     offset = end + 1
     let rest = line.dropFirst()
@@ -68,7 +68,7 @@ public struct RedisReader: Sendable {
     case UInt8(ascii: "-"): return .error(String(decoding: rest, as: UTF8.self))
     case UInt8(ascii: ":"): return .integer(Int(String(decoding: rest, as: UTF8.self)) ?? 0)
     case UInt8(ascii: "$"):
-      guard let count = RedisReader.number(rest), count >= -1, count <= RedisReader.longest else {
+      guard let count = RedisProtocolParser.parseInteger(rest), count >= -1, count <= RedisProtocolParser.longest else {
         throw RedisProtocolError("ERR Protocol error: invalid bulk length")
       }
       if count < 0 { return .null }
@@ -76,7 +76,7 @@ public struct RedisReader: Sendable {
       defer { offset += count + 2 }
       return .bulk(Array(buffer[offset..<offset + count]))
     case UInt8(ascii: "*"):
-      guard let count = RedisReader.number(rest), count <= 1 << 20, depth < 8 else {
+      guard let count = RedisProtocolParser.parseInteger(rest), count <= 1 << 20, depth < 8 else {
         throw RedisProtocolError("ERR Protocol error: invalid multibulk length")
       }
       if count < 0 { return takesInline ? .array([]) : .nullArray }
@@ -87,7 +87,7 @@ public struct RedisReader: Sendable {
           let got = String(decoding: [buffer[offset]], as: UTF8.self)
           throw RedisProtocolError("ERR Protocol error: expected '$', got '\(got)'")
         }
-        guard let value = try value(&offset, depth: depth + 1) else { return nil }
+        guard let value = try parseValue(&offset, depth: depth + 1) else { return nil }
         values.append(value)
       }
       return .array(values)
@@ -96,7 +96,7 @@ public struct RedisReader: Sendable {
   }
 
   /// Parses a decimal integer with an optional minus sign. Returns nil if it is malformed or overflows.
-  public static func number(_ bytes: some Sequence<UInt8>) -> Int? {
+  public static func parseInteger(_ bytes: some Sequence<UInt8>) -> Int? {
     var result = 0
     var isNegative = false
     var digits = 0

@@ -20,10 +20,10 @@ public enum RedisReply: Hashable, Sendable {
   public static let ok = RedisReply.status("OK")
 
   /// Returns a bulk string, or null if `bytes` is nil.
-  public static func optional(_ bytes: [UInt8]?) -> RedisReply { bytes.map { .bulk($0) } ?? .null }
+  public static func bulkOrNull(_ bytes: [UInt8]?) -> RedisReply { bytes.map { .bulk($0) } ?? .null }
 
   /// Returns an array of bulk strings.
-  public static func list(_ values: some Sequence<[UInt8]>) -> RedisReply { .array(values.map { .bulk($0) }) }
+  public static func bulkArray(_ values: some Sequence<[UInt8]>) -> RedisReply { .array(values.map { .bulk($0) }) }
 
   /// The value's wire encoding.
   public var bytes: [UInt8] {
@@ -34,7 +34,7 @@ public enum RedisReply: Hashable, Sendable {
 
   /// Appends the value's wire encoding to `bytes`.
   public func write(to bytes: inout [UInt8]) {
-    func line(_ mark: StaticString, _ number: Int) {
+    func appendNumberLine(_ mark: StaticString, _ number: Int) {
       bytes.append(static: mark)
       bytes.append(decimal: number)
       bytes.append(static: "\r\n")
@@ -42,15 +42,15 @@ public enum RedisReply: Hashable, Sendable {
     switch self {
     case .status(let text): bytes.append(contentsOf: "+\(text)\r\n".utf8)
     case .error(let text): bytes.append(contentsOf: "-\(text)\r\n".utf8)
-    case .integer(let number): line(":", number)
+    case .integer(let number): appendNumberLine(":", number)
     case .bulk(let value):
-      line("$", value.count)
+      appendNumberLine("$", value.count)
       bytes.append(contentsOf: value)
       bytes.append(static: "\r\n")
-    case .null: line("$", -1)
-    case .nullArray: line("*", -1)
+    case .null: appendNumberLine("$", -1)
+    case .nullArray: appendNumberLine("*", -1)
     case .array(let values):
-      line("*", values.count)
+      appendNumberLine("*", values.count)
       for value in values { value.write(to: &bytes) }
     }
   }

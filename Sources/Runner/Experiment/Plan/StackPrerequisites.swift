@@ -71,7 +71,7 @@ struct StackPrerequisites: Sendable {
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
         guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isSystemManaged(path) else { continue }
         do throws(FileError) {
-          try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: .zero)
+          try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
         } catch {
           assumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
           continue

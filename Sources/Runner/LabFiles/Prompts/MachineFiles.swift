@@ -22,7 +22,7 @@ package final class MachineFiles {
     backend = prompts.backend
     sizeLimit = prompts.fileSpace
     self.tree = tree ?? Self.initialTree(at: place, backend.now)
-    self.tree.freeSpace = sizeLimit - self.tree.size()
+    self.tree.freeSpace = sizeLimit - self.tree.diskUsage()
   }
 
   /// Returns the initial files of a machine whose files the backend does not provide.
@@ -36,14 +36,14 @@ package final class MachineFiles {
   /// Replaces the tree with one that another process has stored.
   func replace(with stored: FileTree) {
     tree = stored
-    tree.freeSpace = sizeLimit - stored.size()
+    tree.freeSpace = sizeLimit - stored.diskUsage()
   }
 
   /// Writes a file, creating its parent folders. Returns an error message on failure.
   package func write(_ bytes: [UInt8], to path: String) -> String? {
     sync()
     do {
-      try tree.makeDirectory(FileTree.directory(of: path), parents: true, at: backend.now)
+      try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: backend.now)
       try tree.write(path, bytes, at: backend.now)
     } catch { return error.message }
     push()

@@ -19,7 +19,7 @@ extension Program {
   func writeFile(_ path: String, _ bytes: [UInt8]) throws(HostFileError) {
     let path = absolute(path)
     do {
-      try files.tree.makeDirectory(FileTree.absolute("..", from: path), parents: true, at: backend.now)
+      try files.tree.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: backend.now)
       try files.tree.write(path, bytes, at: backend.now)
     } catch { throw HostFileError(reason: error.message.lowercased()) }
   }
@@ -39,7 +39,7 @@ extension Program {
   }
 
   func remove(_ path: String) throws(HostFileError) {
-    if files.tree.linkEntry(absolute(path)) == nil { return }
+    if files.tree.entryWithoutFollowingLink(absolute(path)) == nil { return }
     do { try files.tree.remove(absolute(path), recursive: true) } catch {
       throw HostFileError(reason: error.message.lowercased())
     }
@@ -47,7 +47,7 @@ extension Program {
 
   func fileExists(_ path: String) -> Bool { files.tree.exists(absolute(path)) }
   func isFolder(_ path: String) -> Bool { files.tree.isDirectory(absolute(path)) }
-  func list(_ folder: String) -> [String] { (try? files.tree.list(absolute(folder))) ?? [] }
+  func list(_ folder: String) -> [String] { (try? files.tree.listDirectory(absolute(folder))) ?? [] }
 
-  private func absolute(_ path: String) -> String { FileTree.absolute(path, from: command.directory) }
+  private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
 }

@@ -19,7 +19,7 @@ extension Program {
     let console = shell.console
     defer { console.editedFile = nil }
     for path in paths where !isInterrupted {
-      console.editedFile = (shell.place, FileTree.absolute(path, from: command.directory))
+      console.editedFile = (shell.place, FileTree.absolutePath(path, from: command.directory))
       backend.scheduler.wait { console.editedFile == nil || self.isInterrupted }
     }
     shell.files.sync()

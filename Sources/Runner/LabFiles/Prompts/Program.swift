@@ -12,7 +12,7 @@ import Workloads
 
 /// A running built-in program, started by a prompt's shell. It can access only its machine's files and the backend.
 final class Program {
-  let id: ExternalID
+  let id: ExternalProcessID
   let command: ExternalCommand
   let shell: ShellDriver
   var isFullyFed: Bool = false
@@ -28,7 +28,7 @@ final class Program {
   /// The address of the laptop's own Docker.
   private static let laptopAddress: String = "unix:///run/laptop.sock"
 
-  init(_ id: ExternalID, _ command: ExternalCommand, in shell: ShellDriver) {
+  init(_ id: ExternalProcessID, _ command: ExternalCommand, in shell: ShellDriver) {
     self.id = id
     self.command = command
     self.shell = shell
@@ -69,7 +69,7 @@ final class Program {
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
     case "curl": return Int(CurlCommandLine.run(rest, in: self))
     case "clear": return printMessage("\u{1B}[H\u{1B}[2J")
-    case "hostname" where rest.isEmpty: return printMessage(shell.files.tree.text("/etc/hostname") ?? place.name + "\n")
+    case "hostname" where rest.isEmpty: return printMessage(shell.files.tree.readText("/etc/hostname") ?? place.name + "\n")
     default:
       // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]

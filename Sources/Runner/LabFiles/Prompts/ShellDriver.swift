@@ -10,7 +10,7 @@ package final class ShellDriver {
   let prompts: PromptSessions
   private(set) var process: ShellProcess
   private let write: (ShellStream, [UInt8]) -> Void
-  private var programs: [ExternalID: Program] = [:]
+  private var programs: [ExternalProcessID: Program] = [:]
   private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
   /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
   private var lead: Duration = .zero
@@ -53,7 +53,7 @@ package final class ShellDriver {
 
   /// Starts the session's next script.
   func run(_ script: String) {
-    process.run(script)
+    process.loadScript(script)
     send(.start)
   }
 
@@ -163,7 +163,7 @@ package final class ShellDriver {
   }
 
   /// Returns whether a program's standard input is the keyboard.
-  func isKeyboard(of id: ExternalID) -> Bool { actions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
+  func isKeyboard(of id: ExternalProcessID) -> Bool { actions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0]) }
 
   /// A shell script that sets this session's variables in another shell.
   var variables: String {
@@ -171,9 +171,9 @@ package final class ShellDriver {
     var tree = FileTree()
     var rng = rng
     var out = Outbox<ShellAction>()
-    copy.run("{ set; export -p; } >/variables")
+    copy.loadScript("{ set; export -p; } >/variables")
     copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
-    return tree.text("/variables") ?? ""
+    return tree.readText("/variables") ?? ""
   }
 
   private func actions(after inputs: ShellInput...) -> [ShellAction] {

@@ -66,11 +66,11 @@ extension LiveSession {
     let prompt = prompts.session(at: place)
     prompt.files.sync()
     let typed = word.lastIndex(of: "/").map { String(word[...$0]) } ?? ""
-    let folder = FileTree.absolute(
+    let folder = FileTree.absolutePath(
       (typed.hasPrefix("~/") ? place.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
-    return ((try? prompt.files.tree.list(folder)) ?? []).filter { !$0.hasPrefix(".") || word != typed }.map { name in
+    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || word != typed }.map { name in
       let quoted = name.map { $0.isLetter || $0.isNumber || "._-+=:,@".contains($0) ? "\($0)" : "\\\($0)" }.joined()
-      return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolute(name, from: folder)) ? "/" : "")
+      return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolutePath(name, from: folder)) ? "/" : "")
     }
   }
 }

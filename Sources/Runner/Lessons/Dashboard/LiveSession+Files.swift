@@ -16,7 +16,7 @@ extension LiveSession {
     let tree = presentFiles(at: place).tree
     do {
       if tree.isDirectory(path) {
-        let names = try tree.list(path).map { $0 + (tree.isDirectory(FileTree.absolute($0, from: path)) ? "/" : "") }
+        let names = try tree.listDirectory(path).map { $0 + (tree.isDirectory(FileTree.absolutePath($0, from: path)) ? "/" : "") }
         return ["path": .string(path), "names": .strings(names)]
       }
       let bytes = tree.exists(path) ? try tree.read(path) : []

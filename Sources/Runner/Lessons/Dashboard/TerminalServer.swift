@@ -82,7 +82,7 @@ package final class TerminalServer {
     case "open": open(Base64.bytes(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
     case "translate": if let other = session.lesson?.translation { show(other) }
     case "read", "write":
-      let path = FileTree.absolute(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
+      let path = FileTree.absolutePath(request["path"].string ?? ".", from: terminal(id).promptSession.directory)
       let result =
         request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request)
       send(["is": "reply", "id": request["id"], "result": result])

@@ -52,7 +52,7 @@ package final class LiveSession: ProgressStore {
       guard let own = state.files, let present = backend.files(of: place.name) else { continue }
       var merged = present
       let first = MachineFiles.initialTree(at: place, own.entry("/etc/hostname")?.modified ?? .zero)
-      merged.adopt(own, beyond: first, fresh: Engine.freshMachineFiles)
+      merged.mergeChangedEntries(own, beyond: first, fresh: Engine.freshMachineFiles)
       try backend.apply(FileChanges(from: present, to: merged), to: place.name)
       stored.prompts[place]?.files = nil
     }

@@ -11,7 +11,7 @@ public struct ReportRecord: Archivable {
   private var text = ""
   private var bytes: [UInt8] = []
 
-  private static let questions: [NameLookup.Kind] = [.host, .a, .aaaa, .pointer]
+  private static let questions: [DNSLookup.Kind] = [.host, .a, .aaaa, .pointer]
 
   public init() {}
 
@@ -94,7 +94,7 @@ public struct ReportRecord: Archivable {
     case 6: return .wrote(process, numbers[0] == 1 ? .output : .error, bytes)
     case 7: return .exited(process, code: Int32(clamping: numbers[0]), isOutOfMemory: numbers[1] == 1)
     case 8 where ReportRecord.questions.indices.contains(numbers[0]):
-      return .talked(process, .resolve(NameLookup(text, ReportRecord.questions[numbers[0]])))
+      return .talked(process, .resolve(DNSLookup(text, ReportRecord.questions[numbers[0]])))
     case 9: return .talked(process, .dial(socket, to: target, over: numbers[3] == 0 ? .tcp : .udp))
     case 10: return .talked(process, .send(socket, bytes))
     case 11: return .talked(process, .finish(socket))

@@ -237,7 +237,7 @@ package class ServedWorld {
 }
 
 extension LabPort {
-  fileprivate var transport: Transport { isUDP ? .udp : .tcp }
+  fileprivate var transport: TransportProtocol { isUDP ? .udp : .tcp }
 
   /// Returns the port's address on the simulated network.
   fileprivate func address(in world: World) -> SocketAddress {

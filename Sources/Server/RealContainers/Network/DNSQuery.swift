@@ -4,7 +4,7 @@ import SimSockets
 /// A DNS query from a real program. Source: RFC 1035 §4.1.
 struct DNSQuery {
   /// The question for the simulated resolver. Types other than A and PTR are treated as AAAA, which has no records.
-  let question: NameLookup
+  let question: DNSLookup
   /// The message up to the end of its question.
   private let queryBytes: [UInt8]
 
@@ -21,12 +21,12 @@ struct DNSQuery {
     let type = message.uint16(at: offset + 1)
     question =
       type == 12
-      ? NameLookup(labels.prefix(4).reversed().joined(separator: "."), .pointer)
-      : NameLookup(labels.joined(separator: "."), type == 1 ? .a : .aaaa)
+      ? DNSLookup(labels.prefix(4).reversed().joined(separator: "."), .pointer)
+      : DNSLookup(labels.joined(separator: "."), type == 1 ? .a : .aaaa)
   }
 
   /// Encodes the DNS response, or returns nil if the resolver does not respond.
-  func reply(_ answer: NameAnswer) -> [UInt8]? {
+  func reply(_ answer: DNSLookupResult) -> [UInt8]? {
     var (records, code): ([[UInt8]], UInt8) = ([], 0)
     switch answer {
     case .addresses(let addresses): records = question.kind == .a ? addresses.map(\.octets) : []

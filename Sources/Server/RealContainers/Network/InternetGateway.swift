@@ -78,7 +78,7 @@ import World
     router?.handle(.finished(socket))
   }
 
-  private nonisolated static func lookUp(_ name: String) -> NameAnswer {
+  private nonisolated static func lookUp(_ name: String) -> DNSLookupResult {
     var hints = addrinfo()
     hints.ai_family = AF_INET
     hints.ai_protocol = Int32(IPPROTO_TCP)

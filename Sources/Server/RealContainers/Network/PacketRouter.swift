@@ -32,7 +32,7 @@ final class PacketRouter {
   private let order: (NetAction) -> Void
   private var connections: [SocketNumber: Connection] = [:]
   private var sockets: [ConnectionKey: SocketNumber] = [:]
-  private var questions: [NameLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
+  private var questions: [DNSLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
   private var pings: [Int: Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 

@@ -39,7 +39,7 @@ extension EngineAnswer {
   ) throws(APIError) -> EngineAnswer {
     let files = try files(of: name, on: &node, at: now)
     var archive = TarArchive()
-    for child in (try? files.list("/")) ?? [] { archive.add("/" + child, in: files, as: child) }
+    for child in (try? files.listDirectory("/")) ?? [] { archive.add("/" + child, in: files, as: child) }
     try emitEvent("export", of: name, on: &node, at: now)
     return EngineAnswer(
       status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatedBytes(archive.bytes))
@@ -114,18 +114,18 @@ extension EngineAnswer {
   private static func resolveArchivePath(
     of path: String, in files: FileTree, _ container: String
   ) throws(APIError) -> ArchivePath {
-    let absolute = FileTree.normalized("/" + path)
+    let absolute = FileTree.normalizedPath("/" + path)
     // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
     let isInside = path == "." || path.hasSuffix("/.")
     let follows = isInside || path.hasSuffix("/")
-    guard let entry = follows ? files.entry(absolute) : files.linkEntry(absolute) else {
+    guard let entry = follows ? files.entry(absolute) : files.entryWithoutFollowingLink(absolute) else {
       throw APIError(.notFound, "Could not find the file \(path) in container \(container)")
     }
     let name = isInside && absolute != "/" ? "." : absolute.split(separator: "/").last.map(String.init) ?? "/"
     guard case .link(let target) = entry.content else { return ArchivePath(path: absolute, name: name, entry: entry) }
     // A symlink's target is reported fully resolved.
     let folder = "/" + absolute.split(separator: "/").dropLast().joined(separator: "/")
-    let end = files.realPath(absolute) ?? FileTree.absolute(target, from: folder)
+    let end = files.realPath(absolute) ?? FileTree.absolutePath(target, from: folder)
     return ArchivePath(path: absolute, name: name, entry: entry, target: end)
   }
 }
@@ -157,10 +157,10 @@ private struct ArchivePath {
 extension TarArchive {
   /// Adds a path from a file tree, recursively, under the given name.
   fileprivate mutating func add(_ path: String, in files: FileTree, as name: String) {
-    guard let entry = files.linkEntry(path) else { return }
+    guard let entry = files.entryWithoutFollowingLink(path) else { return }
     add(name, entry)
     if !entry.isDirectory { return }
-    for child in (try? files.list(path)) ?? [] {
+    for child in (try? files.listDirectory(path)) ?? [] {
       add(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")
     }
   }

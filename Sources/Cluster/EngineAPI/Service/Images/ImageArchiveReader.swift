@@ -32,8 +32,8 @@ struct ImageArchiveReader {
     for item in archive.items {
       switch item.kind {
       case .link(let target):
-        files[item.path] = files[FileTree.absolute(target, from: FileTree.directory(of: item.path))]
-      case .hardLink(let target): files[item.path] = files[FileTree.normalized(target)]
+        files[item.path] = files[FileTree.absolutePath(target, from: FileTree.parentDirectory(of: item.path))]
+      case .hardLink(let target): files[item.path] = files[FileTree.normalizedPath(target)]
       case .file, .directory: break
       }
     }

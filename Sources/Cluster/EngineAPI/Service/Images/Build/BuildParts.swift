@@ -54,7 +54,7 @@ struct BuildContext {
     if FileCopy.escapesRoot(request.dockerfile) {
       throw APIError(.system, "forbidden path outside the build context: \(request.dockerfile) ()")
     }
-    var path = FileTree.normalized("/" + request.dockerfile)
+    var path = FileTree.normalizedPath("/" + request.dockerfile)
     // Only the default name falls back to lowercase `dockerfile`.
     if !files.exists(path), request.dockerfile == "Dockerfile" { path = "/dockerfile" }
     guard files.exists(path) else {

@@ -26,10 +26,10 @@ struct BuildProducts {
   /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
   func add(_ sources: [String], to files: inout FileTree, at now: Instant) {
     for source in sources {
-      let wanted = PathPattern(FileTree.normalized("/" + source))
-      let path = FileTree.normalized("/" + source.replacing("*", with: "app"))
+      let wanted = PathPattern(FileTree.normalizedPath("/" + source))
+      let path = FileTree.normalizedPath("/" + source.replacing("*", with: "app"))
       let folder = String(path.dropLast(path.split(separator: "/").last?.count ?? 0))
-      let isThere = files.exists(path) || ((try? files.list(folder)) ?? []).contains { wanted.matches(folder + $0) }
+      let isThere = files.exists(path) || ((try? files.listDirectory(folder)) ?? []).contains { wanted.matches(folder + $0) }
       if isThere { continue }
       let name = String(path.split(separator: "/").last ?? "")
       let isOneFile = !isFolder || name.contains(".")

@@ -9,10 +9,10 @@ extension FileTree {
   init(buildContext archive: TarArchive) throws(APIError) {
     self.init()
     for item in archive.items {
-      let path = FileTree.normalized("/" + item.path)
+      let path = FileTree.normalizedPath("/" + item.path)
       do throws(FileError) {
         // A later entry replaces an earlier one of another kind.
-        if path != "/", let earlier = linkEntry(path), earlier.isDirectory != item.isDirectory {
+        if path != "/", let earlier = entryWithoutFollowingLink(path), earlier.isDirectory != item.isDirectory {
           try remove(path, recursive: true)
         }
         try extract(item, under: "", at: item.modified)

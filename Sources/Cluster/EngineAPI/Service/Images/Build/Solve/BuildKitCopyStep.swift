@@ -47,7 +47,7 @@ struct BuildKitCopyStep {
     }
     for written in instruction.values(of: "chmod") where !written.isEmpty {
       let mode = try change.expandForBuildKit(of: written, instruction)
-      if FileEntry.mode(mode, from: 0) == nil {
+      if FileEntry.parseChmodMode(mode, from: 0) == nil {
         throw SolveError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
       copy.mode = mode
@@ -61,7 +61,7 @@ struct BuildKitCopyStep {
         throw SolveError("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
       }
       // Of `a/./b/c` only the parents after the dot are kept.
-      let dropped = pattern.firstRange(of: "/./").map { FileTree.normalized("/" + pattern[..<$0.lowerBound]) } ?? ""
+      let dropped = pattern.firstRange(of: "/./").map { FileTree.normalizedPath("/" + pattern[..<$0.lowerBound]) } ?? ""
       for path in copy.matches(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
         cacheKeyInputs += [

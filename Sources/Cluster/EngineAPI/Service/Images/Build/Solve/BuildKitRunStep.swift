@@ -62,7 +62,7 @@ struct BuildKitRunStep: Sendable {
   mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveError) {
     var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
-    var origin = mount.kind == .bind ? FileTree.normalized("/" + mount.source) : "/"
+    var origin = mount.kind == .bind ? FileTree.normalizedPath("/" + mount.source) : "/"
     if mount.kind == .secret {
       if secret == nil, mount.isRequired { throw SolveError("secret \(mount.id): not found") }
       guard let secret else { return }

@@ -156,7 +156,7 @@ struct SolveOperation: EngineOperation {
     for (name, files) in sources.folders where number == graph.needed.first {
       let title =
         name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
-      pushFront(.transfer(title, of: name, files.size()))
+      pushFront(.transfer(title, of: name, files.diskUsage()))
     }
     guard case .image = plan.base else { return }
     count.total += 1
