@@ -5,35 +5,35 @@ import Testing
 /// Source: moby/swarmkit `internal/idm/idm_test.go`, moby/moby `daemon/libnetwork/bitmap/sequence_test.go`.
 @Suite struct IDSpaceTests {
   @Test("non-serial allocation always takes the lowest free ID") func lowestFirst() throws {
-    var space = IDSpace(50...52)
+    var space = IntegerAllocator(50...52)
     #expect(try space.allocate(isSerial: false) == 50)
     #expect(try space.allocate(isSerial: false) == 51)
     space.release(50)
     #expect(try space.allocate(isSerial: false) == 50)
     #expect(try space.allocate(isSerial: false) == 52)
-    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(isSerial: false) }
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(isSerial: false) }
   }
 
   @Test("serial allocation continues after the last ID and wraps around") func serial() throws {
-    var space = IDSpace(50...55)
+    var space = IntegerAllocator(50...55)
     for expected in UInt32(50)...54 { #expect(try space.allocate(isSerial: true) == expected) }
     space.release(50)
     space.release(53)
     #expect(try space.allocate(isSerial: true) == 55)
     #expect(try space.allocate(isSerial: true) == 50)
     #expect(try space.allocate(isSerial: true) == 53)
-    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(isSerial: true) }
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(isSerial: true) }
   }
 
   @Test("requesting a specific ID does not move the cursor") func namedKeepsCursor() throws {
-    var space = IDSpace(0...9)
+    var space = IntegerAllocator(0...9)
     #expect(try space.allocate(isSerial: true) == 0)
     try space.reserve(7)
     #expect(try space.allocate(isSerial: true) == 1)
   }
 
   @Test("allocating the lowest free ID also moves the cursor") func lowestMovesCursor() throws {
-    var space = IDSpace(0...9)
+    var space = IntegerAllocator(0...9)
     #expect(try space.allocate(isSerial: false) == 0)
     #expect(try space.allocate(isSerial: false) == 1)
     space.release(0)
@@ -41,13 +41,13 @@ import Testing
   }
 
   @Test("an ID that is in use or out of range is rejected with Docker's error message") func refusals() throws {
-    var space = IDSpace(10...20)
+    var space = IntegerAllocator(10...20)
     try space.reserve(10)
-    #expect(throws: IDSpace.ReservationError.taken(10)) { try space.reserve(10) }
-    #expect(throws: IDSpace.ReservationError.outside(21)) { try space.reserve(21) }
-    #expect("\(IDSpace.ReservationError.taken(10))" == "requested bit is already allocated")
-    #expect("\(IDSpace.ReservationError.outside(21))" == "requested id does not belong to the set")
-    #expect("\(IDSpace.ReservationError.exhausted)" == "no bit available")
+    #expect(throws: IntegerAllocator.ReservationError.taken(10)) { try space.reserve(10) }
+    #expect(throws: IntegerAllocator.ReservationError.outside(21)) { try space.reserve(21) }
+    #expect("\(IntegerAllocator.ReservationError.taken(10))" == "requested bit is already allocated")
+    #expect("\(IntegerAllocator.ReservationError.outside(21))" == "requested id does not belong to the set")
+    #expect("\(IntegerAllocator.ReservationError.exhausted)" == "no bit available")
     space.release(10)
     space.release(10)
     #expect(space.count == 0)
@@ -56,13 +56,13 @@ import Testing
   }
 
   @Test("allocation within a subrange starts at its beginning unless the cursor is inside it") func parts() throws {
-    var space = IDSpace(0...255)
+    var space = IntegerAllocator(0...255)
     #expect(try space.allocate(in: 128...143, isSerial: true) == 128)
     #expect(try space.allocate(in: 128...143, isSerial: true) == 129)
     #expect(try space.allocate(in: 0...7, isSerial: true) == 0)
     #expect(try space.allocate(in: 128...143, isSerial: true) == 130)
     for _ in 131...143 { _ = try space.allocate(in: 128...143, isSerial: true) }
-    #expect(throws: IDSpace.ReservationError.exhausted) { try space.allocate(in: 128...143, isSerial: true) }
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(in: 128...143, isSerial: true) }
   }
 
   @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
@@ -70,7 +70,7 @@ import Testing
     var rng = SeededRNG(seed: seed, label: "ids")
     let lower = UInt32(rng.below(70))
     let range = lower...lower + UInt32(rng.below(200))
-    var space = IDSpace(range)
+    var space = IntegerAllocator(range)
     var twin = NaiveIDSpace(range: range)
     for _ in 0..<600 {
       let number = lower + UInt32(rng.below(210))
@@ -113,7 +113,7 @@ private struct NaiveIDSpace {
 @Suite struct PortAndVXLANSpaceTests {
   @Test("dynamic ports count up from 30000, skip ports in use and are not reused immediately")
   func dynamicPorts() throws {
-    var ports = PortSpace()
+    var ports = PublishedPortAllocator()
     #expect(try ports.allocate() == 30_000)
     try ports.reserve(30_001)
     try ports.reserve(8080)
@@ -121,21 +121,21 @@ private struct NaiveIDSpace {
     ports.release(30_000)
     ports.release(30_002)
     #expect(try ports.allocate() == 30_003)
-    #expect(throws: IDSpace.ReservationError.taken(8080)) { try ports.reserve(8080) }
-    #expect(throws: IDSpace.ReservationError.outside(0)) { try ports.reserve(0) }
-    #expect(throws: IDSpace.ReservationError.outside(65_536)) { try ports.reserve(65_536) }
+    #expect(throws: IntegerAllocator.ReservationError.taken(8080)) { try ports.reserve(8080) }
+    #expect(throws: IntegerAllocator.ReservationError.outside(0)) { try ports.reserve(0) }
+    #expect(throws: IntegerAllocator.ReservationError.outside(65_536)) { try ports.reserve(65_536) }
   }
 
   @Test("dynamic port allocation wraps from 32767 to 30000, and is exhausted after 2768 ports") func wrap() throws {
-    var ports = PortSpace()
+    var ports = PublishedPortAllocator()
     for expected in UInt32(30_000)...32_767 { #expect(try ports.allocate() == expected) }
-    #expect(throws: IDSpace.ReservationError.exhausted) { try ports.allocate() }
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try ports.allocate() }
     ports.release(30_007)
     #expect(try ports.allocate() == 30_007)
   }
 
   @Test("VXLAN IDs count up from 4096, and IDs that the user lists are used first") func vxlan() throws {
-    var ids = VXLANSpace()
+    var ids = VXLANIDAllocator()
     #expect(try ids.allocate(1, preferring: nil) == [4096])
     #expect(try ids.allocate(2, preferring: nil) == [4097, 4098])
     ids.release([4096])

@@ -10,25 +10,25 @@ struct GossipTests {
   private let hosts = (0..<4).map { HostID($0) }
 
   /// Returns the milliseconds from the fault until `observer` drops `owner`, or nil if that takes over a minute.
-  private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> Gossip.Reach) -> Int64?
+  private func forgets(_ observer: Int, _ owner: Int, seed: UInt64, _ reach: (HostID, HostID) -> GossipModel.GossipReachability) -> Int64?
   {
-    var gossip = Gossip(rng: SeededRNG(seed: seed, label: "gossip"))
+    var gossip = GossipModel(rng: SeededRNG(seed: seed, label: "gossip"))
     gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
-      !gossip.knows(HostID(observer), HostID(owner), at: .zero + .milliseconds(time))
+      !gossip.considersAlive(HostID(observer), HostID(owner), at: .zero + .milliseconds(time))
     }
   }
 
   @Test("the other nodes all drop an unresponsive node at once, after five to eight seconds", arguments: UInt64(1)...20)
   func silentNode(seed: UInt64) throws {
-    func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
     let times = try (0..<3).map { try #require(forgets($0, 3, seed: seed, reach)) }
     #expect((5_000...7_600).contains(times[0]) && Set(times).count == 1)
     #expect(forgets(0, 1, seed: seed, reach) == nil)
   }
 
   @Test("an isolated node keeps resolving the other nodes' tasks for half a minute") func isolated() throws {
-    func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
     let times = try (0..<3).map { try #require(forgets(3, $0, seed: 1, reach)) }
     #expect((25_500...26_500).contains(times[0]) && (28_400...29_400).contains(times[1]))
     #expect((34_900...35_900).contains(times[2]))
@@ -36,27 +36,27 @@ struct GossipTests {
 
   @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws
   {
-    func reach(_ a: HostID, _ b: HostID) -> Gossip.Reach { max(a, b) > HostID(1) ? .none : .whole }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { max(a, b) > HostID(1) ? .none : .whole }
     let time = try #require(forgets(0, 2, seed: 1, reach))
     #expect((12_300...14_000).contains(time))
   }
 
   @Test("the suspicion timeout grows with the logarithm of the cluster size") func suspicion() {
-    #expect(Gossip.thousandthsOfLog10(1) == 0 && Gossip.thousandthsOfLog10(10) == 1_000)
-    #expect(Gossip.thousandthsOfLog10(2) == 301 && Gossip.thousandthsOfLog10(500) == 2_699)
-    #expect(Gossip.suspicion(known: 100, confirmations: 90) == .seconds(8))
-    #expect(Gossip.suspicion(known: 4, confirmations: 0) == .seconds(24))
-    #expect(Gossip.suspicion(known: 3, confirmations: 0) == .seconds(4))
+    #expect(GossipModel.thousandthsOfLog10(1) == 0 && GossipModel.thousandthsOfLog10(10) == 1_000)
+    #expect(GossipModel.thousandthsOfLog10(2) == 301 && GossipModel.thousandthsOfLog10(500) == 2_699)
+    #expect(GossipModel.suspicionTimeout(known: 100, confirmations: 90) == .seconds(8))
+    #expect(GossipModel.suspicionTimeout(known: 4, confirmations: 0) == .seconds(24))
+    #expect(GossipModel.suspicionTimeout(known: 3, confirmations: 0) == .seconds(4))
   }
 
   @Test("after a partition heals, a dropped node is known again within a second, and any other immediately")
   func repair() {
-    var gossip = Gossip(rng: SeededRNG(seed: 1, label: "gossip"))
-    func cut(_ a: HostID, _ b: HostID) -> Gossip.Reach { a == HostID(3) || b == HostID(3) ? .none : .whole }
+    var gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
+    func cut(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { a == HostID(3) || b == HostID(3) ? .none : .whole }
     gossip.updateConnectivity(hosts, at: .zero, reach: cut)
     gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .whole }
-    #expect(!gossip.knows(HostID(0), HostID(3), at: .zero + .seconds(20)))
-    #expect(gossip.knows(HostID(0), HostID(3), at: .zero + .seconds(21)))
-    #expect(gossip.knows(HostID(3), HostID(0), at: .zero + .seconds(20)))
+    #expect(!gossip.considersAlive(HostID(0), HostID(3), at: .zero + .seconds(20)))
+    #expect(gossip.considersAlive(HostID(0), HostID(3), at: .zero + .seconds(21)))
+    #expect(gossip.considersAlive(HostID(3), HostID(0), at: .zero + .seconds(20)))
   }
 }

@@ -8,7 +8,7 @@ import Testing
 @Suite("What a node knows of a network, and whom it picks")
 struct NetworkViewTests {
   private let network = EngineNetworkID.swarm(ID(raw: 1))
-  private let gossip = Gossip(rng: SeededRNG(seed: 1, label: "gossip"))
+  private let gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
 
   private func container(_ number: UInt8) -> ContainerID { ContainerID(bytes: Array(repeating: number, count: 32)) }
 
@@ -37,7 +37,7 @@ struct NetworkViewTests {
       view.addresses(of: "WEB") == [IPv4Address(10, 0, 1, 2)] && view.addresses(of: "www") == view.addresses(of: "web"))
     #expect(Set(view.addresses(of: "tasks.web") ?? []) == Set((3...5).map { IPv4Address(10, 0, 1, $0) }))
     #expect(view.addresses(of: "web.2.x") == [IPv4Address(10, 0, 1, 4)] && view.addresses(of: "web.9.x") == nil)
-    #expect(view.name(of: IPv4Address(10, 0, 1, 5)) == "web.3.x" && view.name(of: IPv4Address(10, 0, 1, 2)) == nil)
+    #expect(view.reverseDNSName(of: IPv4Address(10, 0, 1, 5)) == "web.3.x" && view.reverseDNSName(of: IPv4Address(10, 0, 1, 2)) == nil)
     let plain = self.view(table(hasAddress: false))
     #expect(plain.addresses(of: "web")?.count == 3)
   }
@@ -56,9 +56,9 @@ struct NetworkViewTests {
     }
     let view = view(table)
     #expect(view.addresses(of: "tasks.web") == nil && view.addresses(of: "web") == [IPv4Address(10, 0, 1, 2)])
-    var balancer = Balancer()
+    var balancer = RoundRobinBalancer()
     let rotation = view.tasks(behind: IPv4Address(10, 0, 1, 2))
-    #expect(rotation.map { balancer.next(of: $0, on: network, at: HostID(0)) } == .some(nil))
+    #expect(rotation.map { balancer.nextBackend(of: $0, on: network, at: HostID(0)) } == .some(nil))
     for number in UInt8(1)...3 {
       table.apply(.left(container(number), nil), of: HostID(Int(number) - 1), at: .zero + .seconds(20))
     }
@@ -66,12 +66,12 @@ struct NetworkViewTests {
   }
 
   @Test("each node balances round-robin with its own counter") func turns() throws {
-    var balancer = Balancer()
+    var balancer = RoundRobinBalancer()
     let view = view(table())
     func next(_ node: Int) throws -> IPv4Address? {
       let mesh = try #require(view.tasks(behind: 8080, over: .tcp))
       #expect(mesh.port == 80)
-      return balancer.next(of: mesh.rotation, on: network, at: HostID(node))?.record.address
+      return balancer.nextBackend(of: mesh.rotation, on: network, at: HostID(node))?.record.address
     }
     let first = try (0..<6).map { _ in try next(0) }
     #expect(Set(first.prefix(3)).count == 3 && Array(first.prefix(3)) == Array(first.suffix(3)))

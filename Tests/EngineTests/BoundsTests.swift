@@ -37,7 +37,7 @@ import Workloads
     let exec = try rig.engine.createExec(in: "box", ExecSpec(["tail", "/dev/zero"]), at: rig.now, into: &rig.out)
     try rig.engine.startExec(exec.description, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
-    #expect(try rig.engine.exec(exec.description).exitCode == 137)
+    #expect(try rig.engine.findExec(exec.description).exitCode == 137)
     #expect(rig.state(id)?.status == .running)
     #expect(rig.state(id)?.isOOMKilled == true)
   }
@@ -54,7 +54,7 @@ import Workloads
     }
     for exec in execs { try rig.engine.startExec(exec.description, at: rig.now, into: &rig.out) }
     rig.run(for: .seconds(2))
-    #expect(try execs.map { try rig.engine.exec($0.description).exitCode } == [nil, 137])
+    #expect(try execs.map { try rig.engine.findExec($0.description).exitCode } == [nil, 137])
     #expect(rig.state(id)?.status == .running)
   }
 
@@ -81,7 +81,7 @@ import Workloads
     rig.run(for: .milliseconds(1_500))
     #expect(rig.lines(full) == ["cat: write error: No space left on device"])
     #expect(rig.lines(other).last?.hasSuffix(": No space left on device") == true)
-    try rig.engine.remove("full", force: true, at: rig.now, into: &rig.out)
+    try rig.engine.removeContainer("full", force: true, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.lines(other).last == "ok")
     let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))

@@ -5,7 +5,7 @@ import Workloads
 
 @Suite struct CrashTests {
   private func full() throws -> Rig {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     var config = ContainerConfig()
     config.image = "nginx:alpine"
     config.labels = ["a": "1"]
@@ -123,9 +123,9 @@ import Workloads
   {
     #expect(try full().notices.map(\.0) == full().notices.map(\.0))
     #expect(try full().engine.onDisk.archived() == full().engine.onDisk.archived())
-    var rig = Rig(seed: 2, costs: EngineCosts())
+    var rig = Rig(seed: 2, costs: EngineLatencies())
     try rig.start("lab/job")
-    var same = Rig(seed: 1, costs: EngineCosts())
+    var same = Rig(seed: 1, costs: EngineLatencies())
     try same.start("lab/job")
     #expect(rig.engine.onDisk.archived() != same.engine.onDisk.archived())
   }

@@ -10,7 +10,7 @@ import Workloads
     rig.run(for: .milliseconds(1_100))
     try rig.stop(id)
     rig.run(for: .seconds(1))
-    try rig.engine.remove(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.removeContainer(.id(id), at: rig.now, into: &rig.out)
     #expect(
       rig.actions == [
         "image pull", "container create", "network connect", "container start",
@@ -61,7 +61,7 @@ import Workloads
     rig.collect()
     #expect(rig.notices.map(\.1) == [.eventsAdded])
     #expect(rig.engine.events(from: 400).map(\.action) == ["destroy"])
-    #expect(rig.engine.firstEvent(since: .zero + .seconds(1)) == 400)
+    #expect(rig.engine.firstEventNumber(since: .zero + .seconds(1)) == 400)
   }
 
   @Test("a volume in use cannot be removed, and the error lists the containers that use it") func volumeInUse() throws {
@@ -83,9 +83,9 @@ import Workloads
           return mount
         }()
       ])
-    try rig.engine.remove(.id(id), withVolumes: true, at: rig.now, into: &rig.out)
+    try rig.engine.removeContainer(.id(id), withVolumes: true, at: rig.now, into: &rig.out)
     #expect(rig.engine.volumes.map(\.name) == ["vvv"])
     #expect(rig.engine.pruneVolumes(all: true, at: rig.now, into: &rig.out) == ["vvv"])
-    #expect(throws: EngineError.noSuchVolume("vvv")) { try rig.engine.volume("vvv") }
+    #expect(throws: EngineError.noSuchVolume("vvv")) { try rig.engine.findVolume("vvv") }
   }
 }

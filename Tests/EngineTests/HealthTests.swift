@@ -6,7 +6,7 @@ import Workloads
 /// Source: a real 28.5.2 engine: interval 1 s, retries 2, a probe of about 0.1 s.
 @Suite struct HealthTests {
   @Test("a probe that always fails makes unhealthy after retries × (interval + probe)") func sick() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     let id = try rig.start("lab/sick")
     rig.run(for: .seconds(1))
     let began = try #require(rig.state(id)?.startedAt)
@@ -19,7 +19,7 @@ import Workloads
 
   @Test("the first successful health check makes a container healthy, one interval plus one probe after start")
   func well() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     let id = try rig.start("lab/well")
     rig.run(for: .seconds(10))
     let began = try #require(rig.state(id)?.startedAt)
@@ -31,7 +31,7 @@ import Workloads
   }
 
   @Test("failures of probes that begin in the start period do not count") func startPeriod() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     var config = ContainerConfig()
     config.image = "lab/sick"
     config.healthCheck = HealthCheck(
@@ -62,10 +62,10 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("lab/well")
     rig.run(for: .milliseconds(1_500))
-    try rig.engine.pause(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.pauseContainer(.id(id), at: rig.now, into: &rig.out)
     rig.run(for: .seconds(5))
     #expect(rig.engine.container(id)?.health?.log.count == 1)
-    try rig.engine.unpause(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.unpauseContainer(.id(id), at: rig.now, into: &rig.out)
     let thawed = rig.now
     rig.run(for: .milliseconds(1_100))
     #expect(rig.engine.container(id)?.health?.log.last?.start == thawed + .seconds(1))

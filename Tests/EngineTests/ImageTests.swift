@@ -11,7 +11,7 @@ import Workloads
   }
 
   @Test("a pull's duration depends on its size, and a second pull only checks the registry") func pulling() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     try rig.pull("nginx:alpine")
     let first = rig.now - Instant.zero
     #expect(first >= .milliseconds(150) && first < .milliseconds(600))
@@ -23,11 +23,11 @@ import Workloads
   }
 
   @Test("layers already present are not fetched again") func sharedLayers() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     try rig.pull("alpine")
     let id = rig.engine.beginPull(try ImageReference("redis:alpine"), at: rig.now)
     rig.run(for: .milliseconds(60))
-    let states = try #require(rig.engine.pull(id)).progress(at: rig.now).map(\.state)
+    let states = try #require(rig.engine.activePull(id)).progress(at: rig.now).map(\.state)
     #expect(states.first == .alreadyExists)
     #expect(states.count == 2)
     guard case .downloading(let bytes) = states[1] else {
@@ -36,7 +36,7 @@ import Workloads
     }
     #expect(bytes < 13_240_000)
     rig.run(for: .seconds(2))
-    #expect(rig.engine.pull(id) == nil)
+    #expect(rig.engine.activePull(id) == nil)
     #expect(rig.notices.last?.1 == .pulled(id, nil))
   }
 
@@ -45,24 +45,24 @@ import Workloads
     try one.pull("nginx:1.26")
     try one.pull("nginx:1.27")
     try two.pull("nginx:1.27")
-    let (a, b) = (try one.engine.image("nginx:1.26"), try one.engine.image("nginx:1.27"))
+    let (a, b) = (try one.engine.findImage("nginx:1.26"), try one.engine.findImage("nginx:1.27"))
     #expect(a.id != b.id && a.digest != b.digest)
-    #expect(try two.engine.image("nginx:1.27") == b)
+    #expect(try two.engine.findImage("nginx:1.27") == b)
     #expect(b.created < .zero)
-    #expect(try one.engine.image(b.id.short).id == b.id)
-    #expect(try one.engine.image("sha256:\(b.id)").id == b.id)
+    #expect(try one.engine.findImage(b.id.short).id == b.id)
+    #expect(try one.engine.findImage("sha256:\(b.id)").id == b.id)
   }
 
   @Test("a reference with a digest names the image of that digest, without a tag") func byDigest() throws {
     var rig = Rig()
-    let digest = try rig.engine.resolve(ImageReference("nginx:alpine")).digest
+    let digest = try rig.engine.resolvePublicImage(ImageReference("nginx:alpine")).digest
     try rig.pull("nginx:alpine@" + digest)
-    let image = try rig.engine.image("nginx:alpine@" + digest)
-    #expect(rig.engine.names(of: image.id).tags == [])
-    #expect(rig.engine.names(of: image.id).digests == ["nginx@" + digest])
+    let image = try rig.engine.findImage("nginx:alpine@" + digest)
+    #expect(rig.engine.tagsAndDigests(of: image.id).tags == [])
+    #expect(rig.engine.tagsAndDigests(of: image.id).digests == ["nginx@" + digest])
     try rig.pull("nginx:alpine")
     #expect(rig.engine.images.count == 1)
-    #expect(rig.engine.names(of: image.id).tags == ["nginx:alpine"])
+    #expect(rig.engine.tagsAndDigests(of: image.id).tags == ["nginx:alpine"])
   }
 
   @Test("registry failures have Docker's error messages") func refusals() throws {
@@ -75,8 +75,8 @@ import Workloads
     #expect(
       refusal { try rig.pull("lab/crash:slow") }?.message
         == "manifest for lab/crash:slow not found: manifest unknown: manifest unknown")
-    #expect(refusal { _ = try rig.engine.image("nope") }?.message == "No such image: nope:latest")
-    #expect(refusal { _ = try rig.engine.image("Nope") }?.message.hasSuffix("must be lowercase") == true)
+    #expect(refusal { _ = try rig.engine.findImage("nope") }?.message == "No such image: nope:latest")
+    #expect(refusal { _ = try rig.engine.findImage("Nope") }?.message.hasSuffix("must be lowercase") == true)
   }
 
   @Test("an image in use keeps its last tag; removing an unused one deletes its tag, digest and layers") func removal()
@@ -84,7 +84,7 @@ import Workloads
   {
     var rig = Rig()
     let id = try rig.create("busybox")
-    let image = try rig.engine.image("busybox")
+    let image = try rig.engine.findImage("busybox")
     let error = refusal { _ = try rig.engine.removeImage("busybox:latest", at: rig.now, into: &rig.out) }
     #expect(
       error?.message
@@ -95,9 +95,9 @@ import Workloads
         == "conflict: unable to delete \(image.id.short) (must be forced) - "
         + "image is being used by stopped container \(id.short)"
     )
-    try rig.engine.tag("busybox", as: ImageReference("mine/bb:2"), at: rig.now, into: &rig.out)
+    try rig.engine.tagImage("busybox", as: ImageReference("mine/bb:2"), at: rig.now, into: &rig.out)
     #expect(try rig.engine.removeImage("mine/bb:2", at: rig.now, into: &rig.out) == [.untagged("mine/bb:2")])
-    try rig.engine.remove(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.removeContainer(.id(id), at: rig.now, into: &rig.out)
     let removals = try rig.engine.removeImage("busybox", at: rig.now, into: &rig.out)
     #expect(removals.count == 4)
     #expect(

@@ -51,10 +51,10 @@ import Workloads
   @Test("kill ends a container at once with 137, and refuses one that does not run") func kill() throws {
     var rig = Rig()
     let id = try rig.start("nginx", name: "hk")
-    try rig.engine.kill("hk", at: rig.now, into: &rig.out)
+    try rig.engine.killContainer("hk", at: rig.now, into: &rig.out)
     rig.run(for: .zero)
     #expect(rig.state(id)?.exitCode == 137)
-    let refusal = #expect(throws: EngineError.self) { try rig.engine.kill("hk", at: rig.now, into: &rig.out) }
+    let refusal = #expect(throws: EngineError.self) { try rig.engine.killContainer("hk", at: rig.now, into: &rig.out) }
     #expect(refusal?.message == "cannot kill container: hk: container \(id) is not running")
     #expect(refusal?.kind == .conflict)
   }
@@ -77,7 +77,7 @@ import Workloads
   }
 
   @Test("starting and stopping a container take as long as measured on a real engine") func costs() throws {
-    var rig = Rig(costs: EngineCosts())
+    var rig = Rig(costs: EngineLatencies())
     let id = try rig.create("lab/crash:fast")
     let asked = rig.now
     try rig.start(id)
@@ -105,7 +105,7 @@ import Workloads
     let refusal = #expect(throws: EngineError.self) { try rig.pull("lab/nosuch:latest") }
     #expect(refusal == .pullDenied(repository: "lab/nosuch"))
     let missing = #expect(throws: EngineError.self) {
-      try rig.engine.create(ContainerSpec(image: "lab/nosuch:latest"), at: rig.now, into: &rig.out)
+      try rig.engine.createContainer(ContainerSpec(image: "lab/nosuch:latest"), at: rig.now, into: &rig.out)
     }
     #expect(missing?.message == "No such image: lab/nosuch:latest")
   }

@@ -16,7 +16,7 @@ import Workloads
     func texts(_ change: (inout LogSelection) -> Void) throws -> [String] {
       var selection = LogSelection()
       change(&selection)
-      return try rig.engine.log(of: "chatty", selection).lines.map(\.text)
+      return try rig.engine.readLog(of: "chatty", selection).lines.map(\.text)
     }
     #expect(try texts { _ in }.count == 10)
     #expect(try texts { $0.tail = 2 } == ["line 9", "line 10"])
@@ -34,13 +34,13 @@ import Workloads
 
   @Test("a log follower receives every new line") func follow() throws {
     var (rig, id) = try chatty(seconds: 2)
-    let (lines, next) = try rig.engine.log(of: "chatty")
+    let (lines, next) = try rig.engine.readLog(of: "chatty")
     #expect(lines.count == 3 && next == 3)
     rig.engine.followLog(of: id)
     let before = rig.notices.count { $0.1 == .logged(id) }
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
-    #expect(rig.engine.log(of: id, from: next).map(\.text) == ["line 4", "line 5", "line 6"])
+    #expect(rig.engine.logLines(of: id, from: next).map(\.text) == ["line 4", "line 5", "line 6"])
     rig.engine.unfollowLog(of: id)
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
@@ -48,10 +48,10 @@ import Workloads
 
   @Test("an attached client receives output as it is written") func attach() throws {
     var (rig, id) = try chatty(seconds: 1)
-    #expect(try rig.engine.attach("chatty", at: rig.now, into: &rig.out) == id)
+    #expect(try rig.engine.attachClient("chatty", at: rig.now, into: &rig.out) == id)
     rig.run(for: .seconds(1))
     #expect(rig.notices.last?.1 == .output(id, .output, Array("line 3\n".utf8)))
-    rig.engine.detach(id, at: rig.now, into: &rig.out)
+    rig.engine.detachClient(id, at: rig.now, into: &rig.out)
     let count = rig.notices.count
     rig.run(for: .seconds(3))
     #expect(rig.notices.count == count)
@@ -61,7 +61,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("alpine", ["sh", "-c", "seq 3000; echo ü >&2; seq 3001 5000; printf end"])
     rig.run(for: .seconds(1))
-    let lines = rig.engine.log(of: id, from: 0)
+    let lines = rig.engine.logLines(of: id, from: 0)
     var expected = (1...5_000).map { "\($0)" } + ["end"]
     expected.insert("ü", at: 3_000)
     #expect(lines.map(\.text) == expected)
@@ -69,7 +69,7 @@ import Workloads
     #expect(lines.filter { !$0.isWhole }.map(\.text) == ["end"])
     var selection = LogSelection()
     selection.tail = 2
-    #expect(try rig.engine.log(of: .id(id), selection).lines.map(\.text) == ["5000", "end"])
+    #expect(try rig.engine.readLog(of: .id(id), selection).lines.map(\.text) == ["5000", "end"])
   }
 
   @Test("a line longer than Docker's buffer is split into chunks on character boundaries") func pieces()
@@ -79,7 +79,7 @@ import Workloads
     let id = try rig.start(
       "alpine", ["sh", "-c", "printf x; head -c 20000 /dev/zero | tr '\\0' a | sed 's/a/ü/g'; echo"])
     rig.run(for: .seconds(1))
-    let lines = rig.engine.log(of: id, from: 0)
+    let lines = rig.engine.logLines(of: id, from: 0)
     #expect(lines.map(\.isWhole) == [false, false, true])
     #expect(lines.map(\.text).joined() == "x" + String(repeating: "ü", count: 20_000))
   }
@@ -92,11 +92,11 @@ import Workloads
     let long = try rig.start("alpine", ["sh", "-c", "for i in 1 2 3 4; do seq 100000 150000; done"])
     rig.run(for: .seconds(2))
     #expect(rig.lines(small).count == 1_000)
-    let log = try rig.engine.log(of: .id(long))
+    let log = try rig.engine.readLog(of: .id(long))
     #expect(log.next == 200_004)
     #expect(log.lines.count > 50_000 && log.lines.count < 200_004)
     #expect(log.lines.last?.text == "150000")
-    #expect(rig.engine.log(of: long, from: 200_002).map(\.text) == ["149999", "150000"])
+    #expect(rig.engine.logLines(of: long, from: 200_002).map(\.text) == ["149999", "150000"])
   }
 
   @Test(
@@ -126,6 +126,6 @@ import Workloads
     let id = try rig.create(ContainerSpec(config: config, host: host))
     try rig.start(id)
     rig.run(for: .seconds(2))
-    #expect(throws: EngineError.logsNotReadable) { try rig.engine.log(of: .id(id)) }
+    #expect(throws: EngineError.logsNotReadable) { try rig.engine.readLog(of: .id(id)) }
   }
 }

@@ -32,20 +32,20 @@ import Workloads
   @Test("every engine has bridge, host and none") func predefined() throws {
     let engine = Rig().engine
     #expect(engine.networks.map(\.name).sorted() == ["bridge", "host", "none"])
-    #expect(try engine.network("bridge").subnets.map(\.subnet) == ["172.17.0.0/16"])
-    #expect(try engine.network("bridge").gateway == IPv4Address(172, 17, 0, 1))
+    #expect(try engine.findNetwork("bridge").subnets.map(\.subnet) == ["172.17.0.0/16"])
+    #expect(try engine.findNetwork("bridge").gateway == IPv4Address(172, 17, 0, 1))
   }
 
   @Test("31 local networks fit into the pools, the lowest free block first") func pools() throws {
     var rig = Rig()
     rig.engine.ensureGatewayBridge(at: rig.now, into: &rig.out)
-    #expect(try rig.engine.network("docker_gwbridge").subnet?.description == "172.18.0.0/16")
+    #expect(try rig.engine.findNetwork("docker_gwbridge").subnet?.description == "172.18.0.0/16")
     #expect(try network(&rig, "n1").subnet?.description == "172.19.0.0/16")
     #expect(try network(&rig, "n2").subnet?.description == "172.20.0.0/16")
     try rig.engine.removeNetwork("n1", at: rig.now, into: &rig.out)
     #expect(try network(&rig, "n3").subnet?.description == "172.19.0.0/16")
     for count in 4..<31 { _ = try network(&rig, "n\(count)") }
-    #expect(try rig.engine.network("n30").subnet?.description == "192.168.240.0/20")
+    #expect(try rig.engine.findNetwork("n30").subnet?.description == "192.168.240.0/20")
     #expect(
       refusal { _ = try network(&rig, "n31") }?.message == "all predefined address pools have been fully subnetted")
   }
@@ -64,7 +64,7 @@ import Workloads
     let next = try container(&rig, on: "n1")
     try rig.start(next)
     #expect(address(next) == "172.18.0.3")
-    let members = rig.engine.members(of: try rig.engine.network("n1").id)
+    let members = rig.engine.networkMembers(of: try rig.engine.findNetwork("n1").id)
     #expect(members.map(\.address.description).sorted() == ["172.18.0.2", "172.18.0.3", "172.18.0.4"])
     #expect(Set(members.map(\.macAddress)).count == 3)
     #expect(members.allSatisfy { UInt8($0.macAddress.prefix(2), radix: 16).map { $0 & 3 == 2 } ?? false })
@@ -93,12 +93,12 @@ import Workloads
     var asked = EndpointSettings()
     asked.address = IPv4Address(172, 30, 0, 5)
     try rig.start("nginx", name: "free")
-    try rig.engine.connect("free", to: "tight", settings: asked, at: rig.now, into: &rig.out)
+    try rig.engine.connectContainer("free", to: "tight", settings: asked, at: rig.now, into: &rig.out)
     #expect(try rig.engine.container("free").endpoints.last?.address == asked.address)
     asked.address = IPv4Address(172, 31, 0, 5)
-    try rig.engine.disconnect("free", from: "tight", at: rig.now, into: &rig.out)
+    try rig.engine.disconnectContainer("free", from: "tight", at: rig.now, into: &rig.out)
     #expect(
-      refusal { try rig.engine.connect("free", to: "tight", settings: asked, at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.connectContainer("free", to: "tight", settings: asked, at: rig.now, into: &rig.out) }?.message
         == "invalid endpoint settings:\nno configured subnet or ip-range contain the IP address 172.31.0.5")
   }
 
@@ -112,11 +112,11 @@ import Workloads
     template.subnets = [SubnetConfig(subnet: "172.30.0.0/24", gateway: "172.30.0.9")]
     template.labels = ["x": "y"]
     _ = try rig.engine.createNetwork(template, at: rig.now, into: &rig.out)
-    #expect(try rig.engine.network("tmpl").driver == "null")
+    #expect(try rig.engine.findNetwork("tmpl").driver == "null")
     var made = NetworkSpec("made")
     made.configFrom = "tmpl"
     _ = try rig.engine.createNetwork(made, at: rig.now, into: &rig.out)
-    let record = try rig.engine.network("made")
+    let record = try rig.engine.findNetwork("made")
     #expect(record.driver == "bridge" && record.subnets == template.subnets && record.labels == template.labels)
     #expect(
       refusal { try rig.engine.removeNetwork("tmpl", at: rig.now, into: &rig.out) }?.message
@@ -200,7 +200,7 @@ import Workloads
         == "bridge is a pre-defined network and cannot be removed")
     let id = try container(&rig, on: "n1", name: "obs")
     try rig.start(id)
-    let endpoint = try #require(rig.engine.members(of: try rig.engine.network("n1").id).first?.endpoint)
+    let endpoint = try #require(rig.engine.networkMembers(of: try rig.engine.findNetwork("n1").id).first?.endpoint)
     #expect(
       refusal { try rig.engine.removeNetwork("n1", at: rig.now, into: &rig.out) }?.message
         == "error while removing network: network n1 has active endpoints (name:\"obs\" id:\"\(endpoint.short)\")")
@@ -212,17 +212,17 @@ import Workloads
     var rig = Rig()
     _ = try network(&rig, "n1")
     let id = try rig.start("nginx", name: "c1")
-    try rig.engine.connect("c1", to: "n1", at: rig.now, into: &rig.out)
+    try rig.engine.connectContainer("c1", to: "n1", at: rig.now, into: &rig.out)
     #expect(rig.engine.container(id)?.endpoints.map(\.address?.description) == ["172.17.0.2", "172.18.0.2"])
     #expect(
-      refusal { try rig.engine.connect("c1", to: "n1", at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.connectContainer("c1", to: "n1", at: rig.now, into: &rig.out) }?.message
         == "endpoint with name c1 already exists in network n1")
-    try rig.engine.disconnect("c1", from: "n1", at: rig.now, into: &rig.out)
+    try rig.engine.disconnectContainer("c1", from: "n1", at: rig.now, into: &rig.out)
     #expect(
-      refusal { try rig.engine.disconnect("c1", from: "n1", at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.disconnectContainer("c1", from: "n1", at: rig.now, into: &rig.out) }?.message
         == "container \(id) is not connected to network n1")
     #expect(
-      refusal { try rig.engine.connect("c1", to: "host", at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.connectContainer("c1", to: "host", at: rig.now, into: &rig.out) }?.message
         == "cannot connect container to host network - container must be created in host network mode")
     #expect(rig.actions.suffix(2) == ["network connect", "network disconnect"])
     let event = try #require(rig.engine.events(from: 0).last)
@@ -294,12 +294,12 @@ import Workloads
     #expect(inside.gatewayEndpoint?.address == IPv4Address(172, 18, 0, 3))
     #expect(inside.labels["com.docker.swarm.task.name"] == "web.1.t")
     #expect(inside.labels.count == 6)
-    let gateway = try rig.engine.network("docker_gwbridge")
-    #expect(rig.engine.members(of: gateway.id).first?.name.hasPrefix("gateway_") == true)
+    let gateway = try rig.engine.findNetwork("docker_gwbridge")
+    #expect(rig.engine.networkMembers(of: gateway.id).first?.name.hasPrefix("gateway_") == true)
     #expect(refusal { _ = try network(&rig, "x", subnet: SubnetConfig(subnet: "10.0.1.0/24")) }?.kind == .forbidden)
     try rig.stop(container)
     rig.run(for: .seconds(1))
-    #expect(rig.engine.members(of: gateway.id).isEmpty)
+    #expect(rig.engine.networkMembers(of: gateway.id).isEmpty)
   }
 
   @Test("a missing network is an error only at container start, and is joined if it exists by then") func wanted()

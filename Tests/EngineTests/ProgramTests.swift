@@ -13,8 +13,8 @@ import Workloads
     -> String?
   {
     let port = ContainerPort(port)
-    guard rig.engine.listens(id, on: port),
-      let program = rig.engine.server(of: id, on: port, at: rig.now, into: &rig.out)
+    guard rig.engine.isListening(id, on: port),
+      let program = rig.engine.listeningProgram(of: id, on: port, at: rig.now, into: &rig.out)
     else { return nil }
     let client = SocketAddress(IPv4Address(10, 0, 0, 9), 40_000)
     _ = rig.engine.drainNetworkCalls()
@@ -68,7 +68,7 @@ import Workloads
     rig.run(for: .seconds(1))
     #expect(ask(&rig, id, port: 8_000)?.includes(" 404 ") == true)
     #expect(ask(&rig, id, port: 8_000, "GET /group HTTP/1.0\r\n\r\n")?.includes("root") == (image == "busybox"))
-    try rig.engine.kill(.id(id), signal: "KILL", at: rig.now, into: &rig.out)
+    try rig.engine.killContainer(.id(id), signal: "KILL", at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(ask(&rig, id, port: 8_000) == nil)
   }
@@ -78,7 +78,7 @@ import Workloads
     let id = try rig.start("alpine", ["nc", "-l", "-p", "9000"])
     #expect(ask(&rig, id, port: 9_000, "hello\n") == "")
     #expect(rig.lines(id) == ["hello"])
-    let program = try #require(rig.engine.server(of: id, on: ContainerPort(9_000), at: rig.now, into: &rig.out))
+    let program = try #require(rig.engine.listeningProgram(of: id, on: ContainerPort(9_000), at: rig.now, into: &rig.out))
     rig.engine.handleNetworkEvent(.finished(.accepted(1)), for: program, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.state(id)?.exitCode == 0)
@@ -211,14 +211,14 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("busybox", ["touch", "/mine"])
     let name = try ImageReference("app:1")
-    let base = try rig.engine.image("busybox")
-    let layer = try rig.engine.layer(of: .id(id), at: rig.now)
-    var image = base.child(layer, config: base.config, step: [], author: "", by: "", at: rig.now)
-    image.seal(with: [1])
+    let base = try rig.engine.findImage("busybox")
+    let layer = try rig.engine.makeLayer(of: .id(id), at: rig.now)
+    var image = base.makeChildImage(layer, config: base.config, step: [], author: "", by: "", at: rig.now)
+    image.setConfigDocument(with: [1])
     rig.engine.storeImage(image)
     rig.engine.assignTag(image.id, name, at: rig.now)
     #expect(throws: EngineError.self) { try rig.pull("app:1") }
-    #expect(try rig.engine.image("app:1").id == image.id)
+    #expect(try rig.engine.findImage("app:1").id == image.id)
   }
 
   @Test("an executable file is identified by its path, and never run as a script") func binaries() throws {

@@ -141,15 +141,15 @@ import Workloads
   @Test("a container that runs is not removed without force") func removeRunning() throws {
     var rig = Rig()
     let id = try rig.start("nginx", name: "c2")
-    let error = refusal { try rig.engine.remove("c2", at: rig.now, into: &rig.out) }
+    let error = refusal { try rig.engine.removeContainer("c2", at: rig.now, into: &rig.out) }
     #expect(
       error?.message == "cannot remove container \"c2\": container is running: "
         + "stop the container before removing or force remove")
-    try rig.engine.pause("c2", at: rig.now, into: &rig.out)
+    try rig.engine.pauseContainer("c2", at: rig.now, into: &rig.out)
     #expect(
-      refusal { try rig.engine.remove("c2", at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.removeContainer("c2", at: rig.now, into: &rig.out) }?.message
         == "cannot remove container \"c2\": container is paused and must be unpaused first")
-    try rig.engine.remove("c2", force: true, at: rig.now, into: &rig.out)
+    try rig.engine.removeContainer("c2", force: true, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.engine.container(id) == nil)
     #expect(try rig.create("nginx", name: "c2") != id)
@@ -161,11 +161,11 @@ import Workloads
     #expect(refusal { try rig.start(id) } == .alreadyStarted)
     #expect(EngineError.alreadyStarted.kind == .notModified)
     #expect(
-      refusal { try rig.engine.unpause(.id(id), at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.unpauseContainer(.id(id), at: rig.now, into: &rig.out) }?.message
         == "Container \(id) is not paused")
-    try rig.engine.pause(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.pauseContainer(.id(id), at: rig.now, into: &rig.out)
     #expect(
-      refusal { try rig.engine.pause(.id(id), at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.pauseContainer(.id(id), at: rig.now, into: &rig.out) }?.message
         == "Container \(id) is already paused")
     #expect(refusal { try rig.start(id) }?.message == "cannot start a paused container, try unpause instead")
     try rig.stop(id)
@@ -173,7 +173,7 @@ import Workloads
     #expect(rig.state(id)?.status == .exited)
     #expect(refusal { try rig.stop(id) } == .alreadyStopped)
     #expect(
-      refusal { try rig.engine.pause(.id(id), at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.pauseContainer(.id(id), at: rig.now, into: &rig.out) }?.message
         == "container \(id) is not running")
   }
 
@@ -182,13 +182,13 @@ import Workloads
     let id = try rig.create("nginx", name: "old")
     try rig.create("nginx", name: "other")
     #expect(
-      refusal { try rig.engine.rename("old", to: "", at: rig.now, into: &rig.out) }?.message
+      refusal { try rig.engine.renameContainer("old", to: "", at: rig.now, into: &rig.out) }?.message
         == "Neither old nor new names may be empty")
-    #expect(refusal { try rig.engine.rename("old", to: "old", at: rig.now, into: &rig.out) } == .sameName)
+    #expect(refusal { try rig.engine.renameContainer("old", to: "old", at: rig.now, into: &rig.out) } == .sameName)
     #expect(
-      refusal { try rig.engine.rename("old", to: "other", at: rig.now, into: &rig.out) }?.message.hasPrefix(
+      refusal { try rig.engine.renameContainer("old", to: "other", at: rig.now, into: &rig.out) }?.message.hasPrefix(
         "Error when allocating new name: Conflict.") == true)
-    try rig.engine.rename("old", to: "new", at: rig.now, into: &rig.out)
+    try rig.engine.renameContainer("old", to: "new", at: rig.now, into: &rig.out)
     #expect(try rig.engine.container("new").id == id)
     #expect(refusal { _ = try rig.engine.container("old") } == .noSuchContainer("old"))
     #expect(rig.engine.events(from: 0).last?.attributes["oldName"] == "/old")

@@ -77,7 +77,7 @@ import Workloads
   @Test("restart stops a container and starts it again, and emits one restart event") func restart() throws {
     var rig = Rig()
     let id = try rig.start("nginx")
-    try rig.engine.restart(.id(id), at: rig.now, into: &rig.out)
+    try rig.engine.restartContainer(.id(id), at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.state(id)?.status == .running)
     #expect(starts(id, rig).count == 2)

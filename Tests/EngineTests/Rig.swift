@@ -11,7 +11,7 @@ struct Rig {
   /// Every notice so far with its instant.
   var notices: [(Instant, EngineNotice)] = []
 
-  init(seed: UInt64 = 1, costs: EngineCosts = .none) {
+  init(seed: UInt64 = 1, costs: EngineLatencies = .none) {
     var config = EngineConfig()
     config.costs = costs
     engine = Engine(hostname: "node1", rng: SeededRNG(seed: seed, label: "engine"), config: config)
@@ -33,7 +33,7 @@ struct Rig {
 
   mutating func pull(_ name: String) throws {
     let id = engine.beginPull(try ImageReference(name), at: now)
-    while engine.pull(id) != nil, let due = engine.nextDeadline {
+    while engine.activePull(id) != nil, let due = engine.nextDeadline {
       now = max(now, due)
       engine.advance(to: now, into: &out)
       collect()
@@ -43,8 +43,8 @@ struct Rig {
 
   @discardableResult
   mutating func create(_ spec: ContainerSpec) throws -> ContainerID {
-    if (try? engine.image(spec.config.value.image)) == nil { try pull(spec.config.value.image) }
-    let id = try engine.create(spec, at: now, into: &out)
+    if (try? engine.findImage(spec.config.value.image)) == nil { try pull(spec.config.value.image) }
+    let id = try engine.createContainer(spec, at: now, into: &out)
     collect()
     return id
   }
@@ -62,20 +62,20 @@ struct Rig {
   }
 
   mutating func start(_ id: ContainerID) throws {
-    try engine.start(.id(id), at: now, into: &out)
+    try engine.startContainer(.id(id), at: now, into: &out)
     collect()
     run(for: .zero)
   }
 
   mutating func stop(_ id: ContainerID, timeout: Duration? = nil) throws {
-    try engine.stop(.id(id), timeout: timeout, at: now, into: &out)
+    try engine.stopContainer(.id(id), timeout: timeout, at: now, into: &out)
     collect()
     run(for: .zero)
   }
 
   func state(_ id: ContainerID) -> ContainerState? { engine.container(id)?.state }
 
-  func lines(_ id: ContainerID) -> [String] { engine.log(of: id, from: 0).map(\.text) }
+  func lines(_ id: ContainerID) -> [String] { engine.logLines(of: id, from: 0).map(\.text) }
 
   /// Returns the time of the first matching notice.
   func time(_ isWanted: (EngineNotice) -> Bool) -> Instant? { notices.first { isWanted($0.1) }?.0 }

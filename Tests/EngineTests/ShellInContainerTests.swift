@@ -17,7 +17,7 @@ import Workloads
     rig.run(for: .seconds(1))
     var output: [UInt8] = []
     for case (_, .execOutput(id, _, let bytes)) in rig.notices[before...] { output += bytes }
-    return (String(decoding: output, as: UTF8.self), try rig.engine.exec(id.description).exitCode ?? -1)
+    return (String(decoding: output, as: UTF8.self), try rig.engine.findExec(id.description).exitCode ?? -1)
   }
 
   private func container(
@@ -36,7 +36,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("busybox", ["sh", "-c", "echo out; echo err >&2; printf end; exit 3"])
     #expect(rig.state(id)?.exitCode == 3)
-    let log = rig.engine.log(of: id, from: 0)
+    let log = rig.engine.logLines(of: id, from: 0)
     #expect(log.map(\.text) == ["out", "err", "end"])
     #expect(log.map(\.stream) == [.output, .error, .output])
     #expect(log.map(\.isWhole) == [true, true, false])
@@ -105,7 +105,7 @@ import Workloads
     let id = try rig.start("nginx:alpine", name: "web")
     #expect(try exec(&rig, in: "web", "echo x > /tmp/a; rm /etc/alpine-release; echo y >> /etc/group").code == 0)
     #expect(
-      try rig.engine.changes(of: "web", at: rig.now) == [
+      try rig.engine.fileChanges(of: "web", at: rig.now) == [
         FileChange(path: "/etc", kind: .changed), FileChange(path: "/etc/alpine-release", kind: .deleted),
         FileChange(path: "/etc/group", kind: .changed), FileChange(path: "/tmp", kind: .changed),
         FileChange(path: "/tmp/a", kind: .added),
@@ -116,7 +116,7 @@ import Workloads
     #expect(try exec(&rig, in: "web", "cat /tmp/a").output == "x\n")
     let other = try rig.start("nginx:alpine", name: "other")
     #expect(try exec(&rig, in: "other", "cat /tmp/a").code == 1)
-    #expect(try rig.engine.changes(of: .id(other), at: rig.now).isEmpty)
+    #expect(try rig.engine.fileChanges(of: .id(other), at: rig.now).isEmpty)
   }
 
   @Test("containers on one volume see each other's writes, and a read-only mount is not changed") func volumes() throws
@@ -131,7 +131,7 @@ import Workloads
     _ = try exec(&rig, in: "a3", "echo no > /ro/n")
     #expect(try exec(&rig, in: "a2", "ls /srv/x").output == "d\n")
     for name in ["a1", "a2", "a3"] {
-      try rig.engine.remove(.typed(name), force: true, at: rig.now, into: &rig.out)
+      try rig.engine.removeContainer(.typed(name), force: true, at: rig.now, into: &rig.out)
     }
     rig.run(for: .seconds(1))
     let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))
@@ -166,7 +166,7 @@ import Workloads
       config.tty = true
       config.openStdin = true
     }
-    _ = try rig.engine.attach("sh", at: rig.now, into: &rig.out)
+    _ = try rig.engine.attachClient("sh", at: rig.now, into: &rig.out)
     try rig.start(id)
     try rig.engine.sendInput(to: "sh", Array("echo a$((1+1))\r".utf8), at: rig.now, into: &rig.out)
     rig.run(for: .milliseconds(10))
@@ -186,11 +186,11 @@ import Workloads
       config.command = ["wc", "-c"]
       (config.openStdin, config.stdinOnce) = (true, true)
     }
-    _ = try rig.engine.attach("counter", at: rig.now, into: &rig.out)
+    _ = try rig.engine.attachClient("counter", at: rig.now, into: &rig.out)
     for _ in 0..<3 { try rig.engine.sendInput(to: "counter", Array("12345".utf8), at: rig.now, into: &rig.out) }
     try rig.engine.closeInput(of: "counter", at: rig.now, into: &rig.out)
-    _ = try rig.engine.attach("counter", at: rig.now, into: &rig.out)
-    rig.engine.detach(id, at: rig.now, into: &rig.out)
+    _ = try rig.engine.attachClient("counter", at: rig.now, into: &rig.out)
+    rig.engine.detachClient(id, at: rig.now, into: &rig.out)
     try rig.start(id)
     rig.run(for: .seconds(1))
     var shown: [UInt8] = []
@@ -228,7 +228,7 @@ import Workloads
     #expect(rig.lines(id) == ["ping: bad address 'web'", "done"])
     let hung = try rig.start("alpine", ["ping", "web"])
     _ = rig.engine.drainNetworkCalls()
-    try rig.engine.kill(.id(hung), at: rig.now, into: &rig.out)
+    try rig.engine.killContainer(.id(hung), at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.engine.drainNetworkCalls().contains { if case .ended = $0 { true } else { false } })
   }

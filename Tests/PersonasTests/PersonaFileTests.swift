@@ -11,11 +11,11 @@ import YAML
 @Suite("Images that a user describes")
 struct PersonaFileTests {
   private func entry(_ text: String) throws -> PersonaFile.Entry {
-    try #require(try PersonaFile(name: "web.yml", text: text).entries().first)
+    try #require(try PersonaFile(name: "web.yml", text: text).parseEntries().first)
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try PersonaFile(name: "web.yml", text: text).entries() } catch { return error.description }
+    do { _ = try PersonaFile(name: "web.yml", text: text).parseEntries() } catch { return error.description }
     return nil
   }
 
@@ -57,11 +57,11 @@ struct PersonaFileTests {
     #expect(persona.config.exposedPorts.map(\.description) == ["53/udp", "8080/tcp"])
     #expect(persona.config.labels.map(\.key) == ["a", "tier"] && persona.config.stopSignal == "SIGINT")
     #expect(persona.config.healthCheck == HealthCheck(test: ["CMD", "probe"], interval: .seconds(2), retries: 4))
-    let ready: [Step] = [.pause(.milliseconds(300)), .print("ready"), .writeError("of nothing")]
-    let api = Program(
+    let ready: [ProgramStep] = [.pause(.milliseconds(300)), .print("ready"), .writeError("of nothing")]
+    let api = SimulatedProgram(
       prologue: ready, rounds: [.print("tick {n}"), .pause(.seconds(1))], onStop: .exits(3, after: .milliseconds(20)))
     #expect(try persona.resolveCommand(["/start.sh", "api", "--fast"]) == .program(Shared(api)))
-    #expect(try persona.resolveCommand(["probe"]) == .program(Shared(Program(ending: .exit(0), onStop: .none))))
+    #expect(try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
     #expect(persona.services == [PersonaService(8080, page("hello from {hostname}")), PersonaService(9, .opaque)])
     #expect(entry.atHand.isEmpty)
   }
@@ -82,7 +82,7 @@ struct PersonaFileTests {
     let plain = try entry("image: a\ntools: busybox\ncommand: echo hello\n").persona
     #expect(try plain.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .command(["/bin/sh", "-c", "echo hello"]))
     let told = try entry("image: a\ntools: busybox\ncommand: echo hello\ndoes: {exit: 4}\n").persona
-    #expect(try told.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .program(Shared(Program(ending: .exit(4)))))
+    #expect(try told.resolveCommand(["/bin/sh", "-c", "echo hello"]) == .program(Shared(SimulatedProgram(ending: .exit(4)))))
     #expect(try told.resolveCommand(["/bin/sh", "-c", "echo"]) == .command(["/bin/sh", "-c", "echo"]))
   }
 
@@ -144,7 +144,7 @@ struct PersonaFileTests {
   func twice() {
     let files = ["a.yml", "b.yml"].map { PersonaFile(name: $0, text: "image: web:1\n") }
     #expect(throws: YAMLFileError("b.yml", line: nil, "web:1 is described in a.yml already.")) {
-      try PersonaFile.entries(of: files)
+      try PersonaFile.parseEntries(of: files)
     }
   }
 

@@ -10,7 +10,7 @@ import YAML
 @Suite("Services that a user describes")
 struct ServiceFileTests {
   private func services(_ text: String) throws -> [PersonaService] {
-    try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).entries().first).persona.services
+    try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona.services
   }
 
   private func site(_ text: String) throws -> WebSite {
@@ -20,7 +20,7 @@ struct ServiceFileTests {
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).entries() } catch { return error.description }
+    do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch { return error.description }
     return nil
   }
 
@@ -39,7 +39,7 @@ struct ServiceFileTests {
       """
     let servers: [ServerDescription] = [
       .page("{hostnam} on {hostname}", type: "text/plain; charset=utf-8"), .page("<p>hi", type: "text/html"),
-      .visits(in: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
+      .visitCounter(in: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
     ]
     #expect(try services(text) == servers.enumerated().map { PersonaService(UInt16($0.offset + 1), $0.element) })
   }
@@ -65,10 +65,10 @@ struct ServiceFileTests {
     let routes = [
       WebRoute(nil, "/", "hello from {hostname}"), WebRoute(nil, "/health", WebReply(503, "warming up")), socket, user,
     ]
-    let log = WebLog("{method} {path} {status}")
+    let log = AccessLogFormat("{method} {path} {status}")
     #expect(
       site
-        == WebSite(.apache, routes: routes, folder: WebFolder("/srv/www"), log: log, crash: .init(after: 100, code: 3)))
+        == WebSite(.apache, routes: routes, folder: StaticFileDirectory("/srv/www"), log: log, crash: .init(after: 100, code: 3)))
     #expect(try self.site("like: nginx\nfolder: /a").log == .nginx)
     #expect(try self.site("like: nginx\nfolder: /a\nlog: none").log == nil)
   }
@@ -91,11 +91,11 @@ struct ServiceFileTests {
       """)
     var reply = WebReply(type: "text/x", headers: [.init("Set-Cookie", "seen={id}")], "{quote} {seen}")
     reply.line = "got {form:vote}"
-    var seen = ServiceCall.redis("seen", "INCR hits", at: "store:6380", otherwise: "none")
+    var seen = ServiceCall.redisCall("seen", "INCR hits", at: "store:6380", otherwise: "none")
     seen.timeout = .seconds(2)
     let calls = [
-      ServiceCall.web("quote", "GET", "http://quotes/api"), seen,
-      .rows("saved", "PUT votes {id} {form:vote}", at: "rows"),
+      ServiceCall.httpCall("quote", "GET", "http://quotes/api"), seen,
+      .databaseCall("saved", "PUT votes {id} {form:vote}", at: "rows"),
     ]
     let route = try #require(site.routes.first)
     #expect(route.calls == calls && route.reply == reply)
@@ -126,9 +126,9 @@ struct ServiceFileTests {
         at: store:5432
         says: "Processing {job.vote}"
       """
-    var job = ServiceCall.redis("job", "BLPOP votes 30")
+    var job = ServiceCall.redisCall("job", "BLPOP votes 30")
     job.timeout = .seconds(35)
-    let work = ServiceCall.rows("saved", "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
+    let work = ServiceCall.databaseCall("saved", "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
     let worker = QueueWorker(job: job, work: [work], line: "Processing {job.vote}")
     #expect(try services(text) == [PersonaService(nil, .worker(worker))])
   }
@@ -138,18 +138,18 @@ struct ServiceFileTests {
     let text = try String(contentsOf: root.appendingPathComponent("docs/reference/personas.md"), encoding: .utf8)
     let examples = text.components(separatedBy: "```yaml\n").dropFirst().map { $0.components(separatedBy: "```")[0] }
     #expect(examples.count > 1)
-    for example in examples { #expect(try !PersonaFile(name: "PERSONAS.md", text: example).entries().isEmpty) }
+    for example in examples { #expect(try !PersonaFile(name: "PERSONAS.md", text: example).parseEntries().isEmpty) }
   }
 
   @Test("a persona with a service gets a default command, and overrides its base image's responses")
   func program() throws {
     func persona(_ text: String) throws -> Persona {
-      try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).entries().first).persona
+      try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona
     }
     for base in ["", "from: alpine\n"] {
       let served = try persona(base + "serves: {80: {page: hi}}")
       #expect(served.config.command == ["/app"])
-      #expect(try served.resolveCommand(["/app"]) == .program(Shared(Program())))
+      #expect(try served.resolveCommand(["/app"]) == .program(Shared(SimulatedProgram())))
     }
     let mine = try persona("from: nginx\nserves: {80: {page: hi}}")
     #expect(mine.config.command == ["nginx", "-g", "daemon off;"])

@@ -18,9 +18,9 @@ import Workloads
     engine.config.real = .all
     let image = Image(real: ImageID(hashOf: "app"), digest: "d", config: ImageConfig(), size: 1, created: .zero)
     engine.handleRealReport(.image(image, name: "app"), at: .zero, into: &out)
-    let id = try engine.create(ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
-    try engine.start("one", at: .zero, into: &out)
-    run = try #require(engine.realRun(of: id))
+    let id = try engine.createContainer(ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
+    try engine.startContainer("one", at: .zero, into: &out)
+    run = try #require(engine.realMainProcessID(of: id))
   }
 
   @Test("a start that the real engine rejects records its error message and Docker's exit code")
@@ -41,7 +41,7 @@ import Workloads
   @Test("a stop completes after its grace period even if the real engine is silent, and a late report is ignored")
   mutating func silent() throws {
     engine.handleRealReport(.started(run), at: .zero, into: &out)
-    try engine.stop("one", at: .zero, into: &out)
+    try engine.stopContainer("one", at: .zero, into: &out)
     engine.advance(to: .zero + .seconds(9), into: &out)
     #expect(state?.status == .running)
     engine.advance(to: .zero + .seconds(10), into: &out)

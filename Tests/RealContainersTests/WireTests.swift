@@ -58,7 +58,7 @@ import Workloads
       .resolve(DNSLookup("db", .pointer)), .dial(.own(2), to: SocketAddress(.loopback, 53), over: .udp),
       .send(.accepted(0), [1]), .finish(.own(0)), .close(.accepted(7)), .reset(.own(7)), .echo(4, to: .loopback),
     ]
-    let reports: [RealReport] = [
+    let reports: [RealEngineReport] = [
       .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]

@@ -15,7 +15,7 @@ import Testing
   func places() throws {
     let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
     #expect(try given.addresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
-    #expect(given.dataRoot == "/job/a" && given.has("debug") && !given.has("init"))
+    #expect(given.dataRoot == "/job/a" && given.isEnabled("debug") && !given.isEnabled("init"))
     #expect(try settings("").addresses() == [.unix("/run/ci/docker.sock")])
     #expect(try settings("").dataRoot == "/home/ci/.local/share/docker")
   }

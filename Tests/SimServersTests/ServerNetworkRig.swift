@@ -8,7 +8,7 @@ struct ServerNetworkRig {
     var name: String
     var address: IPv4Address
     var port: UInt16?
-    var server: Server
+    var server: SimulatedServer
     var files: SortedMap<String, [UInt8]> = [:]
     var arguments: [String] = []
     var environment: [String] = []
@@ -40,7 +40,7 @@ struct ServerNetworkRig {
     let address = IPv4Address(raw: IPv4Address(10, 0, 0, 3).raw + UInt32(houses.count))
     houses.append(
       HostedServer(
-        name: name, address: address, port: port, server: Server(server), files: files, arguments: arguments,
+        name: name, address: address, port: port, server: SimulatedServer(server), files: files, arguments: arguments,
         environment: environment))
     tell(houses.count - 1, .started)
   }

@@ -171,7 +171,7 @@ import Testing
     let kept = worker.container(1)?.id
     let lost = try #require(worker.container(2)?.id)
     var notices = Outbox<EngineNotice>()
-    try worker.engine.stop(.id(lost), timeout: .zero, at: worker.now, into: &notices)
+    try worker.engine.stopContainer(.id(lost), timeout: .zero, at: worker.now, into: &notices)
     let told = worker.reports.count
     worker.restart()
     #expect(worker.container(1)?.id == kept && worker.state(1) == "running")

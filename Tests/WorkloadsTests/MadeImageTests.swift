@@ -19,11 +19,11 @@ struct MadeImageTests {
     config.command = words
     config.workingDirectory = directory
     config.exposedPorts = ports.map { ContainerPort($0) }
-    var tree = persona.freshFiles()
+    var tree = persona.initialFiles()
     try tree.makeDirectory(directory, parents: true, at: .zero)
     for (path, text) in files { try tree.write(path, Array(text.utf8), mode: 0o755, at: .zero) }
     let image = LocalImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
-    let behaviour = persona.adapt(image, with: library)
+    let behaviour = persona.adaptToImage(image, with: library)
     return (persona, behaviour)
   }
 
@@ -52,11 +52,11 @@ struct MadeImageTests {
   @Test("a server installed by a package manager behaves as it does in its own image")
   func package() throws {
     var persona = try library.persona(for: ImageReference("alpine"))
-    persona.install(by: "/bin/sh -c apk add --no-cache redis")
+    persona.installPackages(by: "/bin/sh -c apk add --no-cache redis")
     var config = persona.config
     config.command = ["redis-server"]
-    let image = LocalImage(config: config, names: [], files: persona.freshFiles())
-    #expect(persona.adapt(image, with: library) == .command("redis-server"))
+    let image = LocalImage(config: config, names: [], files: persona.initialFiles())
+    #expect(persona.adaptToImage(image, with: library) == .command("redis-server"))
     #expect(persona.services == [PersonaService(6_379, .redis)])
   }
 
@@ -71,7 +71,7 @@ struct MadeImageTests {
     let files = [("/code/app.py", Self.counter)]
     let made = try made(on: "python:3.4-alpine", ["python", "app.py"], named: ["me/web"], files, directory: "/code")
     #expect(made.behaviour == .program("app.py", like: "stackdemo"))
-    #expect(made.persona.services == [PersonaService(5_000, .visits(in: "store"))])
+    #expect(made.persona.services == [PersonaService(5_000, .visitCounter(in: "store"))])
     let hello = [
       ("/app/app.py", "import redis\nvisits = '<i>cannot connect to Redis, counter disabled</i>'\napp.run(port=80)")
     ]
@@ -109,10 +109,10 @@ struct MadeImageTests {
     var made = try library.persona(for: ImageReference("python"))
     var config = made.config
     config.command = ["python", "/app.py"]
-    var files = made.freshFiles()
+    var files = made.initialFiles()
     try files.write("/app.py", Array(Self.counter.utf8), at: .zero)
     let image = LocalImage(config: config, names: names, files: files)
-    #expect(made.adapt(image, with: mine) == .name(like: "web"))
+    #expect(made.adaptToImage(image, with: mine) == .name(like: "web"))
     #expect(made.services == persona.services)
   }
 

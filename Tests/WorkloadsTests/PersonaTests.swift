@@ -74,7 +74,7 @@ import Workloads
     let alpine = try persona("alpine")
     #expect(
       try alpine.resolveCommand(["sleep", "5"])
-        == .program(Shared(Program(prologue: [.pause(.seconds(5))], ending: .exit(0), onStop: .none))))
+        == .program(Shared(SimulatedProgram(prologue: [.pause(.seconds(5))], ending: .exit(0), onStop: .none))))
     #expect(try alpine.resolveCommand(["/bin/ls", "-l"]) == .command(["/bin/ls", "-l"]))
     #expect(throws: LaunchError.notOnPath("foo")) { try alpine.resolveCommand(["foo"]) }
     #expect(throws: LaunchError.noSuchFile("/foo")) { try alpine.resolveCommand(["/foo"]) }
@@ -85,12 +85,12 @@ import Workloads
   private func process(_ launch: ResolvedCommand, isInit: Bool = true, in name: String = "alpine") throws -> Stepper {
     var setting = ProcessStartOptions(in: Shared(try persona(name)))
     (setting.isInit, setting.isMain) = (isInit, isInit)
-    return Stepper(process: Process(launch, setting, at: .zero))
+    return Stepper(process: SimulatedProcess(launch, setting, at: .zero))
   }
 
   @Test("a program prints its startup output immediately, stops after its delay, and prints nothing after exiting")
   func program() throws {
-    let program = Program(prologue: [.print("hello {hostname}")], onStop: .exits(4, after: .seconds(2)))
+    let program = SimulatedProgram(prologue: [.print("hello {hostname}")], onStop: .exits(4, after: .seconds(2)))
     var stepper = try process(.program(Shared(program)))
     #expect(stepper.step(.wake) == [.write(.output, Array("hello h1\n".utf8))])
     #expect(stepper.process.nextDeadline == nil)
@@ -103,7 +103,7 @@ import Workloads
 
   @Test("only a container's first process ignores a signal that it does not handle") func deafness() throws {
     for launch in [
-      ResolvedCommand.program(Shared(Program(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
+      ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none))), .command(["sh", "-c", "while sleep 1; do :; done"]),
     ] {
       var first = try process(launch)
       var other = try process(launch, isInit: false)
@@ -119,7 +119,7 @@ import Workloads
     var stepper = try process(.command(["sh", "-c", "echo a; sleep 2; echo b; exit 3"]))
     #expect(stepper.step(.wake) == [.write(.output, Array("a\n".utf8))])
     #expect(stepper.process.nextDeadline == .zero + .seconds(2))
-    stepper.process.freeze(for: .seconds(10))
+    stepper.process.delayDeadlines(for: .seconds(10))
     #expect(stepper.process.nextDeadline == .zero + .seconds(12))
     #expect(stepper.step(.wake, at: .seconds(12)) == [.write(.output, Array("b\n".utf8)), .exit(3)])
   }
@@ -153,10 +153,10 @@ import Workloads
 
   @Test("a terminal echoes input, supports line editing, and handles ^C and ^D") func terminal() {
     var terminal = Terminal()
-    let typed = terminal.type(Array("lx\u{7F}s\r".utf8))
+    let typed = terminal.processKeyboardInput(Array("lx\u{7F}s\r".utf8))
     #expect(typed == [.echo(Array("lx\u{8} \u{8}s\r\n".utf8)), .input(Array("ls\n".utf8))])
-    #expect(terminal.type([97, 3]) == [.echo(Array("a^C\r\n".utf8)), .signal(.interrupt)])
-    #expect(terminal.type([4]) == [.endOfInput])
+    #expect(terminal.processKeyboardInput([97, 3]) == [.echo(Array("a^C\r\n".utf8)), .signal(.interrupt)])
+    #expect(terminal.processKeyboardInput([4]) == [.endOfInput])
     #expect(Terminal.translateOutput(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
   }
 
@@ -254,7 +254,7 @@ import Workloads
       ("npx -y http-server -p 83", 83, "/srv"),
     ])
   func commandServers(command: String, port: UInt16, folder: String) throws {
-    let server = try #require(CommandServer.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
+    let server = try #require(RecognizedServerCommand.recognize(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
     guard case .site(let site) = server.service.server else { throw LaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)
@@ -272,7 +272,7 @@ import Workloads
 
 /// A process with what it needs to be stepped.
 private struct Stepper {
-  var process: Process
+  var process: SimulatedProcess
   var files = FileTree()
   var rng = SeededRNG(seed: 1, label: "process")
 

@@ -17,7 +17,7 @@ public struct PersistedNode: Sendable {
 
   /// Returns the names of the objects that contain these bytes, for a corruption report.
   public func users(of bytes: [UInt8]) -> [String] {
-    engine.users(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
+    engine.describeFilesAndImages(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
   /// Returns whether nothing has been written since the copy `old` was made.

@@ -25,7 +25,7 @@ extension SwarmNode {
   }
 
   /// Removes and returns the engine's pending actions for the real container engine.
-  public mutating func drainRealActions() -> [RealAction] { engine.drainRealActions() }
+  public mutating func drainRealActions() -> [RealEngineAction] { engine.drainRealActions() }
 
   /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }

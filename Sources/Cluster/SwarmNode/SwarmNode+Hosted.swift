@@ -34,7 +34,7 @@ public struct NodeCredentials: Sendable, Equatable {
 /// Support for a node that runs as a `dockerd` process on the user's machine.
 extension SwarmNode {
   /// The hosted daemon's settings; nil for a machine in a lab.
-  public var hosted: HostedDaemon? { engine.config.daemon.hosted }
+  public var hosted: HostedDaemonSettings? { engine.config.daemon.hosted }
 
   /// The address on which the node's manager listens; nil if it is not listening.
   public var managerAddress: NetAddress? {
@@ -60,12 +60,12 @@ extension SwarmNode {
       let labels = JSON.array(flags.labels.map(JSON.string)).text
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
-      changeEngine(at: now) { engine, out in engine.post(event, into: &out) }
+      changeEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
       updateDescription(at: now)
     case .cannotListen(let reason): handleListenFailure(reason, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
-      changeEngine(at: now) { engine, out in engine.signal(name, process: pid, at: now, into: &out) }
+      changeEngine(at: now) { engine, out in engine.sendHostSignal(name, process: pid, at: now, into: &out) }
     case .found(let plugin):
       if engine.plugins.contains(plugin) { return }
       engine.plugins.append(plugin)

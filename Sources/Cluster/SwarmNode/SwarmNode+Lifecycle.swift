@@ -167,12 +167,12 @@ extension SwarmNode {
     engine.isInSwarm = false
     var out = Outbox<EngineNotice>()
     for container in engine.containers where container.task != nil {
-      try? engine.remove(.id(container.id), force: true, withVolumes: true, at: now, into: &out)
+      try? engine.removeContainer(.id(container.id), force: true, withVolumes: true, at: now, into: &out)
     }
     // Standalone containers are disconnected from swarm networks, which are then removed.
     for record in engine.networks where record.isSwarm {
       for container in engine.containers where container.endpoints.contains(where: { $0.network == record.id }) {
-        try? engine.disconnect(.id(container.id), from: record.id.description, at: now, into: &out)
+        try? engine.disconnectContainer(.id(container.id), from: record.id.description, at: now, into: &out)
       }
       engine.removeSwarmNetwork(record.id)
     }

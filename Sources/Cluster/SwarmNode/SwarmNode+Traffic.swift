@@ -28,7 +28,7 @@ extension SwarmNode {
   /// The TCP ports on which the machine's own services listen: the swarm's on a member, and an NFS server's.
   public var ownPorts: [UInt16] {
     let manager = swarm?.identity.flatMap { NetAddress($0.listenAddr, defaultPort: Self.managerPort)?.port }
-    return (engine.exportedFolders.isEmpty ? [] : [OutsideServer.nfsPort])
+    return (engine.exportedFolders.isEmpty ? [] : [ExternalServerAddress.nfsPort])
       + (isManager ? [manager ?? Self.managerPort] : []) + (swarm == nil ? [] : [Self.gossipPort])
   }
 

@@ -89,7 +89,7 @@ extension DaemonEvent {
   }
 }
 
-extension RealReport {
+extension RealEngineReport {
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {
     case .image(let image, let name):

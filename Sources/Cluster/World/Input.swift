@@ -25,7 +25,7 @@ public enum Input: Sendable {
   /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
   case daemon(HostID, DaemonEvent)
   /// A report from the real engine that runs containers for a node.
-  case real(HostID, RealReport)
+  case real(HostID, RealEngineReport)
   /// A shell prompt in a lab file or in the dashboard has changed a node's files.
   case files(HostID, FileChanges)
 

@@ -45,7 +45,7 @@ extension World {
     let now = now
     let containers = withUplink(laptop) { slot in
       slot.node.changeEngine(at: now) { engine, out in
-        engine.adopt(
+        engine.createNodeContainers(
           nodes.map {
             Engine.ExistingMachine(
               name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
@@ -68,9 +68,9 @@ extension World {
     stepNode(laptop, cause: 0) { slot, _, _ in
       slot.node.changeEngine(at: now) { engine, out in
         if isUp {
-          engine.machineRevived(container, at: now, into: &out)
+          engine.handleMachineReboot(container, at: now, into: &out)
         } else {
-          engine.machineDied(container, at: now)
+          engine.handleMachineCrash(container, at: now)
         }
       }
     }
@@ -83,9 +83,9 @@ extension World {
     stepNode(laptop, cause: 0) { slot, _, _ in
       slot.node.changeEngine(at: now) { engine, out in
         if isFrozen {
-          try? engine.pause(.id(container), at: now, into: &out)
+          try? engine.pauseContainer(.id(container), at: now, into: &out)
         } else {
-          try? engine.unpause(.id(container), at: now, into: &out)
+          try? engine.unpauseContainer(.id(container), at: now, into: &out)
         }
       }
     }
@@ -166,13 +166,13 @@ extension World {
     var node = WorldPlan.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
-    let words = self[laptop].engine.machineFlags(of: container) ?? []
+    let words = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
     node.daemon = (try? DaemonFlags(words, isLenient: true)) ?? DaemonFlags()
     let host = add(node)
     fleet.machines[container] = host
     showFiles(of: host, in: container)
     // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
-    if (try? node.daemon.configured(by: self[host].engine.machineFiles)) == node.daemon { return }
+    if (try? node.daemon.mergingConfigFile(by: self[host].engine.machineFiles)) == node.daemon { return }
     switchOff(host, inGoodOrder: true)
     start(host)
   }

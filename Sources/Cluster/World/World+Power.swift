@@ -89,7 +89,7 @@ extension World {
       if nodeSlots[host].runsWithoutEngine { return }
     }
     traffic.endpoints.removeEndpoints(host, at: now)
-    traffic.gossip.nodeStarted(host)
+    traffic.gossip.resetAfterRestart(host)
     traffic.balancer.reset(host)
     if !faults.active.isEmpty { updateCondition(of: host) }
     stepNode(host, cause: 0) { slot, now, _ in
@@ -110,7 +110,7 @@ extension World {
   mutating func switchOff(_ host: HostID, inGoodOrder: Bool) {
     if !nodeSlots[host].node.isUp { return }
     if inGoodOrder, !isShuttingDown, let cluster = traffic.clusters[host] {
-      traffic.gossip.nodeLeft(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
+      traffic.gossip.recordGracefulLeave(host, hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
     if inGoodOrder { stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
     terminateProcesses(host, losingPower: false)

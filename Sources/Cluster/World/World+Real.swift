@@ -8,7 +8,7 @@ import SwarmNode
 /// (`Input.real`), so a run with real containers can be replayed without them.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
-  public mutating func drainRealActions() -> [(host: HostID, order: RealAction)] {
+  public mutating func drainRealActions() -> [(host: HostID, order: RealEngineAction)] {
     defer { realActions = [] }
     return realActions
   }
@@ -20,7 +20,7 @@ extension World {
     realActions += nodeSlots[host].node.drainRealActions().map { (host, $0) }
   }
 
-  mutating func handleRealReport(_ report: RealReport, at host: HostID) {
+  mutating func handleRealReport(_ report: RealEngineReport, at host: HostID) {
     guard self[host].isUp else { return }
     stepNode(host, cause: 0) { slot, now, _ in
       slot.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }

@@ -18,7 +18,7 @@ extension World {
         let now = now
         withUplink(host) { slot in
           slot.node.changeEngine(at: now) { engine, notices in
-            engine.registryReplied(call.id, reply, at: now, into: &notices)
+            engine.handleRegistryReply(call.id, reply, at: now, into: &notices)
           }
         }
       }
@@ -79,7 +79,7 @@ extension World {
     }
     if let image = call.image, !image.isLocallyCreated, !image.isReal { return .elsewhere }
     if call.image == nil && outside.isEmpty { return .elsewhere }
-    let reply = outside.handle(call)
+    let reply = outside.serveCall(call)
     return reply == .absent ? .elsewhere : reply
   }
 

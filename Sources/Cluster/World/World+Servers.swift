@@ -44,7 +44,7 @@ extension World {
   }
 
   /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
-  mutating func locateServer(_ server: OutsideServer, from host: HostID) throws(ServerConnectionError) -> ServerLocation
+  mutating func locateServer(_ server: ExternalServerAddress, from host: HostID) throws(ServerConnectionError) -> ServerLocation
   {
     var failure = ServerConnectionError(reason: "no such host")
     var address = IPv4Address(server.host)

@@ -107,13 +107,13 @@ extension World {
   private mutating func store(_ tree: FileTree, in mount: ShareMount) {
     let now = now
     switch mount.server {
-    case .outside: outsideFiles.graft(tree, at: mount.path, at: now)
+    case .outside: outsideFiles.replaceSubtree(tree, at: mount.path, at: now)
     case .node(let host):
-      nodeSlots[host].node.changeFiles { $0.machineFiles.graft(tree, at: mount.path, at: now) }
+      nodeSlots[host].node.changeFiles { $0.machineFiles.replaceSubtree(tree, at: mount.path, at: now) }
       propagateFileChanges(at: host)
     case .container(let host, let id):
       nodeSlots[host].node.changeFiles {
-        try? $0.changeFiles(of: .id(id), at: now) { $0.graft(tree, at: mount.path, at: now) }
+        try? $0.changeFiles(of: .id(id), at: now) { $0.replaceSubtree(tree, at: mount.path, at: now) }
       }
       propagateFileChanges(at: host)
     }

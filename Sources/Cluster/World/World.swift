@@ -148,7 +148,7 @@ public struct World: Sendable {
   var shareMounts: [ShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineOutput] = []
-  var realActions: [(host: HostID, order: RealAction)] = []
+  var realActions: [(host: HostID, order: RealEngineAction)] = []
   private var hasher = TraceHasher()
   /// Hashes the parts of the inputs that `hasher` omits.
   private var inputHasher: TraceHasher = TraceHasher()

@@ -91,7 +91,7 @@ public struct PoolID: Hashable, Sendable {
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space.go`, `allocator.go`.
 public struct AddressSpace: Sendable {
   private struct Pool: Sendable {
-    var addresses: IDSpace
+    var addresses: IntegerAllocator
     /// The ranges in use. A pool that was created for a range is released with its last range.
     var ranges: [IPv4Subnet] = []
     var goesWithLastRange = false
@@ -178,13 +178,13 @@ public struct AddressSpace: Sendable {
     if let range {
       if pools[subnet]?.ranges.contains(range) == true { throw .poolOverlaps }
       if !pools.contains(subnet) {
-        pools[subnet] = AddressSpace.freshPool(subnet)
+        pools[subnet] = AddressSpace.makeEmptyPool(subnet)
         pools[existing: subnet].goesWithLastRange = true
       }
       pools[existing: subnet].ranges.append(range)
     } else {
       if pools.keys.contains(where: subnet.overlaps) { throw .poolOverlaps }
-      pools[subnet] = AddressSpace.freshPool(subnet)
+      pools[subnet] = AddressSpace.makeEmptyPool(subnet)
     }
     return PoolID(subnet: subnet, range: range)
   }
@@ -197,19 +197,19 @@ public struct AddressSpace: Sendable {
     }
     if usable.isEmpty { throw .invalidPool }
     let blocked = avoiding.isEmpty ? pools.keys : (pools.keys + avoiding).sorted()
-    guard let free = AddressSpace.lowestFree(in: usable, besides: blocked) else { throw .noMoreSubnets }
-    pools[free] = AddressSpace.freshPool(free)
+    guard let free = AddressSpace.lowestFreeSubnet(in: usable, besides: blocked) else { throw .noMoreSubnets }
+    pools[free] = AddressSpace.makeEmptyPool(free)
     return PoolID(subnet: free, range: nil)
   }
 
   /// Returns the first subnet of these pools that overlaps nothing in the sorted list `blocked`; nil if there is none.
-  public static func lowestFree(in pools: [PredefinedPool], besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
-    for pool in pools { if let free = lowestFree(in: pool, besides: blocked) { return free } }
+  public static func lowestFreeSubnet(in pools: [PredefinedPool], besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
+    for pool in pools { if let free = lowestFreeSubnet(in: pool, besides: blocked) { return free } }
     return nil
   }
 
   /// Returns the lowest subnet of a pool that overlaps nothing in the sorted list `blocked`.
-  private static func lowestFree(in pool: PredefinedPool, besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
+  private static func lowestFreeSubnet(in pool: PredefinedPool, besides blocked: [IPv4Subnet]) -> IPv4Subnet? {
     var candidate = IPv4Subnet(containing: pool.block.base, prefixLength: pool.subnetLength)
     for used in blocked where used.last >= candidate.base {
       if used.base > candidate.last { break }
@@ -221,8 +221,8 @@ public struct AddressSpace: Sendable {
     return pool.block.contains(candidate) ? candidate : nil
   }
 
-  private static func freshPool(_ subnet: IPv4Subnet) -> Pool {
-    var addresses = IDSpace(subnet.range)
+  private static func makeEmptyPool(_ subnet: IPv4Subnet) -> Pool {
+    var addresses = IntegerAllocator(subnet.range)
     if subnet.prefixLength < 31 {
       for edge in [subnet.base, subnet.last] { try? addresses.reserve(edge.raw) }
     }

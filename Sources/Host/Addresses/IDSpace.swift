@@ -8,7 +8,7 @@ import SimBase
 /// leader, which reserves every recorded number, starts again from the lowest.
 ///
 /// Source: moby/swarmkit `internal/idm/idm.go`, moby/moby `daemon/libnetwork/bitmap/sequence.go`.
-public struct IDSpace: Sendable {
+public struct IntegerAllocator: Sendable {
   /// The reason why a number could not be allocated.
   public enum ReservationError: Error, Sendable, Equatable {
     /// All numbers are in use.
@@ -48,7 +48,7 @@ public struct IDSpace: Sendable {
   public mutating func reserve(_ number: UInt32) throws(ReservationError) {
     if !range.contains(number) { throw .outside(number) }
     if contains(number) { throw .taken(number) }
-    mark(number)
+    markAllocated(number)
   }
 
   /// Allocates the lowest free number in `part` (default: the whole range), or if `isSerial`, the next from the cursor.
@@ -56,9 +56,9 @@ public struct IDSpace: Sendable {
   {
     let part = (part ?? range).clamped(to: range)
     var free: UInt32?
-    if isSerial, let cursor, part.contains(cursor) { free = firstFree(in: cursor...part.upperBound) }
-    guard let number = free ?? firstFree(in: part) else { throw .exhausted }
-    mark(number)
+    if isSerial, let cursor, part.contains(cursor) { free = firstFreeNumber(in: cursor...part.upperBound) }
+    guard let number = free ?? firstFreeNumber(in: part) else { throw .exhausted }
+    markAllocated(number)
     cursor = number == .max ? nil : number + 1
     return number
   }
@@ -71,12 +71,12 @@ public struct IDSpace: Sendable {
     count -= 1
   }
 
-  private mutating func mark(_ number: UInt32) {
+  private mutating func markAllocated(_ number: UInt32) {
     words[number >> 6, default: 0] |= 1 << UInt64(number & 63)
     count += 1
   }
 
-  private func firstFree(in part: ClosedRange<UInt32>) -> UInt32? {
+  private func firstFreeNumber(in part: ClosedRange<UInt32>) -> UInt32? {
     var start = part.lowerBound
     while true {
       let index = start >> 6
@@ -91,14 +91,14 @@ public struct IDSpace: Sendable {
   }
 }
 
-extension IDSpace: Equatable {
+extension IntegerAllocator: Equatable {
   /// Compares the ranges and allocated numbers, ignoring the cursors.
-  public static func == (a: IDSpace, b: IDSpace) -> Bool {
+  public static func == (a: IntegerAllocator, b: IntegerAllocator) -> Bool {
     a.range == b.range && a.count == b.count && a.numbers == b.numbers
   }
 }
 
-extension IDSpace.ReservationError: CustomStringConvertible {
+extension IntegerAllocator.ReservationError: CustomStringConvertible {
   /// SwarmKit's exact error message, as a manager logs it.
   public var description: String {
     switch self {

@@ -6,14 +6,14 @@ import SimBase
 /// reserved exactly, and dynamic allocation skips it.
 ///
 /// Source: moby/swarmkit `manager/allocator/portallocator.go`.
-public struct PortSpace: Sendable {
+public struct PublishedPortAllocator: Sendable {
   /// Every port that can be published.
   public static let all: ClosedRange<UInt32> = 1...65_535
   /// The range from which a port is allocated when the user specifies none.
   public static let dynamic: ClosedRange<UInt32> = 30_000...32_767
 
-  private var inUse = IDSpace(PortSpace.all)
-  private var chosen = IDSpace(PortSpace.dynamic)
+  private var inUse = IntegerAllocator(PublishedPortAllocator.all)
+  private var chosen = IntegerAllocator(PublishedPortAllocator.dynamic)
 
   public init() {}
 
@@ -21,14 +21,14 @@ public struct PortSpace: Sendable {
   public func contains(_ port: UInt32) -> Bool { inUse.contains(port) }
 
   /// Reserves a specific port.
-  public mutating func reserve(_ port: UInt32) throws(IDSpace.ReservationError) {
+  public mutating func reserve(_ port: UInt32) throws(IntegerAllocator.ReservationError) {
     try inUse.reserve(port)
     // Both allocators agree within the dynamic range, so this cannot fail after the first call succeeded.
-    if PortSpace.dynamic.contains(port) { try chosen.reserve(port) }
+    if PublishedPortAllocator.dynamic.contains(port) { try chosen.reserve(port) }
   }
 
   /// Allocates the next free dynamic port.
-  public mutating func allocate() throws(IDSpace.ReservationError) -> UInt32 {
+  public mutating func allocate() throws(IntegerAllocator.ReservationError) -> UInt32 {
     let port = try chosen.allocate(isSerial: true)
     try inUse.reserve(port)
     return port

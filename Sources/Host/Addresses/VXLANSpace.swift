@@ -6,13 +6,13 @@ import SimBase
 /// only after 16 777 215 is reached. A user can request any ID through the driver option.
 ///
 /// Source: moby/moby `daemon/libnetwork/drivers/overlay/ovmanager/ovmanager.go`.
-public struct VXLANSpace: Sendable {
+public struct VXLANIDAllocator: Sendable {
   /// The driver option that holds a network's ids, comma-separated, one per subnet.
   public static let option = "com.docker.network.driver.overlay.vxlanid_list"
   /// The range of dynamically allocated IDs.
   public static let dynamic: ClosedRange<UInt32> = 4096...16_777_215
 
-  private var ids = IDSpace(0...16_777_215)
+  private var ids = IntegerAllocator(0...16_777_215)
 
   public init() {}
 
@@ -32,7 +32,7 @@ public struct VXLANSpace: Sendable {
           try ids.reserve(wanted[index])
           taken.append(wanted[index])
         } else {
-          taken.append(try ids.allocate(in: VXLANSpace.dynamic, isSerial: true))
+          taken.append(try ids.allocate(in: VXLANIDAllocator.dynamic, isSerial: true))
         }
       }
     } catch {
@@ -53,5 +53,5 @@ public enum VXLANError: Error, Sendable, Equatable {
   /// The driver option contains something other than numbers.
   case invalid(String)
   /// The ID for the subnet at this zero-based index is in use, or no ID is left.
-  case refused(IDSpace.ReservationError, subnet: Int)
+  case refused(IntegerAllocator.ReservationError, subnet: Int)
 }

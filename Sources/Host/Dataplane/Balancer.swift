@@ -16,7 +16,7 @@ public struct ServiceBackends: Sendable {
 /// still gets its share of connections and refuses them.
 ///
 /// Source: Linux `net/netfilter/ipvs/ip_vs_rr.c`; moby/moby `daemon/libnetwork/service_linux.go`.
-public struct Balancer: Sendable {
+public struct RoundRobinBalancer: Sendable {
   private struct CursorKey: Hashable, Comparable, Sendable {
     var node: HostID
     var network: EngineNetworkID
@@ -31,7 +31,7 @@ public struct Balancer: Sendable {
   public init() {}
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
-  public mutating func next(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView
+  public mutating func nextBackend(of rotation: ServiceBackends, on network: EngineNetworkID, at node: HostID) -> NetworkView
     .KnownEndpoint?
   {
     let key = CursorKey(node: node, network: network, service: rotation.service)

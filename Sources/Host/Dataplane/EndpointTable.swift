@@ -42,7 +42,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// Returns when a container was removed from load balancing; nil if it has not been.
-  public func departure(of container: ContainerID) -> Instant? {
+  public func departureTime(of container: ContainerID) -> Instant? {
     for list in entries.values {
       for entry in list where entry.record.container == container { return earliest(entry.disabled, entry.left) }
     }
@@ -67,14 +67,14 @@ public struct EndpointTable: Sendable {
     lastChange = now
     switch event {
     case .joined(let record):
-      leave(record.network, record.container, of: owner, at: now)
+      markEndpointLeft(record.network, record.container, of: owner, at: now)
       entries[record.network, default: []].append(Entry(owner: owner, record: record, joined: now))
     case .disabled(let container):
       for network in entries.keys {
-        change(network, container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
+        updateEntries(network, container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
       }
     case .left(let container, let network):
-      for network in network.map({ [$0] }) ?? entries.keys { leave(network, container, of: owner, at: now) }
+      for network in network.map({ [$0] }) ?? entries.keys { markEndpointLeft(network, container, of: owner, at: now) }
     }
   }
 
@@ -91,17 +91,17 @@ public struct EndpointTable: Sendable {
     }
   }
 
-  private mutating func leave(
+  private mutating func markEndpointLeft(
     _ network: EngineNetworkID, _ container: ContainerID, of owner: HostID, at now: Instant
   ) {
-    change(network, container, of: owner) { if $0.left == nil { $0.left = now } }
+    updateEntries(network, container, of: owner) { if $0.left == nil { $0.left = now } }
     entries.update(network) { list in
       list.removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
     }
     if entries[network]?.isEmpty ?? false { entries[network] = nil }
   }
 
-  private mutating func change(
+  private mutating func updateEntries(
     _ network: EngineNetworkID, _ container: ContainerID, of owner: HostID, _ body: (inout Entry) -> Void
   ) {
     entries.update(network) { list in

@@ -14,7 +14,7 @@ import SimKernel
 ///
 /// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby
 /// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
-public struct Gossip: Sendable {
+public struct GossipModel: Sendable {
   /// The state of disrupted gossip from one node to an observer.
   enum PeerState: Sendable, Equatable {
     /// Nothing has been received since `since`. The observer drops the peer at `forgets`.
@@ -25,14 +25,14 @@ public struct Gossip: Sendable {
     case inBulk(since: Instant)
   }
 
-  private struct Pair: Hashable, Comparable, Sendable {
+  private struct NodePair: Hashable, Comparable, Sendable {
     var observer: HostID
     var owner: HostID
-    static func < (a: Pair, b: Pair) -> Bool { (a.observer, a.owner) < (b.observer, b.owner) }
+    static func < (a: NodePair, b: NodePair) -> Bool { (a.observer, a.owner) < (b.observer, b.owner) }
   }
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
-  private var peerStates = SortedMap<Pair, PeerState>()
+  private var peerStates = SortedMap<NodePair, PeerState>()
   /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, and since when.
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
   /// The packet loss of nodes that have some, in percent.
@@ -52,7 +52,7 @@ public struct Gossip: Sendable {
   public init(rng: SeededRNG) { self.rng = rng }
 
   /// How well one node can reach another's gossip port.
-  public enum Reach: Sendable, Equatable {
+  public enum GossipReachability: Sendable, Equatable {
     /// Both UDP and TCP get through.
     case whole
     /// Only TCP gets through.
@@ -66,23 +66,23 @@ public struct Gossip: Sendable {
   /// - Parameters:
   ///   - hosts: all nodes.
   ///   - reach: the direct two-way connectivity of two nodes. Other nodes can relay updates between them.
-  public mutating func updateConnectivity(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> Reach) {
-    let whole = Gossip.connectedComponents(hosts) { reach($0, $1) == .whole }
-    let any = Gossip.connectedComponents(hosts) { reach($0, $1) != .none }
+  public mutating func updateConnectivity(_ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability) {
+    let whole = GossipModel.connectedComponents(hosts) { reach($0, $1) == .whole }
+    let any = GossipModel.connectedComponents(hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
-    var verdicts = SortedMap<Pair, Instant>()
+    var verdicts = SortedMap<NodePair, Instant>()
     for observer in hosts {
       let peers = hosts.filter { any[$0.index] == any[observer.index] && $0 != observer }
       var place = 0
       for owner in hosts where owner != observer {
-        let pair = Pair(observer: observer, owner: owner)
+        let pair = NodePair(observer: observer, owner: owner)
         let hears = any[owner.index] == any[observer.index]
         if !hears { place += 1 }
         let next: PeerState? =
           if !hears {
             unreachableState(
               pair, known: hosts.count, peers: peers.count, place: place, at: now,
-              verdict: &verdicts[Pair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture])
+              verdict: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture])
           } else if whole[owner.index] != whole[observer.index] {
             bulkOnlyState(pair, at: now)
           } else {
@@ -112,32 +112,32 @@ public struct Gossip: Sendable {
   }
 
   /// Records that a node left gracefully, so that connected peers drop it without waiting for failure detection.
-  public mutating func nodeLeft(_ host: HostID, _ others: [HostID], at now: Instant) {
-    for other in others where other != host && !peerStates.contains(Pair(observer: other, owner: host)) {
-      peerStates[Pair(observer: other, owner: host)] = .silent(since: now, forgets: now + Gossip.longestDelay)
+  public mutating func recordGracefulLeave(_ host: HostID, _ others: [HostID], at now: Instant) {
+    for other in others where other != host && !peerStates.contains(NodePair(observer: other, owner: host)) {
+      peerStates[NodePair(observer: other, owner: host)] = .silent(since: now, forgets: now + GossipModel.longestDelay)
     }
     revision += 1
   }
 
   /// Resets the gossip state of a node that has restarted, so that it receives updates from all peers again.
-  public mutating func nodeStarted(_ host: HostID) {
+  public mutating func resetAfterRestart(_ host: HostID) {
     for pair in peerStates.keys where pair.observer == host { peerStates[pair] = nil }
     revision += 1
   }
 
   /// Returns whether `observer` still considers `owner` a live member.
-  public func knows(_ observer: HostID, _ owner: HostID, at now: Instant) -> Bool {
-    horizon(of: observer, on: owner, salt: 0, at: now) != nil
+  public func considersAlive(_ observer: HostID, _ owner: HostID, at now: Instant) -> Bool {
+    knowledgeCutoff(of: observer, on: owner, salt: 0, at: now) != nil
   }
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
   public func isUndisturbed(_ observer: HostID, _ owner: HostID) -> Bool {
-    peerStates[Pair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
+    peerStates[NodePair(observer: observer, owner: owner)] == nil && !losses.contains(observer) && !losses.contains(owner)
   }
 
   /// Returns whether every node's view of the table has stopped changing, assuming no further events.
   public func hasConverged(_ table: EndpointTable, by now: Instant) -> Bool {
-    losses.isEmpty && now - table.lastChange > Gossip.longestDelay
+    losses.isEmpty && now - table.lastChange > GossipModel.longestDelay
       && peerStates.allSatisfy { _, hearing in
         switch hearing {
         case .silent(_, let instant), .returning(let instant): instant <= now
@@ -148,23 +148,23 @@ public struct Gossip: Sendable {
 
   /// Returns the instant up to which `observer` knows `owner`'s records; nil if it knows none. `salt` gives each update
   /// its own delay.
-  func horizon(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
+  func knowledgeCutoff(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
-    if !peerStates.isEmpty, let hearing = peerStates[Pair(observer: observer, owner: owner)] {
+    if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
       switch hearing {
       case .silent(let since, let forgets): return now < forgets ? since : nil
       case .returning(let instant): if now < instant { return nil }
       case .inBulk(let since):
-        let rounds = (now - since).nanoseconds / Gossip.bulkInterval.nanoseconds
-        return since + Gossip.bulkInterval * rounds
+        let rounds = (now - since).nanoseconds / GossipModel.bulkInterval.nanoseconds
+        return since + GossipModel.bulkInterval * rounds
       }
     }
-    let loss = losses.isEmpty ? 0 : min(max(losses[observer] ?? 0, losses[owner] ?? 0), Gossip.fatalLoss)
-    return now - delay(observer, salt) - Gossip.longestDelay * Int64(loss) / Int64(100 - loss)
+    let loss = losses.isEmpty ? 0 : min(max(losses[observer] ?? 0, losses[owner] ?? 0), GossipModel.fatalLoss)
+    return now - propagationDelay(observer, salt) - GossipModel.longestDelay * Int64(loss) / Int64(100 - loss)
   }
 
   /// Returns the delay of one update to a node, which models waiting for the sender's next gossip tick.
-  private func delay(_ observer: HostID, _ salt: UInt64) -> Duration {
+  private func propagationDelay(_ observer: HostID, _ salt: UInt64) -> Duration {
     var word = (salt &+ UInt64(observer.number) &* 0x9E37_79B9_7F4A_7C15) ^ (salt >> 29)
     word = (word ^ (word >> 30)) &* 0xBF58_476D_1CE4_E5B9
     return .milliseconds(Int64(word >> 32) % 190 + 10)
@@ -173,7 +173,7 @@ public struct Gossip: Sendable {
   // MARK: Failure detection
 
   private mutating func unreachableState(
-    _ pair: Pair, known: Int, peers: Int, place: Int, at now: Instant, verdict: inout Instant
+    _ pair: NodePair, known: Int, peers: Int, place: Int, at now: Instant, verdict: inout Instant
   ) -> PeerState {
     if let hearing = peerStates[pair] {
       if case .silent = hearing { return hearing }
@@ -185,7 +185,7 @@ public struct Gossip: Sendable {
       peers == 0
       ? .milliseconds([1_900, 4_800, 11_300][min(place, 3) - 1] + Int64(max(0, place - 3)) * 8_000)
       : .seconds(1) + rng.duration(in: .zero ..< .seconds(1))
-    verdict = now + probe + Gossip.suspicion(known: known, confirmations: peers)
+    verdict = now + probe + GossipModel.suspicionTimeout(known: known, confirmations: peers)
     return .silent(since: now, forgets: verdict)
   }
 
@@ -194,7 +194,7 @@ public struct Gossip: Sendable {
   /// - Parameters:
   ///   - known: the number of members, including unresponsive ones.
   ///   - confirmations: the number of other members that can confirm the suspicion.
-  static func suspicion(known: Int, confirmations: Int) -> Duration {
+  static func suspicionTimeout(known: Int, confirmations: Int) -> Duration {
     let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(known)))
     if known < 4 { return shortest }
     // Two confirmations are expected. The timeout shrinks towards the minimum with the logarithm of the number
@@ -226,12 +226,12 @@ public struct Gossip: Sendable {
 
   // MARK: Recovery
 
-  private func bulkOnlyState(_ pair: Pair, at now: Instant) -> PeerState {
+  private func bulkOnlyState(_ pair: NodePair, at now: Instant) -> PeerState {
     if let hearing = peerStates[pair], case .inBulk = hearing { return hearing }
     return .inBulk(since: now)
   }
 
-  private mutating func recoveryState(_ pair: Pair, at now: Instant) -> PeerState? {
+  private mutating func recoveryState(_ pair: NodePair, at now: Instant) -> PeerState? {
     switch peerStates[pair] {
     case nil, .inBulk: return nil
     case .silent(_, let forgets) where now < forgets: return nil

@@ -24,7 +24,7 @@ public struct NetworkView: Sendable {
 
   /// Computes what `observer` knows about a network at `now`.
   public init(
-    of network: EngineNetworkID, from observer: HostID, _ table: EndpointTable, _ gossip: Gossip, at now: Instant
+    of network: EngineNetworkID, from observer: HostID, _ table: EndpointTable, _ gossip: GossipModel, at now: Instant
   ) {
     let entries = table.entries[network] ?? []
     // A node that joined without a bulk sync knows only the endpoints that joined after it.
@@ -37,7 +37,7 @@ public struct NetworkView: Sendable {
       let salt = entry.record.container.leadingNumber
       func hasHeard(of change: Instant?, _ number: UInt64) -> Bool {
         guard let change else { return false }
-        return gossip.horizon(of: observer, on: entry.owner, salt: salt &+ number, at: now).map { change <= $0 }
+        return gossip.knowledgeCutoff(of: observer, on: entry.owner, salt: salt &+ number, at: now).map { change <= $0 }
           ?? false
       }
       if !hasHeard(of: entry.joined, 0) || hasHeard(of: entry.left, 1) { continue }
@@ -77,7 +77,7 @@ public struct NetworkView: Sendable {
   }
 
   /// Returns the reverse DNS name of an address; nil for a virtual IP or an unknown address.
-  public func name(of address: IPv4Address) -> String? {
+  public func reverseDNSName(of address: IPv4Address) -> String? {
     places.first { $0.record.address == address && !$0.isDisabled }?.record.names.first
   }
 
@@ -94,12 +94,12 @@ public struct NetworkView: Sendable {
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
   public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (rotation: ServiceBackends, port: UInt16)? {
-    func mesh(_ place: KnownEndpoint) -> MeshPort? {
+    func matchingMeshPort(_ place: KnownEndpoint) -> MeshPort? {
       place.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
-    guard let first = places.first(where: { mesh($0) != nil }), let service = first.record.service else { return nil }
-    let tasks = places.filter { $0.record.service?.id == service.id && mesh($0) != nil }
-    return (ServiceBackends(service: service.id, places: tasks), mesh(first)?.target ?? port)
+    guard let first = places.first(where: { matchingMeshPort($0) != nil }), let service = first.record.service else { return nil }
+    let tasks = places.filter { $0.record.service?.id == service.id && matchingMeshPort($0) != nil }
+    return (ServiceBackends(service: service.id, places: tasks), matchingMeshPort(first)?.target ?? port)
   }
 
   /// The distinct routing mesh ports that services publish, sorted.

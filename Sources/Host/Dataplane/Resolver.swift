@@ -20,7 +20,7 @@ public struct NamedNetwork: Sendable {
 ///
 /// Source: moby/moby `daemon/libnetwork/resolver.go`, `daemon/libnetwork/sandbox.go` (`ResolveName`); measured on a
 /// real 28.5.2 engine.
-public enum Resolver {
+public enum EmbeddedDNSResolver {
   /// Answers a DNS query. Returns nil if the query must be forwarded upstream.
   ///
   /// - Parameter networks: the container's networks, in the order in which they are searched.
@@ -29,24 +29,24 @@ public enum Resolver {
   ) -> DNSLookupResult? {
     switch question.kind {
     case .host, .a:
-      guard var addresses = addresses(of: question.name, on: networks) else { return nil }
+      guard var addresses = resolveName(of: question.name, on: networks) else { return nil }
       rng.shuffle(&addresses)
       return .addresses(addresses)
     // A known name has no AAAA record, and the query is not forwarded.
-    case .aaaa: return addresses(of: question.name, on: networks) == nil ? nil : .nothing
+    case .aaaa: return resolveName(of: question.name, on: networks) == nil ? nil : .nothing
     case .other(let type):
-      return type.uppercased() == "MX" && addresses(of: question.name, on: networks) != nil ? .nothing : nil
+      return type.uppercased() == "MX" && resolveName(of: question.name, on: networks) != nil ? .nothing : nil
     case .pointer:
       guard let address = IPv4Address(question.name) else { return nil }
       for network in networks {
-        if let name = network.view.name(of: address) { return .names(["\(name).\(network.name)"]) }
+        if let name = network.view.reverseDNSName(of: address) { return .names(["\(name).\(network.name)"]) }
       }
       return nil
     }
   }
 
   /// Looks up the full name on every network, and then as `NAME.NETWORK` on the network that the suffix names.
-  private static func addresses(of name: String, on networks: [NamedNetwork]) -> [IPv4Address]? {
+  private static func resolveName(of name: String, on networks: [NamedNetwork]) -> [IPv4Address]? {
     let name = name.hasSuffix(".") ? String(name.dropLast()) : name
     for network in networks {
       if let found = network.view.addresses(of: name) { return found }

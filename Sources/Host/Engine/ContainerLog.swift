@@ -9,7 +9,7 @@ public struct ContainerLog: Sendable {
   /// The number of lines per chunk. Each chunk begins at a line number that is a multiple of this.
   private static var chunk: Int { 256 }
 
-  private var packed: [Shared<PackedLines>] = []
+  private var packed: [Shared<PackedLogLines>] = []
   private var open: [LogLine] = []
   /// How many chunks were dropped.
   private var dropped = 0
@@ -18,9 +18,9 @@ public struct ContainerLog: Sendable {
   /// The approximate memory used by the log, in bytes.
   private(set) var size = 0
   /// The simulated log files, oldest first, if the log is rotated. See `LogRotation`.
-  private var files: [File] = []
+  private var files: [RotatedFile] = []
 
-  private struct File: Sendable {
+  private struct RotatedFile: Sendable {
     var firstNumber: Int
     var size: Int
   }
@@ -36,30 +36,30 @@ public struct ContainerLog: Sendable {
 
   public mutating func append(_ line: LogLine) {
     open.append(line)
-    size += PackedLines.size(of: line)
+    size += PackedLogLines.packedSize(of: line)
     if open.count < ContainerLog.chunk { return }
-    packed.append(Shared(PackedLines(open)))
+    packed.append(Shared(PackedLogLines(open)))
     open = []
   }
 
   /// Appends a line to the newest log file. Starts a new file if that one is full, dropping the oldest over the limit.
   mutating func append(_ line: LogLine, rotation: LogRotation) {
-    if files.isEmpty { files = [File(firstNumber: firstNumber, size: 0)] }
+    if files.isEmpty { files = [RotatedFile(firstNumber: firstNumber, size: 0)] }
     if files[files.count - 1].size >= rotation.fileSize {
-      files.append(File(firstNumber: endNumber, size: 0))
+      files.append(RotatedFile(firstNumber: endNumber, size: 0))
       if files.count > rotation.fileCount { files.removeFirst(files.count - rotation.fileCount) }
-      drop(before: files[0].firstNumber)
+      dropLines(before: files[0].firstNumber)
     }
-    files[files.count - 1].size += LogRotation.size(of: line)
+    files[files.count - 1].size += LogRotation.jsonFileSize(of: line)
     append(line)
   }
 
   /// Drops the oldest chunks until the log uses at most `limit` bytes. Lines not yet packed are retained.
   mutating func shrink(to limit: Int) {
-    while size > limit, !packed.isEmpty { drop(before: (dropped + 1) * ContainerLog.chunk) }
+    while size > limit, !packed.isEmpty { dropLines(before: (dropped + 1) * ContainerLog.chunk) }
   }
 
-  mutating func drop(before number: Int) {
+  mutating func dropLines(before number: Int) {
     firstNumber = max(firstNumber, number)
     let gone = min(firstNumber / ContainerLog.chunk - dropped, packed.count)
     if gone <= 0 { return }
@@ -76,7 +76,7 @@ public struct ContainerLog: Sendable {
   }
 
   /// Returns the retained lines whose numbers are in `range`.
-  public func elements(in range: Range<Int>) -> [LogLine] {
+  public func retainedLines(in range: Range<Int>) -> [LogLine] {
     let range = range.clamped(to: firstNumber..<endNumber)
     var lines: [LogLine] = []
     lines.reserveCapacity(range.count)
@@ -85,8 +85,8 @@ public struct ContainerLog: Sendable {
   }
 
   /// Returns the retained lines starting at line `number`.
-  public func elements(from number: Int) -> [LogLine] {
-    number < endNumber ? elements(in: number..<endNumber) : []
+  public func retainedLines(from number: Int) -> [LogLine] {
+    number < endNumber ? retainedLines(in: number..<endNumber) : []
   }
 
   /// Returns the number of the first line written at or after `instant`. Lines are in chronological order.
@@ -102,7 +102,7 @@ public struct ContainerLog: Sendable {
 }
 
 /// Consecutive log lines whose text is stored in one buffer.
-private struct PackedLines: Sendable {
+private struct PackedLogLines: Sendable {
   private let text: [UInt8]
   /// The end offset of each line's text. The two highest bits hold the line's stream and its `isWhole` flag.
   private let ends: [UInt32]
@@ -115,7 +115,7 @@ private struct PackedLines: Sendable {
   private static var offsetMask: UInt32 { isWhole - 1 }
 
   /// Returns the approximate number of bytes that a packed line uses.
-  static func size(of line: LogLine) -> Int { line.text.utf8.count + 8 }
+  static func packedSize(of line: LogLine) -> Int { line.text.utf8.count + 8 }
 
   init(_ lines: [LogLine]) {
     var text: [UInt8] = []
@@ -125,19 +125,19 @@ private struct PackedLines: Sendable {
     var instants: [(first: Int, instant: Instant)] = []
     for (index, line) in lines.enumerated() {
       text += line.text.utf8
-      let flags = (line.stream == .error ? PackedLines.isError : 0) | (line.isWhole ? PackedLines.isWhole : 0)
+      let flags = (line.stream == .error ? PackedLogLines.isError : 0) | (line.isWhole ? PackedLogLines.isWhole : 0)
       ends.append(UInt32(text.count) | flags)
       if instants.last?.instant != line.instant { instants.append((index, line.instant)) }
     }
     self.text = text
     self.ends = ends
     self.instants = instants
-    size = lines.reduce(0) { $0 + PackedLines.size(of: $1) }
+    size = lines.reduce(0) { $0 + PackedLogLines.packedSize(of: $1) }
   }
 
   subscript(place: Int) -> LogLine {
-    let start = place == 0 ? 0 : Int(ends[place - 1] & PackedLines.offsetMask)
-    let end = Int(ends[place] & PackedLines.offsetMask)
+    let start = place == 0 ? 0 : Int(ends[place - 1] & PackedLogLines.offsetMask)
+    let end = Int(ends[place] & PackedLogLines.offsetMask)
     var low = 0
     var high = instants.count
     while high - low > 1 {
@@ -145,8 +145,8 @@ private struct PackedLines: Sendable {
       if instants[middle].first <= place { low = middle } else { high = middle }
     }
     return LogLine(
-      String(decoding: text[start..<end], as: UTF8.self), ends[place] & PackedLines.isError != 0 ? .error : .output,
-      at: instants[low].instant, isWhole: ends[place] & PackedLines.isWhole != 0)
+      String(decoding: text[start..<end], as: UTF8.self), ends[place] & PackedLogLines.isError != 0 ? .error : .output,
+      at: instants[low].instant, isWhole: ends[place] & PackedLogLines.isWhole != 0)
   }
 }
 
@@ -166,14 +166,14 @@ struct LogRotation: Sendable, Equatable {
     let isFile = host.logDriver == "json-file"
     if isFile && host.logOptions.isEmpty { return nil }
     // Other drivers send nothing here. Their logs are read from a cache with the local driver's defaults.
-    let size = host.logOptions["max-size"].flatMap { LogRotation.size(of: $0, unit: isFile ? 1_000 : 1_024) }
+    let size = host.logOptions["max-size"].flatMap { LogRotation.parseSize(of: $0, unit: isFile ? 1_000 : 1_024) }
     guard let size = size ?? (isFile ? nil : 20 << 20) else { return nil }
     fileSize = size
     fileCount = max(1, host.logOptions["max-file"].flatMap { Int($0) } ?? (isFile ? 1 : 5))
   }
 
   /// Parses a size such as `10m`. Returns nil for invalid text and for `-1`, which means unlimited.
-  static func size(of text: String, unit: Int) -> Int? {
+  static func parseSize(of text: String, unit: Int) -> Int? {
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let letter = text.dropFirst(digits.count).first ?? "b"
     let powers: [Character: Int] = ["b": 0, "k": 1, "m": 2, "g": 3, "t": 4]
@@ -183,7 +183,7 @@ struct LogRotation: Sendable, Equatable {
   }
 
   /// Returns the size of a line in a json-file log: a JSON object with the text, stream and time.
-  static func size(of line: LogLine) -> Int {
+  static func jsonFileSize(of line: LogLine) -> Int {
     var size = 69 + (line.isWhole ? 2 : 0)
     for byte in line.text.utf8 {
       switch byte {

@@ -21,7 +21,7 @@ public struct DeviceMapping: Equatable, Sendable {
 }
 
 /// A per-second limit on a container's use of a block device.
-public struct DeviceRate: Equatable, Sendable {
+public struct DeviceRateLimit: Equatable, Sendable {
   public var path: String
   /// Bytes or operations per second.
   public var rate: UInt64
@@ -35,17 +35,17 @@ public struct DeviceRate: Equatable, Sendable {
 /// A container's block I/O rate limits. A nil list represents JSON null.
 ///
 /// Weights are not stored: the simulated kernel does not support them, so the engine discards them with a warning.
-public struct BlockIO: Equatable, Sendable {
+public struct BlockIOLimits: Equatable, Sendable {
   /// Whether the request had a list of device weights, even an empty one.
   public var hasWeights = false
   /// Limits on bytes read per second.
-  public var readBytes: [DeviceRate]?
+  public var readBytes: [DeviceRateLimit]?
   /// Limits on bytes written per second.
-  public var writtenBytes: [DeviceRate]?
+  public var writtenBytes: [DeviceRateLimit]?
   /// Limits on read operations per second.
-  public var reads: [DeviceRate]?
+  public var reads: [DeviceRateLimit]?
   /// Limits on write operations per second.
-  public var writes: [DeviceRate]?
+  public var writes: [DeviceRateLimit]?
 
   public init() {}
 
@@ -83,7 +83,7 @@ extension DeviceMapping: Archivable {
   }
 }
 
-extension DeviceRate: Archivable {
+extension DeviceRateLimit: Archivable {
   public init() { self.init(path: "", rate: 0) }
   public mutating func archive(_ a: inout Archive) {
     a.field(&path)
@@ -91,7 +91,7 @@ extension DeviceRate: Archivable {
   }
 }
 
-extension BlockIO: Archivable {
+extension BlockIOLimits: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&hasWeights)
     a.optional(&readBytes, []) { $0.field(&$1) }

@@ -79,7 +79,7 @@ public struct Endpoint: Equatable, Sendable {
   }
 
   /// Returns the IPv6 address while the endpoint is up. The address is only displayed and carries no traffic.
-  public func address6(on record: NetworkRecord?) -> NetworkAddress? {
+  public func ipv6Address(on record: NetworkRecord?) -> NetworkAddress? {
     guard isUp, let block = record?.ipv6Config else { return nil }
     return NetworkAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(ipv6Offset))
   }

@@ -90,7 +90,7 @@ extension Engine {
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }
       listenOnTargetPorts(service.ports, of: number)
-      announce(endpoint, of: number, service)
+      announceEndpoint(endpoint, of: number, service)
     }
   }
 
@@ -99,15 +99,15 @@ extension Engine {
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
   mutating func announceIfStandalone(_ endpoint: Endpoint, of number: ContainerNumber) {
-    if disk.containers[existing: number].task == nil { announce(endpoint, of: number, nil) }
+    if disk.containers[existing: number].task == nil { announceEndpoint(endpoint, of: number, nil) }
   }
 
-  private mutating func announce(_ endpoint: Endpoint, of number: ContainerNumber, _ service: ServiceRecord?) {
+  private mutating func announceEndpoint(_ endpoint: Endpoint, of number: ContainerNumber, _ service: ServiceRecord?) {
     guard endpoint.isUp, let address = endpoint.address, let record = disk.networks[endpoint.network],
       record.hasSwarmAddresses
     else { return }
     let container = disk.containers[existing: number]
-    let names = container.names(on: endpoint)
+    let names = container.dnsNames(on: endpoint)
     queueEndpointEvent(
       .joined(
         EndpointRecord(
@@ -124,7 +124,7 @@ extension Container {
   /// Returns the container's DNS names on an endpoint: its name, aliases, short ID and host name.
   ///
   /// Source: moby/moby `daemon/container_operations.go` (`buildEndpointDNSNames`).
-  public func names(on endpoint: Endpoint) -> [String] {
+  public func dnsNames(on endpoint: Endpoint) -> [String] {
     var names: [String] = []
     for candidate in [name] + (endpoint.settings?.value.aliases ?? []) + [id.short, hostname]
     where !candidate.isEmpty && !names.contains(candidate) {

@@ -31,14 +31,14 @@ struct BuiltinCommandResult {
 
 extension Engine {
   /// Returns the persona (simulated image behaviour) of a container without updating the persona cache.
-  func knownPersona(of number: ContainerNumber) -> Persona {
+  func lookUpPersona(of number: ContainerNumber) -> Persona {
     let image = disk.containers[existing: number].image
     return memory.personas[image]?.value ?? computePersona(ofImage: image)
   }
 
   /// Returns a container's processes, starting with PID 1.
   public func processes(of key: ContainerKey) throws(EngineError) -> [ProcessRow] {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     guard let run = memory.running[number], container.state.isRunning else { throw .notRunning(container.id) }
     let base = container.state.pid
@@ -92,10 +92,10 @@ extension Engine {
       return BuiltinCommandResult(
         output: words.contains("-i") || words.contains("-I")
           ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
-    case "ps": return processTable(container)
+    case "ps": return runPsCommand(container)
     case "top":
       // Print only the first screen: later refreshes would differ only in the time.
-      var page = processTable(container)
+      var page = runPsCommand(container)
       page.hasExited = words.contains { $0.hasPrefix("-") && $0.includes("n") }
       return page
     case "pgrep":
@@ -106,16 +106,16 @@ extension Engine {
     case "uptime":
       let minutes = now.nanoseconds / 60_000_000_000
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df": return BuiltinCommandResult(output: MountTable(kernel(of: number, at: now)).usage(command))
-    case "free": return BuiltinCommandResult(output: memoryTable())
+    case "df": return BuiltinCommandResult(output: MountTable(kernelInfo(of: number, at: now)).formatDfOutput(command))
+    case "free": return BuiltinCommandResult(output: formatFreeOutput())
     case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
-    case "mount": return BuiltinCommandResult(output: MountTable(kernel(of: number, at: now)).text)
+    case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: number, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
-      guard knownPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
+      guard lookUpPersona(of: number).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
         return nil
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
@@ -134,8 +134,8 @@ extension Engine {
       if let refusal = networkCommandError(words, of: number) ?? missingDeviceError(words, of: number) {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: networkListing(words, of: number) ?? "")
-    default: return runServerCheck(words, of: number)
+      return BuiltinCommandResult(output: networkCommandOutput(words, of: number) ?? "")
+    default: return runHealthCheckCommand(words, of: number)
     }
   }
 
@@ -152,7 +152,7 @@ extension Engine {
     return rows
   }
 
-  private func processTable(_ container: Container) -> BuiltinCommandResult {
+  private func runPsCommand(_ container: Container) -> BuiltinCommandResult {
     var text = "PID   USER     TIME  COMMAND\n"
     for row in visibleProcesses(in: container) {
       let user = String(UserIdentity.userName(of: row.user, in: container.files ?? FileTree()).prefix(8))
@@ -161,7 +161,7 @@ extension Engine {
     return BuiltinCommandResult(output: text)
   }
 
-  private func memoryTable() -> String {
+  private func formatFreeOutput() -> String {
     let total = config.memory >> 10
     let used = total / 5
     return "              total        used        free      shared  buff/cache   available\n"

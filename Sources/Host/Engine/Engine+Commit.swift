@@ -11,9 +11,9 @@ extension Engine {
   /// Returns a container's file system changes as a layer on top of its image.
   ///
   /// Source: moby/moby `daemon/commit.go` (`exportContainerRw`).
-  public mutating func layer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
-    let changes = try changes(of: key, at: now)
-    let files = ownFiles(of: try find(key)) ?? FileTree()
+  public mutating func makeLayer(of key: ContainerKey, at now: Instant) throws(EngineError) -> Image.Layer {
+    let changes = try fileChanges(of: key, at: now)
+    let files = writableLayerFiles(of: try findContainerNumber(key)) ?? FileTree()
     return Image.Layer(TarArchive(changes, of: files))
   }
 
@@ -36,7 +36,7 @@ extension Engine {
   }
 
   /// Infers the persona of an imported image from its names, or else from its files.
-  public func persona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
+  public func inferPersona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
       if let known = config.library.value.matchingPersona(of: name) {
         return (known.name, name.tag ?? known.tags.first)
@@ -52,7 +52,7 @@ extension Engine {
   public mutating func createBuildStep(
     _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
-    let id = try create(spec, at: now, into: &out)
+    let id = try createContainer(spec, at: now, into: &out)
     if let number = disk.numbers[id] { memory.buildSteps[number] = true }
     return id
   }
@@ -76,11 +76,11 @@ extension Engine {
   ) {
     let actor = "sha256:\(id)"
     let labels = disk.images[id]?.config.labels.map { ($0.key, $0.value) } ?? []
-    post(EngineEvent(.image, action, actor: actor, attributes: [("name", name ?? actor)] + labels, at: now), into: &out)
+    recordEvent(EngineEvent(.image, action, actor: actor, attributes: [("name", name ?? actor)] + labels, at: now), into: &out)
   }
 
   /// Returns the locally created child images of an image, newest first.
-  public func children(of id: ImageID?) -> [Image] {
+  public func childImages(of id: ImageID?) -> [Image] {
     images.filter { $0.parent == id && $0.isLocallyCreated }.sorted { ($1.created, $1.id) < ($0.created, $0.id) }
   }
 }

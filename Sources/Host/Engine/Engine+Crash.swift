@@ -12,7 +12,7 @@ extension Engine {
   public var isShuttingDown: Bool { memory.isShuttingDown }
 
   /// Kills the engine and its containers. Only the disk survives, and `boot` restores from it.
-  public mutating func crash() { memory = EngineMemory() }
+  public mutating func crash() { memory = EngineVolatileState() }
 
   /// The exit code reported for a container that was running when the engine crashed.
   static let lostExitCode: Int32 = 255
@@ -40,7 +40,7 @@ extension Engine {
         container.leaveNetworks()
       }
       if container.host.value.autoRemove && ran {
-        erase(number, withVolumes: true, at: now, into: &out)
+        deleteContainer(number, withVolumes: true, at: now, into: &out)
         continue
       }
       let wasStarted = container.state.startedAt != nil
@@ -50,7 +50,7 @@ extension Engine {
       let isLeftAlone = container.state.isStoppedByUser && policy.name != .always
       if wasStarted && wants && !isLeftAlone && (ran || policy.name != .onFailure) {
         memory.restarts[number] = RestartTimer(wait: .zero, due: now)
-        reschedule(number)
+        updateContainerDeadline(number)
       }
     }
     releaseAllAddresses()
@@ -77,7 +77,7 @@ extension Engine {
       if memory.running.contains(number) {
         memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: true)
       } else {
-        erase(number, withVolumes: true, at: now, into: &out)
+        deleteContainer(number, withVolumes: true, at: now, into: &out)
       }
     }
   }
@@ -86,10 +86,10 @@ extension Engine {
   private mutating func releaseAllAddresses() {
     for id in disk.networks.keys {
       disk.networks.update(id) { record in
-        record.used = IDSpace(0...UInt32.max)
-        if let gateway = record.gateway { _ = record.reserve(gateway) }
+        record.used = IntegerAllocator(0...UInt32.max)
+        if let gateway = record.gateway { _ = record.reserveAddress(gateway) }
         for text in record.subnets.flatMap({ $0.auxiliary.values }) {
-          if let address = IPv4Address(text) { _ = record.reserve(address) }
+          if let address = IPv4Address(text) { _ = record.reserveAddress(address) }
         }
       }
     }

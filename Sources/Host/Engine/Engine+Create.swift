@@ -44,14 +44,14 @@ extension Engine {
   /// Creates a container and the volumes that it needs. The image must already be present.
   ///
   /// Source: moby/moby `daemon/create.go`.
-  public mutating func create(
+  public mutating func createContainer(
     _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
     var spec = spec
     spec.host = Shared(spec.host.value.withLogDefaults(of: config.daemon))
-    try validate(spec)
+    try validateContainerSpec(spec)
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
-    let image = try image(spec.config.value.image)
+    let image = try findImage(spec.config.value.image)
     // A simulated image's defaults do not apply to the real image of the same name.
     let skipsImageDefaults = hasRealLabel(spec.config.value) && !image.isReal
     let filled = skipsImageDefaults ? spec.config : mergedConfig(spec.config, from: image)
@@ -63,24 +63,24 @@ extension Engine {
     let endpoints = try requestedEndpoints(spec)
     let mounts = try resolveMounts(filled.value, spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
-      id: id, name: name, created: now, config: filled, host: interned(spec.host), task: spec.task.map { Shared($0) },
+      id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host), task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
     try registerLinks(of: name, spec.host.value)
     _ = disk.insert(container)
-    post(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
     return id
   }
 
   /// Renames a container.
   ///
   /// Source: moby/moby `daemon/rename.go`.
-  public mutating func rename(
+  public mutating func renameContainer(
     _ key: ContainerKey, to newName: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let bare = newName.trimmed().hasPrefix("/") ? String(newName.trimmed().dropFirst()) : newName.trimmed()
     if bare.isEmpty || ["", "/"].contains(key.description.trimmed()) { throw .emptyRename }
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let old = disk.containers[existing: number].name
     if old == bare { throw .sameName }
     let reserved: String
@@ -97,10 +97,10 @@ extension Engine {
     disk.names[reserved] = number
     disk.containers[existing: number].name = reserved
     let container = disk.containers[existing: number]
-    post(EngineEvent("rename", container: container, attributes: [("oldName", "/" + old)], at: now), into: &out)
+    recordEvent(EngineEvent("rename", container: container, attributes: [("oldName", "/" + old)], at: now), into: &out)
   }
 
-  private func validate(_ spec: ContainerSpec) throws(EngineError) {
+  private func validateContainerSpec(_ spec: ContainerSpec) throws(EngineError) {
     let config = spec.config.value
     let host = spec.host.value
     try validateNetworkMode(config, host)
@@ -123,12 +123,12 @@ extension Engine {
     if let error = host.validationError(cpus: self.config.cpus) { throw .invalidConfig(error) }
     for text in host.volumesFrom ?? [] {
       let name = String(text.prefix { $0 != ":" })
-      if (try? find(.typed(name))) == nil { throw .invalidConfig(.volumesFrom(name)) }
+      if (try? findContainerNumber(.typed(name))) == nil { throw .invalidConfig(.volumesFrom(name)) }
     }
     // On a user-defined network, links are DNS aliases that resolve only once the container runs.
     for text in host.hasPredefinedNetwork ? host.links ?? [] : [] {
       let name = String(text.prefix { $0 != ":" })
-      guard let target = try? find(.typed(name)) else { throw .invalidConfig(.link(name)) }
+      guard let target = try? findContainerNumber(.typed(name)) else { throw .invalidConfig(.link(name)) }
       if disk.containers[existing: target].host.value.effectiveNetworkMode == "host" {
         throw .invalidConfig(.linksWithHostNetwork)
       }
@@ -161,7 +161,7 @@ extension Engine {
     return filled
   }
 
-  private mutating func interned(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
+  private mutating func internHostConfig(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
     if let last = memory.lastHost, last == host { return last }
     memory.lastHost = host
     return host
@@ -197,7 +197,7 @@ extension Engine {
     var endpoints: [Endpoint] = []
     for request in requests {
       let settings = request.settings.map { Shared($0) }
-      guard let record = try? network(request.network) else {
+      guard let record = try? findNetwork(request.network) else {
         var endpoint = Endpoint(EngineNetworkID(), settings: settings)
         endpoint.pendingNetworkName = request.network
         endpoints.append(endpoint)

@@ -59,7 +59,7 @@ extension Engine {
     for endpoint in container.endpoints {
       announceIfStandalone(endpoint, of: number)
       if let record = disk.networks[endpoint.network] {
-        post(networkEvent("connect", record, container: container.id, at: now), into: &out)
+        recordEvent(makeNetworkEvent("connect", record, container: container.id, at: now), into: &out)
       }
     }
   }
@@ -70,7 +70,7 @@ extension Engine {
     tearDownEndpoints(number)
     for endpoint in container.endpoints where endpoint.isUp {
       if let record = disk.networks[endpoint.network] {
-        post(networkEvent("disconnect", record, container: container.id, at: now), into: &out)
+        recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out)
       }
     }
   }
@@ -89,11 +89,11 @@ extension Engine {
   private mutating func bringUpEndpoint(_ index: Int, of number: ContainerNumber) throws(EngineError) {
     let endpoint = disk.containers[existing: number].endpoints[index]
     let name = endpoint.pendingNetworkName ?? endpoint.network.description
-    guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? network(name) else {
+    guard let record = endpoint.pendingNetworkName == nil ? disk.networks[endpoint.network] : try? findNetwork(name) else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
     let place6 = try freeIPv6Offset(on: record, asked: endpoint.settings?.value.address6 ?? "")
-    let address = try takeAddress(on: record, asked: endpoint.settings?.value.address)
+    let address = try allocateEndpointAddress(on: record, asked: endpoint.settings?.value.address)
     disk.containers.update(number) { container in
       container.endpoints[index].network = record.id
       container.endpoints[index].pendingNetworkName = nil
@@ -105,12 +105,12 @@ extension Engine {
     }
   }
 
-  private mutating func takeAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError) -> IPv4Address? {
+  private mutating func allocateEndpointAddress(on record: NetworkRecord, asked: IPv4Address?) throws(EngineError) -> IPv4Address? {
     if ["host", "null"].contains(record.driver) { return nil }
     // The swarm allocates these addresses; the engine only applies them.
     if record.hasSwarmAddresses { return asked }
     if let asked {
-      if !disk.networks[existing: record.id].reserve(asked) { throw .network(.addressInUse) }
+      if !disk.networks[existing: record.id].reserveAddress(asked) { throw .network(.addressInUse) }
       return asked
     }
     guard let free = disk.networks[existing: record.id].allocateAddress() else {
@@ -123,7 +123,7 @@ extension Engine {
   /// requested.
   private func freeIPv6Offset(on record: NetworkRecord, asked: String) throws(EngineError) -> UInt16 {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }
-    let taken = [gateway.ipv6Text] + members(of: record.id).compactMap(\.address6)
+    let taken = [gateway.ipv6Text] + networkMembers(of: record.id).compactMap(\.address6)
     func isFree(_ address: NetworkAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }
     if let address = NetworkAddress(asked) {
       if isFree(address) { return 0 }
@@ -143,7 +143,7 @@ extension Engine {
     guard needsIt else { return }
     ensureGatewayBridge(at: now, into: &out)
     guard let bridge = networks.first(where: { $0.name == Engine.gatewayBridge }) else { return }
-    let address = try takeAddress(on: bridge, asked: nil)
+    let address = try allocateEndpointAddress(on: bridge, asked: nil)
     disk.containers.update(number) { container in
       var endpoint = container.gatewayEndpoint ?? Endpoint(bridge.id)
       endpoint.network = bridge.id
@@ -160,7 +160,7 @@ extension Engine {
     guard let gateway = container.gatewayEndpoint, gateway.isUp,
       !container.endpoints.contains(where: { disk.networks[$0.network]?.driver == "overlay" })
     else { return }
-    if let address = gateway.address { disk.networks[existing: gateway.network].release(address) }
+    if let address = gateway.address { disk.networks[existing: gateway.network].releaseAddress(address) }
     disk.containers.update(number) { $0.gatewayEndpoint = nil }
   }
 
@@ -168,10 +168,10 @@ extension Engine {
     let container = disk.containers[existing: number]
     for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? []) where endpoint.isUp {
       if let address = endpoint.address, !(disk.networks[endpoint.network]?.hasSwarmAddresses ?? true) {
-        disk.networks[existing: endpoint.network].release(address)
+        disk.networks[existing: endpoint.network].releaseAddress(address)
       }
     }
-    for bound in container.boundPorts { release(bound, of: number) }
+    for bound in container.boundPorts { releaseHostPort(bound, of: number) }
     if container.endpoints.contains(where: { $0.isUp && disk.networks[$0.network]?.hasSwarmAddresses ?? false }) {
       queueEndpointEvent(.left(container.id, nil))
     }
@@ -181,14 +181,14 @@ extension Engine {
   // MARK: docker network connect and disconnect
 
   /// Connects a container to a network. A stopped container joins when it next starts.
-  public mutating func connect(
+  public mutating func connectContainer(
     _ key: ContainerKey, to networkText: String, settings: EndpointSettings? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     let record: NetworkRecord
-    do { record = try network(networkText) } catch {
+    do { record = try findNetwork(networkText) } catch {
       // For a stopped container, an unknown network is reported only when the container starts.
       if memory.running.contains(number) { throw isInSwarm ? .network(.couldNotAttach(networkText)) : error }
       var endpoint = Endpoint(EngineNetworkID(), settings: settings.map { Shared($0) })
@@ -228,18 +228,18 @@ extension Engine {
       throw error
     }
     if let joined = disk.containers[existing: number].endpoints.last { announceIfStandalone(joined, of: number) }
-    post(networkEvent("connect", record, container: container.id, at: now), into: &out)
+    recordEvent(makeNetworkEvent("connect", record, container: container.id, at: now), into: &out)
   }
 
   /// Disconnects a container from a network.
-  public mutating func disconnect(
+  public mutating func disconnectContainer(
     _ key: ContainerKey, from networkText: String, isForced: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     let record: NetworkRecord
-    do { record = try network(networkText) } catch {
+    do { record = try findNetwork(networkText) } catch {
       // If the container is stopped or the call is forced, just remove the endpoint with this network name.
       if memory.running.contains(number) && !isForced { throw error }
       guard let index = container.endpoints.firstIndex(where: { $0.pendingNetworkName == networkText }) else {
@@ -257,20 +257,20 @@ extension Engine {
       throw .network(.notConnected(container.id, network: record.name, isRunning: isRunning))
     }
     let endpoint = container.endpoints[index]
-    if let address = endpoint.address, !record.hasSwarmAddresses { disk.networks[existing: record.id].release(address) }
+    if let address = endpoint.address, !record.hasSwarmAddresses { disk.networks[existing: record.id].releaseAddress(address) }
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
     if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
     queueMachineEvent(number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
-    if endpoint.isUp { post(networkEvent("disconnect", record, container: container.id, at: now), into: &out) }
+    if endpoint.isUp { recordEvent(makeNetworkEvent("disconnect", record, container: container.id, at: now), into: &out) }
   }
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
   public mutating func assignAddress(
     _ address: IPv4Address, to key: ContainerKey, on id: EngineNetworkID
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     guard let record = disk.networks[id] else { throw .noSuchNetwork(id.description) }
     disk.containers.update(number) { container in
       for index in container.endpoints.indices {

@@ -8,7 +8,7 @@ extension Engine {
   public func events(from number: Int) -> [EngineEvent] { memory.events.elements(from: number) }
 
   /// Returns the sequence number of the first retained event at or after `instant`.
-  public func firstEvent(since instant: Instant) -> Int {
+  public func firstEventNumber(since instant: Instant) -> Int {
     for number in memory.events.dropped..<memory.events.endNumber {
       if let event = memory.events[number: number], event.instant >= instant { return number }
     }
@@ -16,7 +16,7 @@ extension Engine {
   }
 
   /// Appends an event to the engine's event log. The swarm components of the node use this too.
-  public mutating func post(_ event: EngineEvent, into out: inout Outbox<EngineNotice>) {
+  public mutating func recordEvent(_ event: EngineEvent, into out: inout Outbox<EngineNotice>) {
     memory.events.append(event)
     memory.events.trim(to: 256)
     if memory.eventFollowers > 0 { out.post(.eventsAdded) }
@@ -31,7 +31,7 @@ extension Engine {
   ) {
     guard let number = disk.numbers[id] else { return }
     let container = disk.containers[existing: number]
-    post(EngineEvent(action, container: container, attributes: attributes, at: now), into: &out)
+    recordEvent(EngineEvent(action, container: container, attributes: attributes, at: now), into: &out)
   }
 
   /// Registers an event subscriber, so that `.eventsAdded` is posted for new events.

@@ -40,8 +40,8 @@ public struct Exec: Sendable {
   let host: ContainerNumber
   /// When the process starts, while the start is pending.
   var beginsAt: Instant?
-  var process: Process?
-  var earlyInput = EarlyInput()
+  var process: SimulatedProcess?
+  var earlyInput = BufferedStdin()
   var terminal = Terminal()
   /// When the finished exec's record is deleted.
   var expiresAt: Instant?
@@ -56,16 +56,16 @@ extension Engine {
   public mutating func createExec(
     in key: ContainerKey, _ spec: ExecSpec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ExecID {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     if spec.command.isEmpty { throw .noExecCommand }
     let container = disk.containers[existing: number]
-    try checkActive(container, name: key.description)
-    if !spec.user.isEmpty { _ = try identity(spec.user, of: number, at: now) }
+    try checkContainerIsRunning(container, name: key.description)
+    if !spec.user.isEmpty { _ = try resolveUser(spec.user, of: number, at: now) }
     let exec = Exec(id: randomID(), container: container.id, spec: spec, host: number)
     memory.nextExec += 1
     memory.execs[memory.nextExec] = exec
     memory.execNumbers[exec.id] = memory.nextExec
-    emitExecEvent("exec_create: " + Engine.commandLine(spec.command), exec, at: now, into: &out)
+    emitExecEvent("exec_create: " + Engine.formatExecCommand(spec.command), exec, at: now, into: &out)
     return exec.id
   }
 
@@ -76,39 +76,39 @@ extension Engine {
     let number = try execNumber(text)
     let exec = memory.execs[existing: number]
     guard let container = container(exec.container) else { throw .noSuchContainer(text) }
-    try checkActive(container, name: container.id.description)
+    try checkContainerIsRunning(container, name: container.id.description)
     if exec.exitCode != nil { throw .execHasRun(exec.id) }
     if exec.isRunning { throw .execIsRunning(exec.id) }
-    if !exec.spec.user.isEmpty { _ = try identity(exec.spec.user, of: exec.host, at: now) }
+    if !exec.spec.user.isEmpty { _ = try resolveUser(exec.spec.user, of: exec.host, at: now) }
     let beginsAt = isReal(exec.host) ? now : now + randomDelay(config.costs.exec)
     memory.execs.update(number) { exec in
       exec.isRunning = true
       exec.isDetached = detach
       exec.beginsAt = beginsAt
     }
-    emitExecEvent("exec_start: " + Engine.commandLine(exec.spec.command), exec, at: now, into: &out)
+    emitExecEvent("exec_start: " + Engine.formatExecCommand(exec.spec.command), exec, at: now, into: &out)
     memory.deadlines.set(.exec(number), to: beginsAt)
   }
 
   /// Formats a command as Docker's exec events do. A command without arguments has a trailing space.
-  static func commandLine(_ words: [String]) -> String {
+  static func formatExecCommand(_ words: [String]) -> String {
     (words.first ?? "") + " " + words.dropFirst().joined(separator: " ")
   }
 
   /// Returns the exec instance with this ID.
-  public func exec(_ text: String) throws(EngineError) -> Exec { memory.execs[existing: try execNumber(text)] }
+  public func findExec(_ text: String) throws(EngineError) -> Exec { memory.execs[existing: try execNumber(text)] }
 
   /// Accepts a terminal resize for a running exec. The size is ignored.
   public func resizeExec(_ text: String) throws(EngineError) {
-    if !(try exec(text).isRunning) { throw .resizeOfStopped }
+    if !(try findExec(text).isRunning) { throw .resizeOfStopped }
   }
 
   /// Returns the IDs of a container's running execs, oldest first.
-  public func execs(in id: ContainerID) -> [ExecID] {
+  public func runningExecIDs(in id: ContainerID) -> [ExecID] {
     memory.execs.values.filter { $0.container == id && $0.isRunning }.map(\.id)
   }
 
-  mutating func continueExec(_ number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func advanceExec(_ number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let exec = memory.execs[number] else { return }
     if exec.expiresAt != nil {
       memory.execs[number] = nil
@@ -122,24 +122,24 @@ extension Engine {
       memory.execs[existing: number].pid = memory.nextPID + pidOffset
       memory.execs[existing: number].startedAt = now
       do {
-        let setting = setting(for: exec, number: number, at: now)
-        let launch = try launch(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
-        memory.execs[existing: number].process = Process(launch, setting, at: now)
+        let setting = processStartOptions(for: exec, number: number, at: now)
+        let launch = try resolveCommandLine(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
+        memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
         requestRealExec(exec.id, exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
         var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)\r\n"
-        if case .notOnPath(let name) = error, machineFlags(of: exec.host) != nil {
-          text += NodeTools.advice(for: name) + "\r\n"
+        if case .notOnPath(let name) = error, nodeDaemonFlags(of: exec.host) != nil {
+          text += NodeAdminCommands.missingCommandHint(for: name) + "\r\n"
         }
         out.post(.execOutput(exec.id, .output, Array(text.utf8)))
         endExec(number, code: error.exitCode, at: now, into: &out)
         return
       }
     }
-    step(.exec(number), .wake, at: now, into: &out)
-    if wasWaiting && !exec.spec.attachStdin { step(.exec(number), .endOfInput, at: now, into: &out) }
-    if wasWaiting { deliverEarlyInput(ofExec: number, at: now, into: &out) }
+    stepProcess(.exec(number), .wake, at: now, into: &out)
+    if wasWaiting && !exec.spec.attachStdin { stepProcess(.exec(number), .endOfInput, at: now, into: &out) }
+    if wasWaiting { deliverBufferedStdin(ofExec: number, at: now, into: &out) }
     rescheduleExec(number)
   }
 
@@ -155,16 +155,16 @@ extension Engine {
     }
     if exec.spec.tty && !isReal(exec.host) {
       let atPrompt = exec.process?.isAtPrompt ?? false
-      for effect in memory.execs[existing: number].terminal.type(bytes, atPrompt: atPrompt) {
+      for effect in memory.execs[existing: number].terminal.processKeyboardInput(bytes, atPrompt: atPrompt) {
         switch effect {
         case .echo(let shown): if !exec.isDetached { out.post(.execOutput(exec.id, .output, shown)) }
-        case .input(let line): step(.exec(number), .bytes(line), at: now, into: &out)
-        case .endOfInput: step(.exec(number), .endOfInput, at: now, into: &out)
-        case .signal(let signal): step(.exec(number), .signal(signal), at: now, into: &out)
+        case .input(let line): stepProcess(.exec(number), .bytes(line), at: now, into: &out)
+        case .endOfInput: stepProcess(.exec(number), .endOfInput, at: now, into: &out)
+        case .signal(let signal): stepProcess(.exec(number), .signal(signal), at: now, into: &out)
         }
       }
     } else {
-      step(.exec(number), .bytes(bytes), at: now, into: &out)
+      stepProcess(.exec(number), .bytes(bytes), at: now, into: &out)
     }
     rescheduleExec(number)
   }
@@ -178,13 +178,13 @@ extension Engine {
       memory.execs[existing: number].earlyInput.hasEnded = true
       return
     }
-    step(.exec(number), .endOfInput, at: now, into: &out)
+    stepProcess(.exec(number), .endOfInput, at: now, into: &out)
     rescheduleExec(number)
   }
 
-  private mutating func deliverEarlyInput(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func deliverBufferedStdin(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let exec = memory.execs[number] else { return }
-    memory.execs[existing: number].earlyInput = EarlyInput()
+    memory.execs[existing: number].earlyInput = BufferedStdin()
     let id = exec.id.description
     if !exec.earlyInput.bytes.isEmpty { try? sendInput(toExec: id, exec.earlyInput.bytes, at: now, into: &out) }
     if exec.earlyInput.hasEnded { try? closeInput(ofExec: id, at: now, into: &out) }
@@ -199,7 +199,7 @@ extension Engine {
   }
 
   mutating func endExec(_ number: Int, code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>) {
-    endTools(of: .exec(number))
+    endChildCommands(of: .exec(number))
     memory.execs.update(number) { exec in
       exec.isRunning = false
       exec.exitCode = code
@@ -212,7 +212,7 @@ extension Engine {
     let exec = memory.execs[existing: number]
     if let container = container(exec.container) {
       let attributes = [("execID", exec.id.description), ("exitCode", String(code))]
-      post(EngineEvent("exec_die", container: container, attributes: attributes, at: now), into: &out)
+      recordEvent(EngineEvent("exec_die", container: container, attributes: attributes, at: now), into: &out)
     }
     out.post(.execEnded(exec.id, exitCode: code))
   }
@@ -229,7 +229,7 @@ extension Engine {
     return number
   }
 
-  private func checkActive(_ container: Container, name: String) throws(EngineError) {
+  private func checkContainerIsRunning(_ container: Container, name: String) throws(EngineError) {
     switch container.state.status {
     case .paused: throw .execInPaused(name)
     case .restarting: throw .isRestarting(container.id)
@@ -242,6 +242,6 @@ extension Engine {
     _ action: String, _ exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let container = container(exec.container) else { return }
-    post(EngineEvent(action, container: container, attributes: [("execID", exec.id.description)], at: now), into: &out)
+    recordEvent(EngineEvent(action, container: container, attributes: [("execID", exec.id.description)], at: now), into: &out)
   }
 }

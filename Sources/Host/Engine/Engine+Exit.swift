@@ -11,8 +11,8 @@ extension Engine {
     flushOutput(number, at: now, into: &out)
     guard let run = memory.running.removeValue(number) else { return }
     endExecs(of: number, at: now, into: &out)
-    endTools(of: .main(number))
-    endTools(of: .probe(number))
+    endChildCommands(of: .main(number))
+    endChildCommands(of: .probe(number))
     leaveNetworks(number, at: now, into: &out)
     emitMountEvents("unmount", number, at: now, into: &out)
     let endedAt = run.endedAt ?? now
@@ -26,9 +26,9 @@ extension Engine {
       if restarts { container.state.restartCount += 1 }
     }
     let container = disk.containers[existing: number]
-    if run.isStopRequested { post(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
+    if run.isStopRequested { recordEvent(EngineEvent("stop", container: container, attributes: [], at: now), into: &out) }
     let duration = String(max(0, (now - startedAt).seconds))
-    post(
+    recordEvent(
       EngineEvent(
         "die", container: container, attributes: [("execDuration", duration), ("exitCode", String(code))], at: now),
       into: &out)
@@ -36,10 +36,10 @@ extension Engine {
     if run.isStopRequested { out.post(.stopped(container.id)) }
     if restarts {
       var timer = memory.restarts[number] ?? RestartTimer()
-      timer.due = now + timer.nextWait(afterRunOf: endedAt - startedAt)
+      timer.due = now + timer.nextRestartDelay(afterRunOf: endedAt - startedAt)
       memory.restarts[number] = timer
     }
-    reschedule(number)
+    updateContainerDeadline(number)
     performPostExitAction(number, after: run, at: now, into: &out)
   }
 
@@ -49,7 +49,7 @@ extension Engine {
   ) {
     let container = disk.containers[existing: number]
     if let removal = run.removal {
-      erase(number, withVolumes: removal.withVolumes, at: now, into: &out)
+      deleteContainer(number, withVolumes: removal.withVolumes, at: now, into: &out)
     } else if run.restartsAfter {
       memory.restarts[number] = nil
       disk.containers[existing: number].state.isStoppedByUser = false
@@ -58,7 +58,7 @@ extension Engine {
         memory.running[existing: number].isRestart = true
       } catch { out.post(.startFailed(container.id, error)) }
     } else if container.host.value.autoRemove && container.state.status != .restarting {
-      erase(number, withVolumes: true, at: now, into: &out)
+      deleteContainer(number, withVolumes: true, at: now, into: &out)
     }
     if memory.isShuttingDown && memory.running.isEmpty { out.post(.shutDown) }
   }
@@ -83,11 +83,11 @@ extension Engine {
       disk.containers[existing: number].state.status = .exited
       out.post(.startFailed(disk.containers[existing: number].id, error))
     }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
   /// Deletes a container from the disk, with its anonymous volumes if `withVolumes` is set.
-  mutating func erase(
+  mutating func deleteContainer(
     _ number: ContainerNumber, withVolumes: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     memory.deadlines.cancel(.container(number))
@@ -106,7 +106,7 @@ extension Engine {
         try? removeVolume(mount.source, at: now, into: &out)
       }
     }
-    post(EngineEvent("destroy", container: container, attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("destroy", container: container, attributes: [], at: now), into: &out)
     out.post(.removed(container.id))
   }
 }

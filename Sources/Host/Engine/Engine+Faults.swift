@@ -38,7 +38,7 @@ extension Engine {
   }
 
   /// Returns whether a container's main process has finished starting and is responsive.
-  func isAnswering(_ number: ContainerNumber) -> Bool {
+  func isServingRequests(_ number: ContainerNumber) -> Bool {
     memory.running[number].map { $0.hungAt == nil && $0.process?.isServing ?? false } ?? false
   }
 
@@ -61,30 +61,30 @@ extension Engine {
     }
   }
 
-  public mutating func inject(
+  public mutating func injectFault(
     _ fault: ContainerFault, into id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard isAlive(id), let number = disk.numbers[id] else { return }
     switch fault {
     case .kill, .outOfMemory:
       if fault == .outOfMemory { recordOutOfMemory(number, at: now, into: &out) }
-      deliver(.kill, to: number, at: now, into: &out)
+      deliverSignal(.kill, to: number, at: now, into: &out)
     case .hang: memory.running[existing: number].hungAt = now
     case .unhealthy: memory.running[existing: number].failsProbes = true
     }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
-  public mutating func heal(
+  public mutating func healFault(
     _ fault: ContainerFault, of id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard isAlive(id), let number = disk.numbers[id] else { return }
     memory.running.update(number) { run in
       if fault == .unhealthy { run.failsProbes = false }
-      if fault == .hang, let since = run.hungAt.take() { run.process?.freeze(for: now - since) }
+      if fault == .hang, let since = run.hungAt.take() { run.process?.delayDeadlines(for: now - since) }
     }
     deliverHeldEvents(of: number, at: now, into: &out)
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
   /// Sets the machine condition of the lab node that this container represents.
@@ -92,7 +92,7 @@ extension Engine {
     memory.nodeConditions[id] = condition == MachineCondition() ? nil : condition
   }
 
-  func condition(in container: ContainerID) -> MachineCondition { memory.nodeConditions[container] ?? condition }
+  func machineCondition(in container: ContainerID) -> MachineCondition { memory.nodeConditions[container] ?? condition }
 
   /// Throws "no space left on device" for the system call `call` if the disk is full.
   func checkDiskSpace(for call: @autoclosure () -> String) throws(EngineError) {

@@ -67,7 +67,7 @@ extension Engine {
 
   /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerKey, at now: Instant) throws(EngineError) -> FileTree {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let files = checkOutFiles(number, at: now)
     checkInFiles(files, number, at: now)
     return files
@@ -77,21 +77,21 @@ extension Engine {
   public mutating func changeFiles<Result>(
     of key: ContainerKey, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     var files = checkOutFiles(number, at: now)
     defer { checkInFiles(files, number, at: now) }
     return try body(&files)
   }
 
   /// Returns the differences between a container's files and its image, sorted by path.
-  public mutating func changes(of key: ContainerKey, at now: Instant) throws(EngineError) -> [FileChange] {
-    let number = try find(key)
-    let image = freshFiles(of: number)
+  public mutating func fileChanges(of key: ContainerKey, at now: Instant) throws(EngineError) -> [FileChange] {
+    let number = try findContainerNumber(key)
+    let image = initialFiles(of: number)
     let container = disk.containers[existing: number]
-    let own = ownFiles(of: number).map { $0.changes(since: image, where: container.owns) } ?? []
+    let own = writableLayerFiles(of: number).map { $0.changes(since: image, where: container.isInWritableLayer) } ?? []
     var changes = SortedMap(
       (mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
-    FileTree.markDirectories(above: &changes)
+    FileTree.markParentsChanged(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
@@ -110,34 +110,34 @@ extension Engine {
   }
 
   /// Returns a container's own file tree (for a node container, the node's); nil if it has never been accessed.
-  func ownFiles(of number: ContainerNumber) -> FileTree? {
+  func writableLayerFiles(of number: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: number]
     return memory.nodeViews[container.id]?.files ?? container.files
   }
 
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
-  func contents(of path: String, in number: ContainerNumber) -> [UInt8]? {
+  func readFile(of path: String, in number: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normalizedPath(path)
     if let file = memory.injectedFiles[number]?.first(where: { FileTree.normalizedPath($0.path) == path }) {
       return file.bytes
     }
     let container = disk.containers[existing: number]
-    if let mount = container.mount(above: path) {
-      let source = sourceTree(of: mount)
-      if path == mount.target, let file = source.bytes(FileTree.singleFilePath) { return file }
+    if let mount = container.innermostMount(above: path) {
+      let source = mountSourceFiles(of: mount)
+      if path == mount.target, let file = source.regularFileContents(FileTree.singleFilePath) { return file }
       // An empty volume shows the image's files at its mount point.
-      if source != FileTree() || mount.kind != .volume { return source.bytes("/" + path.dropFirst(mount.target.count)) }
+      if source != FileTree() || mount.kind != .volume { return source.regularFileContents("/" + path.dropFirst(mount.target.count)) }
     }
-    return (ownFiles(of: number) ?? memory.freshFiles[container.image])?.bytes(path)
+    return (writableLayerFiles(of: number) ?? memory.freshFiles[container.image])?.regularFileContents(path)
   }
 
   /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
-  func names(in path: String, of number: ContainerNumber) -> [String]? {
+  func listDirectory(in path: String, of number: ContainerNumber) -> [String]? {
     let path = FileTree.normalizedPath(path)
     let container = disk.containers[existing: number]
-    var names = try? (ownFiles(of: number) ?? memory.freshFiles[container.image])?.listDirectory(path)
-    if let mount = container.mount(above: path) {
-      let source = sourceTree(of: mount)
+    var names = try? (writableLayerFiles(of: number) ?? memory.freshFiles[container.image])?.listDirectory(path)
+    if let mount = container.innermostMount(above: path) {
+      let source = mountSourceFiles(of: mount)
       if source.exists(FileTree.singleFilePath) { return nil }
       if source != FileTree() || mount.kind != .volume {
         names = try? source.listDirectory("/" + path.dropFirst(mount.target.count).drop { $0 == "/" })
@@ -150,20 +150,20 @@ extension Engine {
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
 
-  mutating func freshFiles(of number: ContainerNumber) -> FileTree {
+  mutating func initialFiles(of number: ContainerNumber) -> FileTree {
     let image = disk.containers[existing: number].image
     if let known = memory.freshFiles[image] { return known }
-    var fresh = disk.images[image].map { freshFiles(of: $0) } ?? persona(of: number).value.freshFiles()
-    if machineFlags(of: number) != nil { addCertificates(to: &fresh) }
+    var fresh = disk.images[image].map { initialFiles(of: $0) } ?? persona(of: number).value.initialFiles()
+    if nodeDaemonFlags(of: number) != nil { addCertificates(to: &fresh) }
     memory.freshFiles[image] = fresh
     return fresh
   }
 
   /// Returns the initial file system of a container created from `image`.
-  public func freshFiles(of image: Image) -> FileTree {
+  public func initialFiles(of image: Image) -> FileTree {
     if let known = memory.freshFiles[image.id] { return known }
     guard image.layers.allSatisfy({ $0.content != nil }) else {
-      return config.library.value.persona(named: image.persona, tag: image.personaTag).freshFiles()
+      return config.library.value.persona(named: image.persona, tag: image.personaTag).initialFiles()
     }
     return FileTree(image.layers)
   }
@@ -173,12 +173,12 @@ extension Engine {
   /// Checks out a container's file tree with its mounts and generated files refreshed. Return it with `checkInFiles`.
   mutating func checkOutFiles(_ number: ContainerNumber, at now: Instant) -> FileTree {
     let nodeView = checkOutNodeView(of: number)
-    var files = nodeView ?? disk.containers[existing: number].files.take() ?? freshFiles(of: number)
+    var files = nodeView ?? disk.containers[existing: number].files.take() ?? initialFiles(of: number)
     let mounts = activeMounts(of: number)
     var seen = memory.seenMounts[number] ?? []
     for (index, mount) in mounts.enumerated() {
       fillNewVolume(mount, from: files, at: now)
-      let source = sourceTree(of: mount)
+      let source = mountSourceFiles(of: mount)
       // A tmpfs mount has no other writers, so it never needs refreshing.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
       var merged = source
@@ -186,7 +186,7 @@ extension Engine {
         // The node itself may have written there too.
         merged.apply(FileChanges(from: seen[index], to: files.subtree(at: mount.target)))
       }
-      files.graft(merged, at: mount.target, at: now)
+      files.replaceSubtree(merged, at: mount.target, at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
     if !mounts.isEmpty { memory.seenMounts[number] = seen }
@@ -204,15 +204,15 @@ extension Engine {
       let open = ["/dev"] + mounts.filter { !$0.isReadOnly }.map { FileTree.normalizedPath($0.target) }
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
-    let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
-    files.freeSpace = isDiskFull ? 0 : config.fileSpace - countedFileUse()
+    let isDiskFull = machineCondition(in: disk.containers[existing: number].id).isDiskFull
+    files.freeSpace = isDiskFull ? 0 : config.fileSpace - usedFileSpace()
     return files
   }
 
   /// Stores a checked-out file tree again, and copies changes under mounts back to their volumes or host paths.
   mutating func checkInFiles(_ taken: FileTree, _ number: ContainerNumber, at now: Instant) {
     var files = taken
-    let isDiskFull = condition(in: disk.containers[existing: number].id).isDiskFull
+    let isDiskFull = machineCondition(in: disk.containers[existing: number].id).isDiskFull
     if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
     files.freeSpace = nil
     files.readOnly = []
@@ -224,10 +224,10 @@ extension Engine {
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
       case .volume:
-        var whole = wholeTree(of: mount)
-        whole.graft(tree, at: mount.normalizedSubpath, at: now)
+        var whole = filesIgnoringSubpath(of: mount)
+        whole.replaceSubtree(tree, at: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
-      case .bind: disk.machineFiles.graft(tree, at: mount.source, at: now)
+      case .bind: disk.machineFiles.replaceSubtree(tree, at: mount.source, at: now)
       case .tmpfs, .npipe, .image: break
       }
     }
@@ -237,13 +237,13 @@ extension Engine {
     disk.containers[existing: number].files = files
   }
 
-  private mutating func countedFileUse() -> Int {
+  private mutating func usedFileSpace() -> Int {
     if let known = memory.fileUse { return known }
     var use = disk.machineFiles.diskUsage() + disk.volumes.reduce(0) { $0 + $1.value.files.diskUsage() }
     for (number, container) in disk.containers {
       guard let own = container.files else { continue }
       // Exclude the image's files, and mounts, which were counted at their source.
-      use += max(0, own.diskUsage(where: container.owns) - freshFiles(of: number).diskUsage())
+      use += max(0, own.diskUsage(where: container.isInWritableLayer) - initialFiles(of: number).diskUsage())
     }
     memory.fileUse = use
     return use
@@ -255,26 +255,26 @@ extension Engine {
   }
 
   /// Returns the files that a mount exposes; for a tmpfs, its initial contents.
-  private func sourceTree(of mount: Mount) -> FileTree {
+  private func mountSourceFiles(of mount: Mount) -> FileTree {
     switch mount.kind {
-    case .bind: return disk.machineTree(at: mount.source, hostname: hostname)
+    case .bind: return disk.bindMountSourceFiles(at: mount.source, hostname: hostname)
     case .volume, .image:
-      let whole = wholeTree(of: mount)
+      let whole = filesIgnoringSubpath(of: mount)
       return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.normalizedSubpath)
     case .tmpfs, .npipe: return mount.emptyTmpfs
     }
   }
 
   /// Returns all files of the volume or image behind a mount, ignoring its subpath.
-  func wholeTree(of mount: Mount) -> FileTree {
+  func filesIgnoringSubpath(of mount: Mount) -> FileTree {
     mount.kind == .image
-      ? (try? image(mount.source)).map { freshFiles(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
+      ? (try? findImage(mount.source)).map { initialFiles(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
 
   /// Populates an empty volume with the image's files at its mount point.
   private mutating func fillNewVolume(_ mount: Mount, from files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
-      wholeTree(of: mount) == FileTree()
+      filesIgnoringSubpath(of: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)
     if tree != FileTree() { setFiles(tree, ofVolume: mount.source, at: now) }
@@ -283,7 +283,7 @@ extension Engine {
 
 extension FileTree {
   /// Returns the contents of a regular file, or nil if there is none at `path`.
-  fileprivate func bytes(_ path: String) -> [UInt8]? {
+  fileprivate func regularFileContents(_ path: String) -> [UInt8]? {
     guard let entry = entry(path), case .file(let bytes) = entry.content else { return nil }
     return bytes
   }
@@ -299,12 +299,12 @@ extension FileTree {
       }
     }
     for path in before.paths where entryWithoutFollowingLink(path) == nil && isOwn(path) { changes[path] = .deleted }
-    FileTree.markDirectories(above: &changes)
+    FileTree.markParentsChanged(above: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
   /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
-  fileprivate static func markDirectories(above changes: inout SortedMap<String, FileChange.Kind>) {
+  fileprivate static func markParentsChanged(above changes: inout SortedMap<String, FileChange.Kind>) {
     for path in changes.keys {
       var above = parentDirectory(of: path)
       while above != "/" && !changes.contains(above) {
@@ -323,7 +323,7 @@ extension FileEntry {
 
 extension Container {
   /// Returns the innermost mount that contains `path`, with its target normalized.
-  fileprivate func mount(above path: String) -> Mount? {
+  fileprivate func innermostMount(above path: String) -> Mount? {
     mounts.compactMap { given in
       var mount = given
       mount.target = FileTree.normalizedPath(given.target)
@@ -332,7 +332,7 @@ extension Container {
   }
 
   /// Returns whether a path belongs to the container's writable layer rather than to a mount or a generated file.
-  func owns(_ path: String) -> Bool {
+  func isInWritableLayer(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
     if KernelFiles.isKernelPath(path) || path.hasPrefix("/dev/shm/") { return false }
     return !others.contains { path == $0 || path.hasPrefix($0 + "/") }

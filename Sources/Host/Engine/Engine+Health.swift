@@ -11,7 +11,7 @@ struct HealthProbe: Sendable {
   let runsAt: Instant
   /// When the probe times out, measured from `runsAt`.
   let timeoutAt: Instant
-  var process: Process?
+  var process: SimulatedProcess?
   var output: [UInt8] = []
   /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096
@@ -41,12 +41,12 @@ extension Engine {
   }
 
   /// Begins, continues or ends a container's health probe, whichever is due.
-  mutating func continueHealth(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func advanceHealthCheck(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let run = memory.running[number], case .running = run.phase else { return }
     if let due = run.nextProbe, due <= now { beginProbe(number, at: now, into: &out) }
     guard let probe = memory.running[existing: number].probe, let due = probe.nextDeadline, due <= now else { return }
     if probe.process == nil { launchProbe(number, probe, at: now, into: &out) }
-    step(.probe(number), .wake, at: now, into: &out)
+    stepProcess(.probe(number), .wake, at: now, into: &out)
     if let probe = memory.running[existing: number].probe, probe.timeoutAt <= now {
       let limit = probe.timeoutAt - probe.runsAt
       endProbe(number, code: -1, note: "Health check exceeded timeout (\(limit))", at: now, into: &out)
@@ -62,10 +62,10 @@ extension Engine {
     let id: ExecID = randomID()
     memory.running[existing: number].probe = HealthProbe(
       began: now, execID: id, command: command, runsAt: runsAt, timeoutAt: runsAt + timeout)
-    let words = Engine.commandLine(command)
+    let words = Engine.formatExecCommand(command)
     for action in ["exec_create: ", "exec_start: "] {
       let attributes = [("execID", id.description)]
-      post(EngineEvent(action + words, container: container, attributes: attributes, at: now), into: &out)
+      recordEvent(EngineEvent(action + words, container: container, attributes: attributes, at: now), into: &out)
     }
   }
 
@@ -73,12 +73,12 @@ extension Engine {
     _ number: ContainerNumber, _ probe: HealthProbe, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     do {
-      var setting = setting(for: disk.containers[existing: number], of: number, tty: false, at: now)
-      var launch = try launch(probe.command, in: number, directory: setting.directory, at: now)
+      var setting = processStartOptions(for: disk.containers[existing: number], of: number, tty: false, at: now)
+      var launch = try resolveCommandLine(probe.command, in: number, directory: setting.directory, at: now)
       if !config.behavesAsInFormat1, !isReal(number) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
-        let verdict = Shared(Program(ending: .exit(fallbackHealthExitCode(of: number))))
+        let verdict = Shared(SimulatedProgram(ending: .exit(fallbackHealthExitCode(of: number))))
         if case .program(let program) = launch, setting.persona.value.isServer(by: program) {
           launch = .program(verdict)
         }
@@ -87,9 +87,9 @@ extension Engine {
       setting.isInit = false
       setting.isMain = false
       setting.processID = 7
-      memory.running[existing: number].probe?.process = Process(launch, setting, at: now)
+      memory.running[existing: number].probe?.process = SimulatedProcess(launch, setting, at: now)
       requestRealExec(probe.execID, ExecSpec(probe.command), for: .probe(number), in: number)
-      step(.probe(number), .endOfInput, at: now, into: &out)
+      stepProcess(.probe(number), .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
       endProbe(number, code: -1, note: text, at: now, into: &out)
@@ -101,10 +101,10 @@ extension Engine {
   ) {
     guard let probe = memory.running[existing: number].probe else { return }
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
-    let isExcused = code > 0 && runningProxy(of: number)?.unmodelledFeatures.isEmpty == false
+    let isExcused = code > 0 && runningProxyConfig(of: number)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
     let code = code == 0 || isExcused ? (memory.running[existing: number].failsProbes ? 1 : 0) : code
-    endTools(of: .probe(number))
+    endChildCommands(of: .probe(number))
     memory.running[existing: number].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))
     if probe.output.count > HealthProbe.outputLimit { printed += Array("...".utf8) }
@@ -112,7 +112,7 @@ extension Engine {
     if let note { text = text.isEmpty ? note : "\(note): \(text)" }
     let result = Health.Result(start: probe.began, end: now, exitCode: code, output: text)
     let container = disk.containers[existing: number]
-    post(
+    recordEvent(
       EngineEvent(
         "exec_die", container: container,
         attributes: [("execID", probe.execID.description), ("exitCode", String(code == -1 ? 137 : code))], at: now),
@@ -145,7 +145,7 @@ extension Engine {
     disk.containers[existing: number].health = health
     if health.status == before { return }
     let action = "health_status: \(health.status.text)"
-    post(EngineEvent(action, container: container, attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent(action, container: container, attributes: [], at: now), into: &out)
     out.post(.healthChanged(container.id, health.status))
   }
 }

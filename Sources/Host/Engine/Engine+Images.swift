@@ -10,7 +10,7 @@ extension Engine {
   /// Returns the image with this name, ID or ID prefix.
   ///
   /// Source: moby/moby `daemon/images/image.go` (`GetImage`).
-  public func image(_ text: String) throws(EngineError) -> Image {
+  public func findImage(_ text: String) throws(EngineError) -> Image {
     let bare = text.hasPrefix("sha256:") ? String(text.dropFirst(7)) : text
     if let id = ImageID(bare) {
       guard let image = disk.images[id] else { throw .noSuchImage("sha256:\(bare)") }
@@ -18,7 +18,7 @@ extension Engine {
     }
     let reference: ImageReference
     do { reference = try ImageReference(text) } catch { throw .invalidReference(error) }
-    if let image = image(of: reference) { return image }
+    if let image = localImage(of: reference) { return image }
     if let lowest = ImageID(lowestWithPrefix: bare), let found = disk.images.from(lowest).first(where: { _ in true }),
       found.key.description.hasPrefix(bare)
     {
@@ -28,13 +28,13 @@ extension Engine {
   }
 
   /// Returns the local image for a reference. A digest takes precedence over a tag.
-  func image(of reference: ImageReference) -> Image? {
-    let key = Engine.key(of: reference)
+  func localImage(of reference: ImageReference) -> Image? {
+    let key = Engine.imageNameKey(of: reference)
     return disk.imageNames[key].flatMap { disk.images[$0] }
   }
 
   /// Returns an image's repository tags and repository digests.
-  public func names(of id: ImageID) -> (tags: [String], digests: [String]) {
+  public func tagsAndDigests(of id: ImageID) -> (tags: [String], digests: [String]) {
     let names = disk.imageNames.filter { $0.value == id }.map(\.key)
     return (names.filter { !$0.contains("@") }, names.filter { $0.contains("@") })
   }
@@ -48,11 +48,11 @@ extension Engine {
   }
 
   /// Returns the image that a public registry has for a reference, without pulling it.
-  public func resolve(_ reference: ImageReference) throws(EngineError) -> Image {
+  public func resolvePublicImage(_ reference: ImageReference) throws(EngineError) -> Image {
     // A digest identifies the content, so a local image with that digest is the answer.
-    if reference.digest != nil, let here = image(of: reference) { return here }
+    if reference.digest != nil, let here = localImage(of: reference) { return here }
     // A locally built image is in no registry until it is pushed, and a generated image must not replace it.
-    if image(of: reference)?.isLocallyCreated ?? false, !config.library.value.has(reference) {
+    if localImage(of: reference)?.isLocallyCreated ?? false, !config.library.value.hasPersona(reference) {
       throw .pullDenied(repository: reference.familiarName)
     }
     do {
@@ -69,10 +69,10 @@ extension Engine {
   }
 
   /// Adds a tag to an image.
-  public mutating func tag(
+  public mutating func tagImage(
     _ text: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let image = try image(text)
+    let image = try findImage(text)
     assignTag(image.id, reference, at: now)
     emitEvent("tag", ofImage: image.id, name: reference.withDefaultTag.familiar, at: now, into: &out)
   }
@@ -92,25 +92,25 @@ extension Engine {
     _ text: String, force: Bool = false, keepsParents: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> [ImageRemoval] {
-    let image = try image(text)
+    let image = try findImage(text)
     var removals: [ImageRemoval] = []
     let bare = text.hasPrefix("sha256:") ? String(text.dropFirst(7)) : text
     let isByID = image.id.description.hasPrefix(bare)
-    let names = names(of: image.id)
+    let names = tagsAndDigests(of: image.id)
     if isByID {
       if isSingleReference(names) || force {
-        try checkUnused(image.id, force: force)
+        try checkImageIsUnused(image.id, force: force)
       } else if names.tags.count + names.digests.count > 0 {
         throw .imageInUse(image.id, canBeForced: true, .severalRepositories)
       }
     } else {
       let user = disk.containers.values.first { $0.image == image.id }
       if !force, isSingleReference(names), let user { throw .imageNameInUse(name: text, by: user.id, image.id) }
-      removals += untag(image.id, try parse(text), at: now, into: &out)
-      if !self.names(of: image.id).tags.isEmpty || !self.names(of: image.id).digests.isEmpty { return removals }
-      do { try checkUnused(image.id, force: force) } catch { return removals }
+      removals += untagImage(image.id, try parseImageReference(text), at: now, into: &out)
+      if !self.tagsAndDigests(of: image.id).tags.isEmpty || !self.tagsAndDigests(of: image.id).digests.isEmpty { return removals }
+      do { try checkImageIsUnused(image.id, force: force) } catch { return removals }
     }
-    removals += delete(image, keepsParents: keepsParents, at: now, into: &out)
+    removals += deleteImage(image, keepsParents: keepsParents, at: now, into: &out)
     return removals
   }
 
@@ -121,19 +121,19 @@ extension Engine {
     var removals: [ImageRemoval] = []
     var reclaimed: UInt64 = 0
     for image in images where containerCount(of: image.id) == 0 {
-      let names = names(of: image.id)
+      let names = tagsAndDigests(of: image.id)
       if !all && !(names.tags.isEmpty && names.digests.isEmpty) { continue }
-      removals += delete(image, keepsParents: false, at: now, into: &out)
+      removals += deleteImage(image, keepsParents: false, at: now, into: &out)
       reclaimed += image.size
     }
     return (removals, reclaimed)
   }
 
-  private func parse(_ text: String) throws(EngineError) -> ImageReference {
+  private func parseImageReference(_ text: String) throws(EngineError) -> ImageReference {
     do { return try ImageReference(text) } catch { throw .invalidReference(error) }
   }
 
-  static func key(of reference: ImageReference) -> String {
+  static func imageNameKey(of reference: ImageReference) -> String {
     if let digest = reference.digest { return "\(reference.familiarName)@\(digest)" }
     return reference.withDefaultTag.familiar
   }
@@ -145,22 +145,22 @@ extension Engine {
     return names.tags.count <= 1 && repositories.count == 1
   }
 
-  private func checkUnused(_ id: ImageID, force: Bool) throws(EngineError) {
-    if !children(of: id).isEmpty { throw .imageInUse(id, canBeForced: false, .children) }
+  private func checkImageIsUnused(_ id: ImageID, force: Bool) throws(EngineError) {
+    if !childImages(of: id).isEmpty { throw .imageInUse(id, canBeForced: false, .children) }
     let users = disk.containers.values.filter { $0.image == id }
     if let user = users.first(where: \.state.isRunning) { throw .imageInUse(id, canBeForced: false, .running(user.id)) }
     if !force, let user = users.first { throw .imageInUse(id, canBeForced: true, .stopped(user.id)) }
   }
 
-  private mutating func untag(
+  private mutating func untagImage(
     _ id: ImageID, _ reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ImageRemoval] {
-    let key = Engine.key(of: reference)
+    let key = Engine.imageNameKey(of: reference)
     disk.imageNames[key] = nil
     emitEvent("untag", ofImage: id, at: now, into: &out)
     var removals = [ImageRemoval.untagged(key)]
     // A repository whose last tag is gone loses its digests too.
-    let left = names(of: id)
+    let left = tagsAndDigests(of: id)
     let prefix = reference.familiarName
     if !left.tags.contains(where: { $0.hasPrefix(prefix + ":") }) {
       for digest in left.digests where digest.hasPrefix(prefix + "@") {
@@ -171,12 +171,12 @@ extension Engine {
     return removals
   }
 
-  private mutating func delete(
+  private mutating func deleteImage(
     _ image: Image, keepsParents: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ImageRemoval] {
     let actor = "sha256:" + image.id.description
     var removals: [ImageRemoval] = []
-    let names = names(of: image.id)
+    let names = tagsAndDigests(of: image.id)
     for name in names.tags + names.digests {
       disk.imageNames[name] = nil
       removals.append(.untagged(name))
@@ -186,7 +186,7 @@ extension Engine {
     disk.tagged[image.id] = nil
     memory.personas[image.id] = nil
     memory.freshFiles[image.id] = nil
-    post(EngineEvent(.image, "delete", actor: actor, attributes: [("name", actor)], at: now), into: &out)
+    recordEvent(EngineEvent(.image, "delete", actor: actor, attributes: [("name", actor)], at: now), into: &out)
     removals.append(.deleted(actor))
     let kept = Set(images.flatMap { $0.layers.map(\.digest) })
     for layer in image.layers.reversed() where !kept.contains(layer.digest) {
@@ -194,11 +194,11 @@ extension Engine {
     }
     if keepsParents { return removals }
     // Also delete an unused, untagged parent image.
-    guard let parent = image.parent.flatMap({ disk.images[$0] }), children(of: parent.id).isEmpty,
-      containerCount(of: parent.id) == 0, case (let tags, let digests) = self.names(of: parent.id),
+    guard let parent = image.parent.flatMap({ disk.images[$0] }), childImages(of: parent.id).isEmpty,
+      containerCount(of: parent.id) == 0, case (let tags, let digests) = self.tagsAndDigests(of: parent.id),
       tags.isEmpty && digests.isEmpty
     else { return removals }
-    return removals + delete(parent, keepsParents: false, at: now, into: &out)
+    return removals + deleteImage(parent, keepsParents: false, at: now, into: &out)
   }
 }
 

@@ -24,9 +24,9 @@ extension Engine {
   }
 
   /// Returns the output of a network listing command, or nil if the command is not one of them.
-  func networkListing(_ words: [String], of number: ContainerNumber) -> String? {
+  func networkCommandOutput(_ words: [String], of number: ContainerNumber) -> String? {
     let container = disk.containers[existing: number]
-    let interfaces = interfaces(of: container, number)
+    let interfaces = networkInterfaces(of: container, number)
     let plain = words.dropFirst().filter { !$0.hasPrefix("-") }
     let wanted = plain.last.flatMap { name in (interfaces.map(\.name) + ["lo"]).contains(name) ? name : nil }
     let shown = interfaces.filter { wanted == nil || $0.name == wanted }
@@ -34,17 +34,17 @@ extension Engine {
     switch words.first?.split(separator: "/").last {
     case "ip":
       let object = plain.first ?? "address"
-      if "route".hasPrefix(object) { return routes(interfaces) }
+      if "route".hasPrefix(object) { return formatIPRouteOutput(interfaces) }
       if "neighbour".hasPrefix(object) || "neighbor".hasPrefix(object) { return "" }
       let hasAddresses = !"link".hasPrefix(object)
       let isBusybox = hasBusybox(container)
-      let text = addresses(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
-      return words.contains("-o") || words.contains("-oneline") ? oneLineFormat(text, ofAddresses: hasAddresses) : text
-    case "ifconfig": return configuration(shown, hasLoopback: hasLoopback)
-    case "route": return routingTable(interfaces)
+      let text = formatIPAddressOutput(shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
+      return words.contains("-o") || words.contains("-oneline") ? formatAsOneLine(text, ofAddresses: hasAddresses) : text
+    case "ifconfig": return formatIfconfigOutput(shown, hasLoopback: hasLoopback)
+    case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
-      return OpenSocket.listing(openPorts(of: number).map { OpenSocket($0.number, $0.transport) }, words)
+      return ListeningSocketInfo.formatListing(openPorts(of: number).map { ListeningSocketInfo($0.number, $0.transport) }, words)
     default: return nil
     }
   }
@@ -85,14 +85,14 @@ extension Engine {
     else { return nil }
     let container = disk.containers[existing: number]
     let name = plain[2]
-    if (interfaces(of: container, number).map(\.name) + ["lo", "up"]).contains(name) { return nil }
+    if (networkInterfaces(of: container, number).map(\.name) + ["lo", "up"]).contains(name) { return nil }
     return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
   /// Throws if a new endpoint requests an interface name that the container already uses.
   func checkInterfaceName(of endpoint: Endpoint, in number: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: number]
-    guard let name = endpoint.interfaceName, interfaces(of: container, number).contains(where: { $0.name == name })
+    guard let name = endpoint.interfaceName, networkInterfaces(of: container, number).contains(where: { $0.name == name })
     else { return }
     throw .network(.interfaceExists(name, link: "veth" + SHA256.hex("\(container.id) \(name)").prefix(7)))
   }
@@ -102,7 +102,7 @@ extension Engine {
   }
 
   /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
-  private func oneLineFormat(_ listing: String, ofAddresses: Bool) -> String {
+  private func formatAsOneLine(_ listing: String, ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
     var text = ""
     var device = ""
@@ -113,11 +113,11 @@ extension Engine {
     return text
   }
 
-  private func interfaces(of container: Container, _ number: ContainerNumber) -> [Interface] {
+  private func networkInterfaces(of container: Container, _ number: ContainerNumber) -> [Interface] {
     var found: [Interface] = []
     let chosen = container.endpoints.compactMap(\.interfaceName)
     var free = (0...).lazy.map { "eth\($0)" }.filter { !chosen.contains($0) }.makeIterator()
-    func add(_ endpoint: Endpoint) {
+    func addInterface(_ endpoint: Endpoint) {
       guard let address = endpoint.address, let record = disk.networks[endpoint.network] else { return }
       let position = found.count
       let mac = endpoint.macAddress(in: container.id, isOverlay: record.driver == "overlay") ?? ""
@@ -128,13 +128,13 @@ extension Engine {
           address: address, record: record))
     }
     for endpoint in container.endpoints {
-      add(endpoint)
-      if found.count == 1, let gateway = container.gatewayEndpoint { add(gateway) }
+      addInterface(endpoint)
+      if found.count == 1, let gateway = container.gatewayEndpoint { addInterface(gateway) }
     }
     return found
   }
 
-  private func addresses(
+  private func formatIPAddressOutput(
     _ interfaces: [Interface], hasLoopback: Bool, hasAddresses: Bool, isBusybox: Bool
   ) -> String {
     let forever = "       valid_lft forever preferred_lft forever\n"
@@ -160,34 +160,34 @@ extension Engine {
     return text
   }
 
-  private func gateway(_ interfaces: [Interface]) -> (address: IPv4Address, name: String)? {
+  private func defaultGateway(_ interfaces: [Interface]) -> (address: IPv4Address, name: String)? {
     let way = interfaces.first { $0.record.driver == "bridge" && !$0.record.isInternal }
     return way.flatMap { way in way.record.gateway.map { ($0, way.name) } }
   }
 
-  private func routes(_ interfaces: [Interface]) -> String {
-    let first = gateway(interfaces).map { "default via \($0.address) dev \($0.name) \n" } ?? ""
+  private func formatIPRouteOutput(_ interfaces: [Interface]) -> String {
+    let first = defaultGateway(interfaces).map { "default via \($0.address) dev \($0.name) \n" } ?? ""
     let rows = interfaces.sorted { $0.subnet < $1.subnet }.map { one in
       "\(one.subnet) dev \(one.name) scope link  src \(one.address) \n"
     }
     return first + rows.joined()
   }
 
-  private func routingTable(_ interfaces: [Interface]) -> String {
-    func row(_ target: String, _ gateway: String, _ mask: String, _ flags: String, _ name: String) -> String {
+  private func formatRoutingTable(_ interfaces: [Interface]) -> String {
+    func formatRow(_ target: String, _ gateway: String, _ mask: String, _ flags: String, _ name: String) -> String {
       target.padded(to: 16) + gateway.padded(to: 16) + mask.padded(to: 16) + flags.padded(to: 6)
         + "0      0        0 \(name)\n"
     }
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
-    if let way = gateway(interfaces) { text += row("default", way.address.description, "0.0.0.0", "UG", way.name) }
+    if let way = defaultGateway(interfaces) { text += formatRow("default", way.address.description, "0.0.0.0", "UG", way.name) }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
-      text += row(one.subnet.base.description, "*", one.mask.description, "U", one.name)
+      text += formatRow(one.subnet.base.description, "*", one.mask.description, "U", one.name)
     }
     return text
   }
 
-  private func configuration(_ interfaces: [Interface], hasLoopback: Bool) -> String {
+  private func formatIfconfigOutput(_ interfaces: [Interface], hasLoopback: Bool) -> String {
     var text = ""
     for one in interfaces {
       text += """

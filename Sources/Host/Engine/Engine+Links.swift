@@ -32,7 +32,7 @@ extension Engine {
   public mutating func removeLink(_ text: String) throws(EngineError) {
     let name = text.hasPrefix("/") ? String(text.dropFirst()) : text
     if !name.contains("/") {
-      _ = try find(.typed(text))
+      _ = try findContainerNumber(.typed(text))
       throw .defaultLink
     }
     if disk.links[name] == nil { throw .noSuchContainer(text) }
@@ -45,7 +45,7 @@ extension Engine {
     for text in wanted {
       let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
       guard let first = parts.first else { continue }
-      let target = disk.containers[existing: try find(.typed(first))]
+      let target = disk.containers[existing: try findContainerNumber(.typed(first))]
       // Clients send links back as inspect shows them: `/db:/web/db`.
       let alias = parts.last?.split(separator: "/").last.map(String.init) ?? target.name
       disk.links["\(name)/\(alias)"] = target.id
@@ -87,7 +87,7 @@ extension Engine {
   }
 
   /// Returns the `/etc/hosts` lines for a container's links.
-  func linkHosts(of container: Container) -> [String] {
+  func hostsFileLinesForLinks(of container: Container) -> [String] {
     links(of: container).compactMap { link in
       bridgeAddress(of: link.target).map { "\($0)\t\(link.alias) \(link.target.hostname) \(link.target.name)" }
     }

@@ -30,12 +30,12 @@ extension Engine {
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
   /// Returns the selected log lines, oldest first, and the line number at which a follower continues.
-  public func log(of key: ContainerKey, _ selection: LogSelection = LogSelection()) throws(EngineError) -> (
+  public func readLog(of key: ContainerKey, _ selection: LogSelection = LogSelection()) throws(EngineError) -> (
     lines: [LogLine], next: Int
   ) {
     let range = try logRange(of: key, selection)
     let log = try container(key).log
-    return (log.elements(in: range).filter { selection.includes($0) }, log.endNumber)
+    return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
   }
 
   /// Returns the range of line numbers that contains all selected lines, without scanning the log.
@@ -59,12 +59,12 @@ extension Engine {
     guard let container = container(id) else { return [:] }
     let options = container.host.value.logOptions
     if options.isEmpty { return [:] }
-    func names(_ option: String) -> [String] {
+    func namesInOption(_ option: String) -> [String] {
       (options[option] ?? "").split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
     var attributes = SortedMap<String, String>()
-    for name in names("labels") { if let value = container.config.value.labels[name] { attributes[name] = value } }
-    for name in names("env") {
+    for name in namesInOption("labels") { if let value = container.config.value.labels[name] { attributes[name] = value } }
+    for name in namesInOption("env") {
       if let entry = container.config.value.env.last(where: { $0.hasPrefix(name + "=") }) {
         attributes[name] = String(entry.dropFirst(name.count + 1))
       }
@@ -74,13 +74,13 @@ extension Engine {
   }
 
   /// Returns a container's log lines starting at line `number`; none if the container no longer exists.
-  public func log(of id: ContainerID, from number: Int) -> [LogLine] {
-    container(id)?.log.elements(from: number) ?? []
+  public func logLines(of id: ContainerID, from number: Int) -> [LogLine] {
+    container(id)?.log.retainedLines(from: number) ?? []
   }
 
   /// Returns a container's retained log lines whose numbers are in `range`.
-  public func log(of id: ContainerID, in range: Range<Int>) -> [LogLine] {
-    container(id)?.log.elements(in: range) ?? []
+  public func logLines(of id: ContainerID, in range: Range<Int>) -> [LogLine] {
+    container(id)?.log.retainedLines(in: range) ?? []
   }
 
   /// Returns the number of a container's next log line, where an up-to-date follower continues.
@@ -96,29 +96,29 @@ extension Engine {
   }
 
   /// Attaches a client to a container, so that `.output` is posted for everything that it writes.
-  public mutating func attach(
+  public mutating func attachClient(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) -> ContainerID {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     if container.state.status == .paused { throw .execInPaused(container.id.description) }
     if container.state.status == .restarting { throw .isRestarting(container.id) }
     memory.watches[number, default: SubscriberCounts()].outputs += 1
-    post(EngineEvent("attach", container: container, attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("attach", container: container, attributes: [], at: now), into: &out)
     return container.id
   }
 
   /// Detaches a client from a container.
-  public mutating func detach(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func detachClient(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let number = disk.numbers[id] else { return }
     memory.watches.update(number) { $0.outputs = max(0, $0.outputs - 1) }
     // Input buffered before the start is discarded when the last client detaches.
     if memory.watches[number]?.outputs ?? 0 == 0 { memory.earlyInput[number] = nil }
-    post(EngineEvent("detach", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("detach", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 
   /// Sends a container's output to attached clients and appends it to the log, line by line.
-  mutating func write(
+  mutating func writeContainerOutput(
     _ bytes: [UInt8], to stream: OutputStream, of number: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) {
@@ -136,7 +136,7 @@ extension Engine {
     memory.running.update(number) { run in
       if stream == .output { run.unfinishedOutput = rest } else { run.unfinishedError = rest }
     }
-    append(lines, to: number, into: &out)
+    appendLogLines(lines, to: number, into: &out)
   }
 
   /// Splits output into lines, fragmenting those longer than Docker's buffer. Returns the offset of the unconsumed
@@ -147,20 +147,20 @@ extension Engine {
     _ bytes: [UInt8], _ stream: OutputStream, at now: Instant, into lines: inout [LogLine]
   ) -> Int {
     var start = 0
-    func add(upTo end: Int, isWhole: Bool) {
+    func appendLine(upTo end: Int, isWhole: Bool) {
       lines.append(LogLine(String(decoding: bytes[start..<end], as: UTF8.self), stream, at: now, isWhole: isWhole))
       start = end
     }
     while start < bytes.count {
       let limit = min(start + 16_384, bytes.count)
       if let end = bytes.firstLineFeed(in: start..<limit) {
-        add(upTo: end, isWhole: true)
+        appendLine(upTo: end, isWhole: true)
         start += 1
       } else if limit - start == 16_384 {
         // Do not split a UTF-8 sequence.
         var end = limit
         while end > limit - 4, end < bytes.count, bytes[end] & 0xC0 == 0x80 { end -= 1 }
-        add(upTo: end, isWhole: false)
+        appendLine(upTo: end, isWhole: false)
       } else {
         break
       }
@@ -176,10 +176,10 @@ extension Engine {
     where !rest.isEmpty {
       lines.append(LogLine(String(decoding: rest, as: UTF8.self), stream, at: run.endedAt ?? now, isWhole: false))
     }
-    append(lines, to: number, into: &out)
+    appendLogLines(lines, to: number, into: &out)
   }
 
-  private mutating func append(_ lines: [LogLine], to number: ContainerNumber, into out: inout Outbox<EngineNotice>) {
+  private mutating func appendLogLines(_ lines: [LogLine], to number: ContainerNumber, into out: inout Outbox<EngineNotice>) {
     let host = disk.containers[existing: number].host.value
     if lines.isEmpty || host.logDriver == "none" { return }
     let rotation = LogRotation(host)

@@ -37,13 +37,13 @@ extension Engine {
   }
 
   /// Returns the `dockerd` flags of a node container; nil if the container is not a node.
-  public func machineFlags(of id: ContainerID) -> [String]? { disk.numbers[id].flatMap { machineFlags(of: $0) } }
+  public func nodeDaemonFlags(of id: ContainerID) -> [String]? { disk.numbers[id].flatMap { nodeDaemonFlags(of: $0) } }
 
-  func machineFlags(of number: ContainerNumber) -> [String]? {
+  func nodeDaemonFlags(of number: ContainerNumber) -> [String]? {
     guard config.hostsMachines, let container = disk.containers[number], container.host.value.isPrivileged else {
       return nil
     }
-    return knownPersona(of: number).engineFlags(of: container.config.value.commandLine)
+    return lookUpPersona(of: number).dockerdFlags(of: container.config.value.commandLine)
   }
 
   /// Throws if the lab is at its machine limit. Every privileged container counts, since any of them can be a machine.
@@ -55,25 +55,25 @@ extension Engine {
   }
 
   /// Ends a node container's main process because its machine crashed.
-  public mutating func machineDied(_ id: ContainerID, at now: Instant) {
+  public mutating func handleMachineCrash(_ id: ContainerID, at now: Instant) {
     guard let number = disk.numbers[id], case .running? = memory.running[number]?.phase else { return }
-    processEnded(number, code: Signal.kill.exitCode, at: now)
-    reschedule(number)
+    recordMainProcessExit(number, code: Signal.kill.exitCode, at: now)
+    updateContainerDeadline(number)
   }
 
   /// Starts a node container because its machine rebooted. If the container is still exiting, it starts afterwards.
-  public mutating func machineRevived(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func handleMachineReboot(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let number = disk.numbers[id] else { return }
     if case .ending? = memory.running[number]?.phase {
       memory.running[existing: number].restartsAfter = true
     } else {
-      try? start(.id(id), at: now, into: &out)
+      try? startContainer(.id(id), at: now, into: &out)
     }
   }
 
   /// Queues a machine event if the container is a node.
   mutating func queueMachineEvent(_ number: ContainerNumber, _ news: (ContainerID) -> MachineEvent) {
-    if config.hostsMachines, machineFlags(of: number) != nil {
+    if config.hostsMachines, nodeDaemonFlags(of: number) != nil {
       memory.machineEvents.append(news(disk.containers[existing: number].id))
     }
   }
@@ -116,7 +116,7 @@ extension Engine {
   func checkingDaemonPrivileges(_ launch: ResolvedCommand, in number: ContainerNumber) -> ResolvedCommand {
     let container = disk.containers[existing: number]
     guard case .program = launch, !container.host.value.isPrivileged,
-      knownPersona(of: number).engineFlags(of: container.config.value.commandLine) != nil
+      lookUpPersona(of: number).dockerdFlags(of: container.config.value.commandLine) != nil
     else { return launch }
     return .program(PersonaLibrary.unprivilegedEngine)
   }
@@ -143,7 +143,7 @@ extension Engine {
 
   /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
   /// only on a newly created engine, because it advances the engine's clock from zero.
-  public mutating func adopt(
+  public mutating func createNodeContainers(
     _ machines: [ExistingMachine], on name: String, _ subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ContainerID] {
@@ -164,14 +164,14 @@ extension Engine {
         spec.networks = [ContainerSpec.NetworkRequest(name, settings: settings)]
       }
       // Creation should not fail: machine names are unique in a lab, and the image is present.
-      guard let id = try? create(spec, at: .zero, into: &out) else { continue }
-      try? start(.id(id), at: .zero, into: &out)
+      guard let id = try? createContainer(spec, at: .zero, into: &out) else { continue }
+      try? startContainer(.id(id), at: .zero, into: &out)
       adopted.append(id)
     }
     // Stopped machines exit slightly in the past, so that their exit has been handled by `now`.
     let earlier = max(.zero, now - .milliseconds(200))
     advance(to: earlier, into: &out)
-    for (id, machine) in zip(adopted, machines) where !machine.isUp { machineDied(id, at: earlier) }
+    for (id, machine) in zip(adopted, machines) where !machine.isUp { handleMachineCrash(id, at: earlier) }
     advance(to: now, into: &out)
     _ = drainMachineEvents()
     return adopted

@@ -62,7 +62,7 @@ extension Engine {
   /// Returns the network with this ID, name or ID prefix.
   ///
   /// Source: measured: the full ID is tried first, then the name, then a unique ID prefix.
-  public func network(_ text: String) throws(EngineError) -> NetworkRecord {
+  public func findNetwork(_ text: String) throws(EngineError) -> NetworkRecord {
     if let id = EngineNetworkID(text), let record = disk.networks[id] { return record }
     if let record = disk.networks.values.first(where: { $0.name == text }) { return record }
     if text.isEmpty { throw .noSuchNetwork(text) }
@@ -76,7 +76,7 @@ extension Engine {
   public func network(_ id: EngineNetworkID) -> NetworkRecord? { disk.networks[id] }
 
   /// Returns the containers attached to a network, sorted by container ID.
-  public func members(of id: EngineNetworkID) -> [NetworkMember] {
+  public func networkMembers(of id: EngineNetworkID) -> [NetworkMember] {
     let isOverlay = disk.networks[id]?.driver == "overlay"
     var members: [NetworkMember] = []
     for container in disk.containers.values {
@@ -85,12 +85,12 @@ extension Engine {
         guard let endpointID = endpoint.id(in: container.id), let address = endpoint.address else { continue }
         // An endpoint on the gateway bridge is named for its sandbox.
         let isGateway = container.gatewayEndpoint?.network == id
-        let sandbox: HexID<ContainerTag> = container.id.derived(1)
+        let sandbox: HexID<ContainerIDTag> = container.id.derived(1)
         members.append(
           NetworkMember(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
             endpoint: endpointID, macAddress: endpoint.macAddress(in: container.id, isOverlay: isOverlay) ?? "",
-            address: address, address6: endpoint.address6(on: disk.networks[id])?.ipv6Text))
+            address: address, address6: endpoint.ipv6Address(on: disk.networks[id])?.ipv6Text))
       }
     }
     return members.sorted { $0.key < $1.key }
@@ -105,7 +105,7 @@ extension Engine {
     var spec = spec
     if spec.driver.isEmpty || spec.driver == "default" { spec.driver = "bridge" }
     try validateNetwork(spec)
-    if !spec.isConfigOnly { try checkDriver(spec) }
+    if !spec.isConfigOnly { try checkNetworkDriver(spec) }
     if let template = networks.first(where: { $0.isConfigOnly && $0.name == spec.configFrom }) {
       spec.hasIPv4 = template.hasIPv4
       spec.hasIPv6 = template.hasIPv6
@@ -130,10 +130,10 @@ extension Engine {
     if spec.isConfigOnly {
       record.subnets = spec.subnets
     } else if !["host", "null"].contains(spec.driver) {
-      try allocate(spec.subnets, for: &record)
+      try allocateSubnets(spec.subnets, for: &record)
     }
     disk.networks[record.id] = record
-    post(networkEvent("create", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent("create", record, at: now), into: &out)
     return record.id
   }
 
@@ -141,12 +141,12 @@ extension Engine {
   public mutating func removeNetwork(
     _ text: String, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let record = try network(text)
+    let record = try findNetwork(text)
     if record.isPredefined { throw .network(.removePredefined(record.name)) }
     if record.isConfigOnly, networks.contains(where: { $0.configFrom == record.name }) {
       throw .network(.configurationInUse(record.name))
     }
-    var endpoints = members(of: record.id).map { "name:\"\($0.name)\" id:\"\($0.endpoint.short)\"" }
+    var endpoints = networkMembers(of: record.id).map { "name:\"\($0.name)\" id:\"\($0.endpoint.short)\"" }
     if record.name == Engine.gatewayBridge && networks.contains(where: \.isIngress) {
       // The ingress sandbox is attached to the gateway bridge for as long as the ingress network exists.
       let id = hexText(SHA256.digest("gateway_ingress-sbox \(record.id)".utf8)).prefix(12)
@@ -154,7 +154,7 @@ extension Engine {
     }
     if !endpoints.isEmpty { throw .network(.activeEndpoints(record.name, endpoints: endpoints)) }
     disk.networks[record.id] = nil
-    post(networkEvent("destroy", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent("destroy", record, at: now), into: &out)
   }
 
   /// Adds a swarm network that the agent needs on this node, with its swarm-allocated subnets. If the network's driver
@@ -169,7 +169,7 @@ extension Engine {
     if disk.networks.contains(given.id) { return }
     var record = given
     if record.hasSwarmAddresses {
-      if let subnet = record.subnet, overlaps(subnet) { throw .network(.poolOverlap) }
+      if let subnet = record.subnet, overlapsExistingSubnet(subnet) { throw .network(.poolOverlap) }
     } else {
       if ["host", "null"].contains(record.driver) { throw .network(.onlyOne(driver: record.driver)) }
       if !record.configFrom.isEmpty {
@@ -178,10 +178,10 @@ extension Engine {
         }
         record.copySettings(template)
       }
-      try allocate(record.subnets, for: &record)
+      try allocateSubnets(record.subnets, for: &record)
     }
     disk.networks[record.id] = record
-    if !record.isIngress { post(networkEvent("create", record, at: now), into: &out) }
+    if !record.isIngress { recordEvent(makeNetworkEvent("create", record, at: now), into: &out) }
   }
 
   /// Removes a swarm network that a task has finished with, unless another container uses it or is about to.
@@ -198,7 +198,7 @@ extension Engine {
       }
     }
     removeSwarmNetwork(id)
-    post(networkEvent("destroy", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent("destroy", record, at: now), into: &out)
   }
 
   /// Removes a swarm network from this engine unconditionally.
@@ -216,11 +216,11 @@ extension Engine {
       "com.docker.network.bridge.name": Engine.gatewayBridge,
     ]
     // If the address pools are exhausted, containers on overlays get no outbound connectivity.
-    guard (try? allocate([], for: &record)) != nil else { return }
+    guard (try? allocateSubnets([], for: &record)) != nil else { return }
     // The ingress sandbox gets the first address.
-    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.reserve(address) }
+    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.reserveAddress(address) }
     disk.networks[record.id] = record
-    post(networkEvent("create", record, at: now), into: &out)
+    recordEvent(makeNetworkEvent("create", record, at: now), into: &out)
   }
 
   /// Returns the ingress sandbox's address on `docker_gwbridge`: the gateway's address plus one.
@@ -237,7 +237,7 @@ extension Engine {
       "com.docker.network.driver.mtu": "1500",
     ]
     // This cannot fail: a new engine's address pools are unused.
-    try? allocate([], for: &bridge)
+    try? allocateSubnets([], for: &bridge)
     disk.networks[bridge.id] = bridge
     for (name, driver) in [("host", "host"), ("none", "null")] {
       let record = NetworkRecord(.local(randomID()), name: name, driver: driver, created: .zero)
@@ -245,7 +245,7 @@ extension Engine {
     }
   }
 
-  func networkEvent(
+  func makeNetworkEvent(
     _ action: String, _ record: NetworkRecord, container: ContainerID? = nil, at now: Instant
   ) -> EngineEvent {
     var attributes = [("name", record.name), ("type", record.driver)]

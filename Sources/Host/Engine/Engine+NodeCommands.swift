@@ -27,7 +27,7 @@ extension Engine {
   mutating func startNodeCommand(
     _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber
   ) -> Bool {
-    guard machineFlags(of: number) != nil, let words = NodeTools.command(command.arguments) else { return false }
+    guard nodeDaemonFlags(of: number) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else { return false }
     memory.nextProgram += 1
     let id = memory.nextProgram
     memory.nodeCommands[id] = NodeCommandCaller(owner: owner, external: external)
@@ -50,9 +50,9 @@ extension Engine {
     guard let caller = memory.nodeCommands[id] else { return }
     if reply.code != nil { memory.nodeCommands[id] = nil }
     for (stream, text) in [(OutputStream.output, reply.output), (.error, reply.error)] where !text.isEmpty {
-      step(caller.owner, .wrote(caller.external, stream, Array(text.utf8)), at: now, into: &out)
+      stepProcess(caller.owner, .wrote(caller.external, stream, Array(text.utf8)), at: now, into: &out)
     }
-    if let code = reply.code { step(caller.owner, .ended(caller.external, code), at: now, into: &out) }
+    if let code = reply.code { stepProcess(caller.owner, .ended(caller.external, code), at: now, into: &out) }
     rescheduleOwner(caller.owner)
   }
 }

@@ -2,7 +2,7 @@ import Shell
 import SimBase
 
 /// A node's file system as seen inside its container. The view is never persisted or copied back as a whole.
-struct NodeView: Sendable {
+struct NodeFileView: Sendable {
   /// The node's files when the view was created.
   let source: FileTree
   /// `source` plus the container's generated files and later writes through the container.
@@ -16,7 +16,7 @@ struct NodeView: Sendable {
   }
 
   /// Returns whether the node has changed a file that the engine would otherwise generate for the container.
-  func overrides(_ path: String) -> Bool { source.readText(path) != EngineDisk.freshMachine.readText(path) }
+  func overridesSystemFile(_ path: String) -> Bool { source.readText(path) != EngineDisk.freshMachine.readText(path) }
 }
 
 /// The file systems of node containers.
@@ -27,7 +27,7 @@ extension Engine {
   public mutating func showNodeFiles(_ files: FileTree, in id: ContainerID) {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
-    memory.nodeViews[id] = NodeView(files)
+    memory.nodeViews[id] = NodeFileView(files)
     if isFirst { migrateFilesToNode(of: number) }
   }
 
@@ -66,12 +66,12 @@ extension Engine {
     let container = disk.containers[existing: number]
     guard var view = memory.nodeViews[container.id] else { return nil }
     if view.imageFiles == nil || memory.running[number]?.hasStaleFiles == true {
-      let isOverridden = view.overrides
+      let isOverridden = view.overridesSystemFile
       writeSystemFiles(number, &view.files, at: container.created, except: isOverridden)
     }
     if view.imageFiles == nil {
       let hasPrograms = view.files.exists("/bin/busybox")
-      let missing = hasPrograms ? FileChanges() : FileChanges(adding: freshFiles(of: number), to: view.files)
+      let missing = hasPrograms ? FileChanges() : FileChanges(adding: initialFiles(of: number), to: view.files)
       view.files.apply(missing)
       view.imageFiles = missing
     }
@@ -101,8 +101,8 @@ extension Engine {
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
     disk.containers[existing: number].files = nil
     files.recordWrites()
-    files.mergeChangedEntries(own, beyond: freshFiles(of: number), fresh: EngineDisk.freshMachine)
+    files.mergeChangedEntries(own, beyond: initialFiles(of: number), fresh: EngineDisk.freshMachine)
     memory.nodeWrites.append((container.id, files.takeWrites()))
-    memory.nodeViews[container.id] = NodeView(files)
+    memory.nodeViews[container.id] = NodeFileView(files)
   }
 }

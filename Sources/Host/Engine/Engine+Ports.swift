@@ -26,28 +26,28 @@ extension Engine {
     let usualAddress = usual.flatMap { IPv4Address($0) } ?? .any
     for binding in wanted.sorted(by: { $0.port < $1.port }) {
       let address = IPv4Address(binding.hostAddress) ?? usualAddress
-      let bound = try bind(binding, on: address, for: container, number)
+      let bound = try bindHostPort(binding, on: address, for: container, number)
       disk.containers[existing: number].boundPorts.append(bound)
     }
   }
 
-  private mutating func bind(
+  private mutating func bindHostPort(
     _ binding: PortBinding, on address: IPv4Address, for container: Container, _ number: ContainerNumber
   ) throws(EngineError) -> BoundPort {
     let transport = binding.port.transport
     let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
-    func refusal(_ reason: String) -> EngineError {
+    func bindError(_ reason: String) -> EngineError {
       let bound = BoundPort(binding.port, address: address, hostPort: binding.range?.lowerBound ?? 0)
       let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
       return .network(.portNotBound(endpoint: container.name, endpoint, bound, container: inside, reason: reason))
     }
-    if !isHostAddress(address) { throw refusal("cannot assign requested address") }
+    if !isHostAddress(address) { throw bindError("cannot assign requested address") }
     if let range = binding.range {
-      for candidate in range where isFree(HostPort(transport: transport, number: candidate), on: address) {
+      for candidate in range where isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
         return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
-        throw refusal("address already in use")
+        throw bindError("address already in use")
       }
       let error = NetworkError.portAllocated(
         endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
@@ -57,11 +57,11 @@ extension Engine {
     for _ in 32_768...60_999 {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
-      if isFree(HostPort(transport: transport, number: candidate), on: address) {
+      if isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
         return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), number)
       }
     }
-    throw refusal("all ports are allocated")
+    throw bindError("all ports are allocated")
   }
 
   private func isHostAddress(_ address: IPv4Address) -> Bool {
@@ -69,18 +69,18 @@ extension Engine {
     return address == .any || address.isLoopback || address == own || networks.contains { $0.gateway == address }
   }
 
-  private func isFree(_ port: HostPort, on address: IPv4Address) -> Bool {
+  private func isHostPortFree(_ port: HostPort, on address: IPv4Address) -> Bool {
     !memory.meshPorts.contains(port)
       && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
   }
 
   private mutating func reservePort(_ bound: BoundPort, _ number: ContainerNumber) -> BoundPort {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
-    memory.hostPorts[key, default: []].append(PortHolder(container: number, address: bound.address))
+    memory.hostPorts[key, default: []].append(HostPortOwner(container: number, address: bound.address))
     return bound
   }
 
-  mutating func release(_ bound: BoundPort, of number: ContainerNumber) {
+  mutating func releaseHostPort(_ bound: BoundPort, of number: ContainerNumber) {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
     memory.hostPorts.update(key) { $0.removeAll { $0.container == number && $0.address == bound.address } }
     if memory.hostPorts[key]?.isEmpty ?? false { memory.hostPorts[key] = nil }

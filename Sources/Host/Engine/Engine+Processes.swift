@@ -14,26 +14,26 @@ enum ProcessOwner: Hashable, Sendable {
 /// Stepping simulated processes and performing the actions that they request.
 extension Engine {
   /// Steps a process and performs its actions, repeating until the process blocks.
-  mutating func step(
+  mutating func stepProcess(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     if forwardToRealProcess(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
       var actions = Outbox<ProcessAction>()
-      stepOnce(owner, inputs.removeFirst(), at: now, into: &actions)
+      stepProcessOnce(owner, inputs.removeFirst(), at: now, into: &actions)
       for action in actions.actions {
-        if case .checkProxy = action, let (number, _) = process(of: owner),
-          let error = proxyConfiguration(of: number)?.error
+        if case .checkProxy = action, let (number, _) = containerAndFileUse(of: owner),
+          let error = parseProxyConfig(of: number)?.error
         {
-          write(
+          writeProcessOutput(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, action == .checkProxy(reloads: true) { continue }
-          _ = perform(.exit(1), of: owner, at: now, into: &out)
+          _ = performProcessAction(.exit(1), of: owner, at: now, into: &out)
           return
         }
-        inputs += perform(action, of: owner, at: now, into: &out)
+        inputs += performProcessAction(action, of: owner, at: now, into: &out)
       }
     }
     enforceMemoryLimit(owner, at: now, into: &out)
@@ -44,26 +44,26 @@ extension Engine {
   private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
-    guard process(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = process(of: owner) else { return }
+    guard simulatedProcess(owner)?.heldMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else { return }
     var owners = [ProcessOwner.main(number), .probe(number)]
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
-    let parts = owners.map { (held: process($0)?.countedMemory ?? 0, owner: $0) }
+    let parts = owners.map { (held: simulatedProcess($0)?.countedMemory ?? 0, owner: $0) }
     let own = Int(clamping: disk.containers[existing: number].host.value.memory)
     let limit = own > 0 ? min(own, ShellProcess.maxMemory) : ShellProcess.maxMemory
     guard parts.reduce(0, { $0 + $1.held }) > limit, let largest = parts.max(by: { $0.held < $1.held }) else { return }
-    step(largest.owner, .outOfMemory, at: now, into: &out)
+    stepProcess(largest.owner, .outOfMemory, at: now, into: &out)
     rescheduleOwner(largest.owner)
   }
 
   /// Updates the deadline of the container or exec that owns a process.
   mutating func rescheduleOwner(_ owner: ProcessOwner) {
     switch owner {
-    case .main(let number), .probe(let number): reschedule(number)
+    case .main(let number), .probe(let number): updateContainerDeadline(number)
     case .exec(let exec): rescheduleExec(exec)
     }
   }
 
-  private func process(_ owner: ProcessOwner) -> Process? {
+  private func simulatedProcess(_ owner: ProcessOwner) -> SimulatedProcess? {
     switch owner {
     case .main(let number): memory.running[number]?.process
     case .probe(let number): memory.running[number]?.probe?.process
@@ -71,12 +71,12 @@ extension Engine {
     }
   }
 
-  private mutating func stepOnce(
+  private mutating func stepProcessOnce(
     _ owner: ProcessOwner, _ input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
-    guard let (number, usesFiles) = process(of: owner), let container = disk.containers[number] else { return }
+    guard let (number, usesFiles) = containerAndFileUse(of: owner), let container = disk.containers[number] else { return }
     var files = usesFiles ? checkOutFiles(number, at: now) : Engine.noFiles
-    if usesFiles { files.kernel = kernel(of: number, at: now).files }
+    if usesFiles { files.kernel = kernelInfo(of: number, at: now).files }
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
@@ -94,7 +94,7 @@ extension Engine {
   private static let noFiles = FileTree()
 
   /// Returns a process's container and whether the process uses the file system; nil if the process does not exist.
-  private func process(of owner: ProcessOwner) -> (ContainerNumber, Bool)? {
+  private func containerAndFileUse(of owner: ProcessOwner) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
       guard let run = memory.running[number], case .running = run.phase, let process = run.process else { return nil }
@@ -109,25 +109,25 @@ extension Engine {
     _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: number].state.isOOMKilled = true
-    post(EngineEvent("oom", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("oom", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
-  mutating func perform(
+  mutating func performProcessAction(
     _ action: ProcessAction, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch action {
-    case .write(let stream, let bytes): write(bytes, to: stream, of: owner, at: now, into: &out)
+    case .write(let stream, let bytes): writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
-      if reloads, let (number, _) = process(of: owner) { reloadProxy(of: number, at: now, into: &out) }
-    case .ranOutOfMemory: if let (number, _) = process(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
+      if reloads, let (number, _) = containerAndFileUse(of: owner) { reloadProxy(of: number, at: now, into: &out) }
+    case .ranOutOfMemory: if let (number, _) = containerAndFileUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
-      case .main(let number): processEnded(number, code: code, at: now)
+      case .main(let number): recordMainProcessExit(number, code: code, at: now)
       case .probe(let number): endProbe(number, code: code, note: nil, at: now, into: &out)
       case .exec(let exec): endExec(exec, code: code, at: now, into: &out)
       }
-    case .run(let external, let command): return run(command, external, for: owner, at: now, into: &out)
+    case .run(let external, let command): return runExternalCommand(command, external, for: owner, at: now, into: &out)
     case .feed(let external, let bytes): return sendToTool(external, of: owner, .input(bytes), at: now, into: &out)
     case .endFeed(let external): return sendToTool(external, of: owner, .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
@@ -137,11 +137,11 @@ extension Engine {
     return []
   }
 
-  private mutating func run(
+  private mutating func runExternalCommand(
     _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    guard let (number, _) = process(of: owner) else { return [] }
+    guard let (number, _) = containerAndFileUse(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
     if startNodeCommand(command, external, for: owner, in: number) { return [] }
@@ -152,7 +152,7 @@ extension Engine {
       if !done.error.isEmpty { inputs.append(.wrote(external, .error, Array(done.error.utf8))) }
       return done.hasExited ? inputs + [.ended(external, done.code)] : inputs
     }
-    if let inputs = startTool(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
+    if let inputs = startNetworkCommand(command, external, for: owner, in: number, at: now, into: &out) { return inputs }
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
@@ -164,17 +164,17 @@ extension Engine {
     _ external: ExternalProcessID, of owner: ProcessOwner, _ event: NetEvent, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
-    tool(external, of: owner).map { stepProgram($0, event, at: now, into: &out) } ?? []
+    networkCommandID(external, of: owner).map { stepProgram($0, event, at: now, into: &out) } ?? []
   }
 
-  private mutating func write(
+  private mutating func writeProcessOutput(
     _ bytes: [UInt8], to stream: OutputStream, of owner: ProcessOwner, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) {
     switch owner {
     case .main(let number):
       let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
-      write(tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
+      writeContainerOutput(tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
     case .probe(let number):
       // Store only as much output as will be reported.
       let room = HealthProbe.outputLimit + 1 - (memory.running[existing: number].probe?.output.count ?? 0)
@@ -190,14 +190,14 @@ extension Engine {
 
   // MARK: Process environment
 
-  mutating func setting(
+  mutating func processStartOptions(
     for container: Container, of number: ContainerNumber, tty: Bool, user: String = "", extra: [String] = [],
     at now: Instant
   ) -> ProcessStartOptions {
     var setting = ProcessStartOptions(in: persona(of: number))
     let config = container.config.value
     // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
-    setting.user = (try? identity(user, of: number, at: now)) ?? UserIdentity()
+    setting.user = (try? resolveUser(user, of: number, at: now)) ?? UserIdentity()
     setting.user.capabilities = capabilities(of: setting.user, in: container, setting.persona.value)
     for limit in container.host.value.limits ?? [] {
       setting.limits[limit.name] = ProcessLimit(soft: limit.soft, hard: limit.hard)
@@ -211,15 +211,15 @@ extension Engine {
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate
-    setting.isMachine = machineFlags(of: number) != nil
-    setting.clockSkew = condition(in: container.id).clockSkew
+    setting.isMachine = nodeDaemonFlags(of: number) != nil
+    setting.clockSkew = machineCondition(in: container.id).clockSkew
     setting.signalsSuccessor = !self.config.behavesAsInFormat1
     return setting
   }
 
-  mutating func setting(for exec: Exec, number: Int, at now: Instant) -> ProcessStartOptions {
+  mutating func processStartOptions(for exec: Exec, number: Int, at now: Instant) -> ProcessStartOptions {
     let container = disk.containers[existing: exec.host]
-    var setting = setting(
+    var setting = processStartOptions(
       for: container, of: exec.host, tty: exec.spec.tty, user: exec.spec.user, extra: exec.spec.env, at: now)
     if !exec.spec.workingDirectory.isEmpty { setting.directory = exec.spec.workingDirectory }
     if exec.spec.isPrivileged, setting.user.userID == 0 { setting.user.capabilities = .all }

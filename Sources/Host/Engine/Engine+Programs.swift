@@ -63,27 +63,27 @@ extension Engine {
     guard let role = memory.programs.read(id, { $0.role }) else { return }
     let inputs = stepProgram(id, event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
-    for input in inputs { step(owner, input, at: now, into: &out) }
+    for input in inputs { stepProcess(owner, input, at: now, into: &out) }
     rescheduleOwner(owner)
   }
 
   /// Returns whether a program is listening on a container's port.
-  public func listens(_ id: ContainerID, on port: ContainerPort) -> Bool {
-    disk.numbers[id].map { service(behind: port, of: $0) != nil || command(on: port, of: $0) != nil } ?? false
+  public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
+    disk.numbers[id].map { serviceIndex(behind: port, of: $0) != nil || listeningCommand(on: port, of: $0) != nil } ?? false
   }
 
   /// Returns the program that listens on a container's port, or nil if there is none.
-  public mutating func server(
+  public mutating func listeningProgram(
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID? {
     guard let number = disk.numbers[id] else { return nil }
-    guard let index = service(behind: port, of: number) else { return command(on: port, of: number) }
+    guard let index = serviceIndex(behind: port, of: number) else { return listeningCommand(on: port, of: number) }
     // A single program serves all ports of a reverse proxy.
-    return server(runningProxy(of: number) == nil ? index : 0, of: number, at: now, into: &out)
+    return ensureServerProgram(runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// Returns the index, among the container's services, of the service that listens on a port.
-  func service(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
+  func serviceIndex(behind port: ContainerPort, of number: ContainerNumber) -> Int? {
     guard memory.running.read(number, { $0.process?.isServing }) ?? false else { return nil }
     let services = services(of: number)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
@@ -92,19 +92,19 @@ extension Engine {
     let container = disk.containers[existing: number]
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
-      || containers.contains { $0.sharedNamespace != nil && namespace(of: $0.id)?.id == container.id }
-    return isShared || command(on: port, of: number) != nil ? nil : any
+      || containers.contains { $0.sharedNamespace != nil && networkNamespaceOwner(of: $0.id)?.id == container.id }
+    return isShared || listeningCommand(on: port, of: number) != nil ? nil : any
   }
 
   /// Returns a service's server program, creating it on first use. Most containers never receive a request.
-  private mutating func server(
+  private mutating func ensureServerProgram(
     _ index: Int, of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> ProgramID {
     if let known = memory.running.read(number, { $0.servers[index] }) { return known }
     let description = services(of: number)[index].server
     // Cache the image's files now, because the server reads them through non-mutating code.
-    _ = freshFiles(of: number)
-    let id = add(RunningProgram(container: number, role: .server(index), machine: Server(description)))
+    _ = initialFiles(of: number)
+    let id = registerProgram(RunningProgram(container: number, role: .server(index), machine: SimulatedServer(description)))
     memory.running.update(number) { $0.servers[index] = id }
     _ = stepProgram(id, .started, at: now, into: &out)
     return id
@@ -118,10 +118,10 @@ extension Engine {
     memory.running[existing: number].hasStartedWorkers = true
     // A start script may have written a proxy's configuration.
     if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading, persona(of: number).value.proxyKind != nil {
-      findServices(of: number, at: now)
+      configureServices(of: number, at: now)
     }
     for (index, service) in services(of: number).enumerated() where service.port == nil {
-      _ = server(index, of: number, at: now, into: &out)
+      _ = ensureServerProgram(index, of: number, at: now, into: &out)
     }
   }
 
@@ -138,7 +138,7 @@ extension Engine {
 
   /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
   /// or nil if the command is not a network command.
-  mutating func startTool(
+  mutating func startNetworkCommand(
     _ command: ExternalCommand, _ external: ExternalProcessID, for owner: ProcessOwner, in number: ContainerNumber,
     at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput]? {
@@ -149,7 +149,7 @@ extension Engine {
         disk.containers[existing: number].config.value.tty
       }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
-    let server = ServingCommand(command.arguments, in: command.directory, isTerminal: hasTerminal)
+    let server = ServerCommandProgram(command.arguments, in: command.directory, isTerminal: hasTerminal)
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curl: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
@@ -159,10 +159,10 @@ extension Engine {
     }
     if server?.isDaemon ?? false {
       _ = stepProgram(
-        add(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
+        registerProgram(RunningProgram(container: number, role: .daemon, machine: machine)), .started, at: now, into: &out)
       return [.ended(external, 0)]
     }
-    let id = add(
+    let id = registerProgram(
       RunningProgram(container: number, role: .command(owner, external), machine: machine, directory: command.directory)
     )
     let inputs = stepProgram(id, .started, at: now, into: &out)
@@ -173,12 +173,12 @@ extension Engine {
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
   /// Returns the network program that a process started under this external command ID.
-  func tool(_ external: ExternalProcessID, of owner: ProcessOwner) -> ProgramID? {
+  func networkCommandID(_ external: ExternalProcessID, of owner: ProcessOwner) -> ProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
   /// Ends the network and node commands of a process that has exited.
-  mutating func endTools(of owner: ProcessOwner) {
+  mutating func endChildCommands(of owner: ProcessOwner) {
     endRealProcess(of: owner)
     for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
     if memory.programs.isEmpty { return }
@@ -194,10 +194,10 @@ extension Engine {
   }
 
   mutating func endPrograms(where isMeant: (RunningProgram) -> Bool) {
-    for (id, program) in memory.programs where isMeant(program) { end(id) }
+    for (id, program) in memory.programs where isMeant(program) { endProgram(id) }
   }
 
-  private mutating func end(_ id: ProgramID) {
+  private mutating func endProgram(_ id: ProgramID) {
     memory.programs[id] = nil
     memory.deadlines.cancel(.program(id))
     memory.networkCalls.append(.ended(id))
@@ -206,11 +206,11 @@ extension Engine {
   // MARK: Steps
 
   /// Wakes a program whose deadline has passed.
-  mutating func continueProgram(_ id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func wakeProgram(_ id: ProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     handleNetworkEvent(.due, for: id, at: now, into: &out)
   }
 
-  mutating func add(_ program: RunningProgram) -> ProgramID {
+  mutating func registerProgram(_ program: RunningProgram) -> ProgramID {
     memory.nextProgram += 1
     let id = ProgramID(number: memory.nextProgram)
     memory.programs[id] = program
@@ -244,7 +244,7 @@ extension Engine {
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
     for action in actions.drain() {
-      inputs += perform(action, of: id, program.role, in: program.container, at: now, into: &out)
+      inputs += performNetworkAction(action, of: id, program.role, in: program.container, at: now, into: &out)
     }
     return inputs
   }
@@ -259,7 +259,7 @@ extension Engine {
     }
   }
 
-  private mutating func perform(
+  private mutating func performNetworkAction(
     _ action: NetAction, of id: ProgramID, _ role: RunningProgram.Role, in number: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
@@ -267,18 +267,18 @@ extension Engine {
     case (.write(let way, let bytes), .command(_, let external)):
       return [.wrote(external, way == .output ? .output : .error, bytes)]
     case (.write, .daemon): break
-    case (.exit, .daemon): end(id)
+    case (.exit, .daemon): endProgram(id)
     case (.write(let way, let bytes), .server):
-      write(bytes, to: way == .output ? .output : .error, of: number, at: now, into: &out)
+      writeContainerOutput(bytes, to: way == .output ? .output : .error, of: number, at: now, into: &out)
     case (.exit(let code), .command(_, let external)):
-      end(id)
+      endProgram(id)
       return [.ended(external, code)]
     case (.exit(let code), .server):
       // A server is the container's main process, so the container exits with it.
       if memory.running.contains(number) {
-        endTools(of: .main(number))
-        processEnded(number, code: code, at: now)
-        reschedule(number)
+        endChildCommands(of: .main(number))
+        recordMainProcessExit(number, code: code, at: now)
+        updateContainerDeadline(number)
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
@@ -294,13 +294,13 @@ extension Engine {
 
   /// Returns the context for a container's programs. It captures a copy of the engine, so the caller may retain it.
   func programContext(of number: ContainerNumber) -> ProgramContext {
-    programContext(of: number, read: { [self] in file($0, in: number) }, list: { [self] in names(in: $0, of: number) })
+    programContext(of: number, read: { [self] in readFileForProgram($0, in: number) }, list: { [self] in listDirectory(in: $0, of: number) })
   }
 
   /// Calls `body` with a non-escaping program context. This avoids the engine copy, which costs more than a response.
   private mutating func withProgramContext(of number: ContainerNumber, to body: (ProgramContext) -> Void) {
-    withoutActuallyEscaping({ (path: String) in file(path, in: number) }) { read in
-      withoutActuallyEscaping({ (path: String) in names(in: path, of: number) }) { list in
+    withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: number) }) { read in
+      withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: number) }) { list in
         body(programContext(of: number, read: read, list: list))
       }
     }
@@ -317,12 +317,12 @@ extension Engine {
       arguments: container.config.value.commandLine, environment: container.config.value.env, read: read, list: list)
   }
 
-  private func file(_ path: String, in number: ContainerNumber) -> [UInt8]? {
+  private func readFileForProgram(_ path: String, in number: ContainerNumber) -> [UInt8]? {
     // A registry's catalog is a virtual file, generated from the images pushed to it.
     if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: number].id] {
       return Array(catalog.catalog.utf8)
     }
-    return contents(of: path, in: number)
+    return readFile(of: path, in: number)
   }
 }
 

@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 /// The state of a running or just finished image pull, from which progress output is generated.
-public struct Pull: Sendable {
+public struct ActiveImagePull: Sendable {
   /// The download and extraction progress of one layer.
   public enum LayerState: Sendable, Hashable {
     case alreadyExists
@@ -31,9 +31,9 @@ public struct Pull: Sendable {
   /// The registry's reply, once received.
   var reply: RegistryReply?
   /// The download and extraction schedule of each layer, in the image's layer order.
-  var plan: [Stage] = []
+  var plan: [LayerSchedule] = []
 
-  struct Stage: Sendable {
+  struct LayerSchedule: Sendable {
     var layer: Image.Layer
     var isHere: Bool
     var begins: Instant
@@ -54,15 +54,15 @@ public struct Pull: Sendable {
       if now >= stage.done { return (stage.layer, .complete) }
       if now < stage.begins { return (stage.layer, .waiting) }
       if now < stage.extractionBegins {
-        let share = Pull.share(of: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
+        let share = ActiveImagePull.bytesProcessed(of: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
         return (stage.layer, .downloading(share))
       }
-      let share = Pull.share(of: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
+      let share = ActiveImagePull.bytesProcessed(of: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
       return (stage.layer, .extracting(share))
     }
   }
 
-  private static func share(of size: UInt64, from start: Instant, to end: Instant, at now: Instant) -> UInt64 {
+  private static func bytesProcessed(of size: UInt64, from start: Instant, to end: Instant, at now: Instant) -> UInt64 {
     let whole = UInt64(max(1, (end - start).nanoseconds))
     let passed = min(whole, UInt64(max(0, (now - start).nanoseconds)))
     let (high, low) = size.multipliedFullWidth(by: passed)
@@ -78,7 +78,7 @@ extension Engine {
     memory.nextPull += 1
     let id = PullID(number: memory.nextPull)
     let answersAt = now + randomDelay(config.costs.manifest)
-    memory.pulls[id] = Pull(
+    memory.pulls[id] = ActiveImagePull(
       reference: reference.withDefaultTag, login: login, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
     memory.deadlines.set(.pull(id), to: answersAt)
@@ -86,7 +86,7 @@ extension Engine {
   }
 
   /// Returns a pull in progress; nil once its completion has been reported.
-  public func pull(_ id: PullID) -> Pull? { memory.pulls[id] }
+  public func activePull(_ id: PullID) -> ActiveImagePull? { memory.pulls[id] }
 
   /// Cancels a pull and discards its partial downloads.
   public mutating func cancelPull(_ id: PullID) {
@@ -103,7 +103,7 @@ extension Engine {
         return
       }
       do throws(EngineError) {
-        pull.image = try image(reply, of: pull.reference)
+        pull.image = try imageFromReply(reply, of: pull.reference)
         if let image = pull.image, !disk.images.contains(image.id) {
           try checkDiskSpace(for: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
         }
@@ -113,11 +113,11 @@ extension Engine {
         out.post(.pulled(id, error))
         return
       }
-      plan(&pull, from: now)
+      scheduleLayerDownloads(&pull, from: now)
     }
     if now >= pull.endsAt {
       memory.pulls[id] = nil
-      finish(pull, id, at: now, into: &out)
+      finishPull(pull, id, at: now, into: &out)
       return
     }
     // Report progress every 100 ms, which is enough for a progress bar.
@@ -127,13 +127,13 @@ extension Engine {
     out.post(.pullProgressed(id))
   }
 
-  private func plan(_ pull: inout Pull, from now: Instant) {
+  private func scheduleLayerDownloads(_ pull: inout ActiveImagePull, from now: Instant) {
     guard let image = pull.image else { return }
     let here = Set(images.flatMap { $0.layers.map(\.digest) })
     var lanes = [now, now, now]
     var unpacked = now
     for layer in image.layers {
-      var stage = Pull.Stage(
+      var stage = ActiveImagePull.LayerSchedule(
         layer: layer, isHere: here.contains(layer.digest), begins: now, downloaded: now, extractionBegins: now,
         done: now)
       if !stage.isHere {
@@ -147,7 +147,7 @@ extension Engine {
       }
       pull.plan.append(stage)
     }
-    pull.isUpToDate = disk.images.contains(image.id) && disk.imageNames[Engine.key(of: pull.reference)] == image.id
+    pull.isUpToDate = disk.images.contains(image.id) && disk.imageNames[Engine.imageNameKey(of: pull.reference)] == image.id
     pull.endsAt = unpacked
   }
 
@@ -156,11 +156,11 @@ extension Engine {
     return .microseconds(Int64(bytes) / max(1, rate / 1_000_000))
   }
 
-  private mutating func finish(_ pull: Pull, _ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func finishPull(_ pull: ActiveImagePull, _ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let image = pull.image else { return }
-    add(image, as: pull.reference, at: now)
+    storePulledImage(image, as: pull.reference, at: now)
     let name = pull.reference.familiar
-    post(
+    recordEvent(
       EngineEvent(.image, "pull", actor: name, attributes: [("name", pull.reference.familiarName)], at: now), into: &out
     )
     out.post(.pulled(id, nil))
@@ -170,12 +170,12 @@ extension Engine {
   mutating func addPreinstalledImages() {
     for reference in config.preinstalledImages {
       guard let persona = try? config.library.value.persona(for: reference) else { continue }
-      add(Image(of: persona, as: reference), as: reference, at: .zero)
+      storePulledImage(Image(of: persona, as: reference), as: reference, at: .zero)
     }
   }
 
   /// Stores an image under a reference, as a completed pull does.
-  public mutating func add(_ image: Image, as reference: ImageReference, at now: Instant) {
+  public mutating func storePulledImage(_ image: Image, as reference: ImageReference, at now: Instant) {
     // Keep a locally built image, because it records its parent.
     if disk.images[image.id]?.isLocallyCreated != true { disk.images[image.id] = image }
     memory.personas[image.id] = nil

@@ -11,7 +11,7 @@ public struct PushID: Hashable, Comparable, Sendable {
 }
 
 /// The state of a running image push, from which progress output is generated.
-public struct Push: Sendable {
+public struct ActiveImagePush: Sendable {
   /// The destination reference.
   public let reference: ImageReference
   public let image: Image
@@ -35,20 +35,20 @@ extension Engine {
     _ reference: ImageReference, digest: String = "", login: String = "", at now: Instant
   ) throws(EngineError) -> PushID {
     let reference = reference.withDefaultTag
-    if let id = image(of: reference)?.id, !digest.isEmpty { disk.images.update(id) { $0.digest = digest } }
-    guard let image = image(of: reference) else { throw .nothingToPush(reference.familiarName) }
+    if let id = localImage(of: reference)?.id, !digest.isEmpty { disk.images.update(id) { $0.digest = digest } }
+    guard let image = localImage(of: reference) else { throw .nothingToPush(reference.familiarName) }
     memory.nextPull += 1
     let id = PushID(number: memory.nextPull)
     let bytes = image.layers.reduce(0) { $0 + $1.downloadSize }
     let duration = Engine.transferDuration(of: bytes, at: config.costs.downloadRate)
     let endsAt = now + randomDelay(config.costs.manifest) + duration
-    memory.pushes[id] = Push(reference: reference, image: image, login: login, endsAt: endsAt)
+    memory.pushes[id] = ActiveImagePush(reference: reference, image: image, login: login, endsAt: endsAt)
     memory.deadlines.set(.push(id), to: endsAt)
     return id
   }
 
   /// Returns a push in progress; nil after `forgetPush`.
-  public func push(_ id: PushID) -> Push? { memory.pushes[id] }
+  public func activePush(_ id: PushID) -> ActiveImagePush? { memory.pushes[id] }
 
   /// Discards a finished push.
   public mutating func forgetPush(_ id: PushID) { memory.pushes[id] = nil }
@@ -75,7 +75,7 @@ extension Engine {
       memory.pushes.update(id) { $0.known = known }
       disk.imageNames["\(push.reference.familiarName)@\(push.image.digest)"] = push.image.id
       let name = push.reference.familiar
-      post(
+      recordEvent(
         EngineEvent(.image, "push", actor: name, attributes: [("name", push.reference.familiarName)], at: now),
         into: &out)
       out.post(.pushed(id, nil))

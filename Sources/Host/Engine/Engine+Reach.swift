@@ -5,7 +5,7 @@ import Workloads
 /// Local routing queries: which container a packet on this machine reaches at a given address and port.
 extension Engine {
   /// Returns the container that owns this container's network namespace, which may be the container itself.
-  public func namespace(of id: ContainerID) -> Container? {
+  public func networkNamespaceOwner(of id: ContainerID) -> Container? {
     var found = container(id)
     // Follow chains of `container:` network modes to the owner.
     for _ in 0..<8 {
@@ -16,16 +16,16 @@ extension Engine {
   }
 
   /// Returns the container that listens on a port in a network namespace: its owner, or a container that shares it.
-  public func listener(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
-    if listens(namespace, on: port) { return namespace }
+  public func listeningContainer(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
+    if isListening(namespace, on: port) { return namespace }
     return containers.first { other in
-      other.sharedNamespace != nil && self.namespace(of: other.id)?.id == namespace && listens(other.id, on: port)
+      other.sharedNamespace != nil && self.networkNamespaceOwner(of: other.id)?.id == namespace && isListening(other.id, on: port)
     }?.id
   }
 
   /// Returns the container that listens on a port in the host's network namespace, if any.
-  public func hostListener(on port: ContainerPort) -> ContainerID? {
-    containers.first { $0.host.value.effectiveNetworkMode == "host" && listens($0.id, on: port) }?.id
+  public func hostNetworkListener(on port: ContainerPort) -> ContainerID? {
+    containers.first { $0.host.value.effectiveNetworkMode == "host" && isListening($0.id, on: port) }?.id
   }
 
   /// Returns the container that has an address on a network, if any.
@@ -37,7 +37,7 @@ extension Engine {
   }
 
   /// Returns the container and container port that a published host port forwards to, if any.
-  public func publisher(
+  public func publishedPortTarget(
     of port: UInt16, over transport: TransportProtocol, at address: IPv4Address
   ) -> (container: ContainerID, port: ContainerPort)? {
     let holders = memory.hostPorts[HostPort(transport: transport, number: port)] ?? []
@@ -74,14 +74,14 @@ extension Engine {
   }
 
   /// Returns the host's address on the bridge through which a container's published ports are reached.
-  public func gateway(of id: ContainerID) -> IPv4Address? {
+  public func bridgeGateway(of id: ContainerID) -> IPv4Address? {
     guard let container = container(id) else { return nil }
     let networks = container.endpoints.map(\.network) + (container.gatewayEndpoint.map { [$0.network] } ?? [])
     return networks.lazy.compactMap { disk.networks[$0] }.first { $0.driver == "bridge" }?.gateway
   }
 
   /// Returns the DNS records of the containers on a local network. The default bridge has no DNS, so it has none.
-  public func localRecords(of network: EngineNetworkID) -> [EndpointRecord] {
+  public func localDNSRecords(of network: EngineNetworkID) -> [EndpointRecord] {
     guard let record = disk.networks[network], !record.isPredefined, record.name != Engine.gatewayBridge else {
       return []
     }
@@ -91,7 +91,7 @@ extension Engine {
         guard let address = endpoint.address else { continue }
         records.append(
           EndpointRecord(
-            network: network, container: container.id, address: address, names: container.names(on: endpoint)))
+            network: network, container: container.id, address: address, names: container.dnsNames(on: endpoint)))
       }
     }
     return records
@@ -102,10 +102,10 @@ extension Engine {
     guard let number = disk.numbers[id] else { return nil }
     let container = disk.containers[existing: number]
     let isWritten =
-      memory.nodeViews[id]?.overrides("/etc/hosts")
+      memory.nodeViews[id]?.overridesSystemFile("/etc/hosts")
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
-    let text = isWritten ? contents(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
-    for line in (text ?? hostsFile(of: container)).split(separator: "\n") {
+    let text = isWritten ? readFile(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
+    for line in (text ?? generateHostsFile(of: container)).split(separator: "\n") {
       let words = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
       guard words.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }
       if let address = words.first.flatMap({ IPv4Address(String($0)) }) { return address }

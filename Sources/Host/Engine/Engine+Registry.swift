@@ -70,7 +70,7 @@ public struct RegistryCatalog: Equatable, Sendable {
   }
 
   /// Stores an image, looks one up, or lists tags, as the registry call requests.
-  public mutating func handle(_ call: RegistryCall) -> RegistryReply {
+  public mutating func serveCall(_ call: RegistryCall) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
     if call.reference.tag == nil, call.reference.digest == nil {
       let tags = images.keys.filter { $0.hasPrefix(path + ":") }.map { String($0.dropFirst(path.count + 1)) }
@@ -122,7 +122,7 @@ extension Engine {
   }
 
   /// Handles a registry's reply by continuing the pull or push, or else by posting `.registryReplied`.
-  public mutating func registryReplied(
+  public mutating func handleRegistryReply(
     _ id: RegistryCallID, _ reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard config.isConnectedToLab else { return }
@@ -140,11 +140,11 @@ extension Engine {
   }
 
   /// Returns the image that a registry's reply describes, or throws the matching pull error.
-  public func image(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
+  public func imageFromReply(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
     switch reply {
     case .found(let image): return image
     case .unavailable(let why): throw .system(why)
-    case .elsewhere, .stored, .tags: return try resolve(reference)
+    case .elsewhere, .stored, .tags: return try resolvePublicImage(reference)
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)
     case .absent: throw .manifestUnknown(reference.withDefaultTag.familiar)
     case .unauthorized:
@@ -155,7 +155,7 @@ extension Engine {
     case .refused:
       // Tutorials often use a private registry without starting it, so a recognized image name still resolves.
       let isReal = config.real?.includes(reference) ?? false
-      if !isReal, config.library.value.matchingPersona(of: reference) != nil { return try resolve(reference) }
+      if !isReal, config.library.value.matchingPersona(of: reference) != nil { return try resolvePublicImage(reference) }
       throw .registryRefused(reference.domain)
     }
   }
@@ -167,7 +167,7 @@ extension Engine {
 
   /// Returns whether a container runs a registry on a port.
   public func hasRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
-    guard let number = disk.numbers[id], let index = service(behind: port, of: number) else { return false }
+    guard let number = disk.numbers[id], let index = serviceIndex(behind: port, of: number) else { return false }
     return services(of: number)[index].server == .registry
   }
 
@@ -177,7 +177,7 @@ extension Engine {
     if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) {
       return .unauthorized
     }
-    return disk.registries[id, default: RegistryCatalog()].handle(call)
+    return disk.registries[id, default: RegistryCatalog()].serveCall(call)
   }
 
   /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
@@ -187,7 +187,7 @@ extension Engine {
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
     let name = "REGISTRY_AUTH_HTPASSWD_PATH="
     let file = variables.last { $0.hasPrefix(name) }.flatMap {
-      contents(of: String($0.dropFirst(name.count)), in: number)
+      readFile(of: String($0.dropFirst(name.count)), in: number)
     }
     guard let login, let file else { return login != nil }
     return login.isListed(in: file)
@@ -196,7 +196,7 @@ extension Engine {
   /// Returns whether `--insecure-registry` allows plain HTTP to this registry.
   public func allowsInsecure(registry address: String) -> Bool {
     let ip = IPv4Address(String(address.prefix { $0 != ":" }))
-    return config.daemon.settings.list("insecure-registry").contains { entry in
+    return config.daemon.settings.allValues("insecure-registry").contains { entry in
       [address, "http://" + address].contains(entry) || ip.flatMap { IPv4Subnet(entry)?.contains($0) } == true
     }
   }

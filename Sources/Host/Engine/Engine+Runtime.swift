@@ -10,7 +10,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/oci_linux.go` (`WithUser`).
   mutating func checkRuntimeSettings(of number: ContainerNumber, at now: Instant) throws(EngineError) {
-    _ = try identity("", of: number, at: now)
+    _ = try resolveUser("", of: number, at: now)
     if let name = disk.containers[existing: number].host.value.sharedSysctl { throw .sharedSysctl(name) }
     try checkDevices(of: number)
     let container = disk.containers[existing: number]
@@ -20,7 +20,7 @@ extension Engine {
       }
     }
     for mount in container.mounts
-    where !mount.details.subpath.isEmpty && !wholeTree(of: mount).exists(mount.normalizedSubpath) {
+    where !mount.details.subpath.isEmpty && !filesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
       throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }
@@ -51,7 +51,7 @@ extension Engine {
 
   /// Resolves the user that a process runs as: the requested one, or else the container's. An unknown image accepts any
   /// user name.
-  mutating func identity(
+  mutating func resolveUser(
     _ asked: String, of number: ContainerNumber, at now: Instant
   ) throws(EngineError) -> UserIdentity {
     let container = disk.containers[existing: number]
@@ -77,7 +77,7 @@ extension Engine {
   mutating func resolveCommand(of number: ContainerNumber, at now: Instant) throws(EngineError) -> ResolvedCommand {
     let config = disk.containers[existing: number].config.value
     do throws(LaunchError) {
-      return try launch(
+      return try resolveCommandLine(
         config.commandLine, in: number, directory: config.workingDirectory, isMain: true, at: now)
     } catch {
       throw .launch(error)
@@ -85,7 +85,7 @@ extension Engine {
   }
 
   /// Resolves a command line in a container, first through the image's persona and then through the container's files.
-  mutating func launch(
+  mutating func resolveCommandLine(
     _ words: [String], in number: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
   ) throws(LaunchError) -> ResolvedCommand {
     if isReal(number) { return Engine.standIn }
@@ -97,7 +97,7 @@ extension Engine {
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
     let persona = persona(of: number).value
-    let script = isMain ? persona.script(in: words) : nil
+    let script = isMain ? persona.scriptArgument(in: words) : nil
     var refusal = LaunchError.notOnPath("")
     if script == nil {
       do throws(LaunchError) { return try persona.resolveCommand(words, isMain: isMain) } catch { refusal = error }
@@ -112,23 +112,23 @@ extension Engine {
     var words = words
     // Follow `#!` lines; the interpreter may itself be a script.
     for _ in 0..<4 {
-      guard let first = words.first, let path = files.program(first, environment, in: directory) else { break }
+      guard let first = words.first, let path = files.findExecutable(first, environment, in: directory) else { break }
       if files.isDirectory(path) { throw .directory(first) }
       guard let entry = files.entry(path), case .file(let bytes) = entry.content else { break }
       if entry.mode & 0o111 == 0 { throw .notExecutable(first) }
-      let interpreter = FileTree.interpreter(of: bytes)
+      let interpreter = FileTree.parseShebang(of: bytes)
       if interpreter.isEmpty { return .program(persona.fallbackProgram) }
       words = interpreter + [path] + words.dropFirst()
       if let launch = try? persona.resolveCommand(words, isMain: isMain) { return launch }
     }
-    if !isMain, machineFlags(of: number) != nil, NodeTools.command(words) != nil { return .command(words) }
+    if !isMain, nodeDaemonFlags(of: number) != nil, NodeAdminCommands.parseAdminCommand(words) != nil { return .command(words) }
     throw refusal
   }
 }
 
 extension FileTree {
   /// Returns the path of an executable, searching `PATH` for a bare name; nil if it is not found.
-  fileprivate func program(_ name: String, _ environment: [String], in directory: String) -> String? {
+  fileprivate func findExecutable(_ name: String, _ environment: [String], in directory: String) -> String? {
     if name.contains("/") {
       let path = FileTree.absolutePath(name, from: directory)
       return exists(path) ? path : nil
@@ -137,7 +137,7 @@ extension FileTree {
   }
 
   /// Returns the interpreter and argument on a script's `#!` line; empty if there is no such line.
-  fileprivate static func interpreter(of bytes: [UInt8]) -> [String] {
+  fileprivate static func parseShebang(of bytes: [UInt8]) -> [String] {
     guard bytes.starts(with: "#!".utf8) else { return [] }
     let line = String(decoding: bytes.dropFirst(2).prefix { $0 != 10 }, as: UTF8.self)
     return line.split(separator: " ", maxSplits: 1).map { $0.trimmed() }

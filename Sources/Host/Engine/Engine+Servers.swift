@@ -3,7 +3,7 @@ import SimBase
 /// The log collector and network shares that a starting container depends on. `World` checks that they are reachable.
 public struct StartDependencies: Sendable {
   public let container: ContainerID
-  public let collector: OutsideServer?
+  public let collector: ExternalServerAddress?
   public let shares: [(volume: String, share: NetworkShare)]
 }
 
@@ -19,7 +19,7 @@ extension Engine {
   func startDependencies(of number: ContainerNumber) -> StartDependencies? {
     guard isInLab, !isReal(number) else { return nil }
     let container = disk.containers[existing: number]
-    let collector = OutsideServer(logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
+    let collector = ExternalServerAddress(logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
     let shares = container.mounts.compactMap { mount in
       if mount.kind == .volume, case .share(let share) = storage(ofVolume: mount.source) {
         (mount.source, share)
@@ -39,7 +39,7 @@ extension Engine {
       $0.phase = .starting(due)
       $0.startFailure = failure?.message
     }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 }
 

@@ -17,29 +17,29 @@ extension Engine {
   func services(of number: ContainerNumber) -> [PersonaService] { memory.running.read(number) { $0.services } ?? [] }
 
   /// Determines and records the servers that a container provides, when its process starts or reloads.
-  mutating func findServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
+  mutating func configureServices(of number: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: number).value
     if persona.services.isEmpty, !persona.usesGenericServer { return }
-    if let config = proxyConfiguration(of: number) {
+    if let config = parseProxyConfig(of: number) {
       return memory.running[existing: number].services = persona.services(for: config, isReloaded: isReloading)
     }
     let container = disk.containers[existing: number]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
       // Cache the image's files now, because the configuration is read through non-mutating code.
-      _ = freshFiles(of: number)
+      _ = initialFiles(of: number)
     }
     var services = persona.services(in: programContext(of: number))
     if persona.usesGenericServer {
-      let known = FallbackServer.ports(of: persona.name).map { ContainerPort($0) }
-      services.add(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
-      services.add(container.config.value.portsOfHealthCheck)
-      if services.isEmpty { services.add([Self.anyPort]) }
+      let known = FallbackServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
+      services.addGenericServers(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
+      services.addGenericServers(container.config.value.portsOfHealthCheck)
+      if services.isEmpty { services.addGenericServers([Self.anyPort]) }
     }
     memory.running[existing: number].services = services
   }
 
   /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.
-  mutating func proxyConfiguration(of number: ContainerNumber) -> ProxyConfig? {
+  mutating func parseProxyConfig(of number: ContainerNumber) -> ProxyConfig? {
     guard let kind = persona(of: number).value.proxyKind else { return nil }
     let container = disk.containers[existing: number]
     let isUntouched =
@@ -49,8 +49,8 @@ extension Engine {
       return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
     }
     if kind == .nginx, isUntouched { return nil }
-    _ = freshFiles(of: number)
-    return kind.configuration(in: programContext(of: number))
+    _ = initialFiles(of: number)
+    return kind.parseConfig(in: programContext(of: number))
   }
 
   /// Returns the startup error of the official nginx in a hardened container, unless its temp paths are reconfigured.
@@ -58,9 +58,9 @@ extension Engine {
     let container = disk.containers[existing: number]
     let host = container.host.value
     let user = container.config.value.user
-    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), knownPersona(of: number).name == "nginx",
+    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), lookUpPersona(of: number).name == "nginx",
       ["", "0", "root"].contains(user),
-      contents(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
+      readFile(of: "/etc/nginx/nginx.conf", in: number)?.includes("_temp_path") != true
     else { return nil }
     func isWritable(_ path: String) -> Bool {
       !host.isReadOnly || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normalizedPath($0.target)) }
@@ -75,30 +75,30 @@ extension Engine {
   }
 
   /// Returns the configuration that a container's reverse proxy is running with.
-  func runningProxy(of number: ContainerNumber) -> ProxyConfig? {
+  func runningProxyConfig(of number: ContainerNumber) -> ProxyConfig? {
     if case .site(let site)? = services(of: number).first?.server { site.proxy } else { nil }
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
   mutating func reloadProxy(of number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard memory.running.contains(number), persona(of: number).value.proxyKind != nil,
-      proxyConfiguration(of: number)?.error == nil
+      parseProxyConfig(of: number)?.error == nil
     else { return }
     endPrograms { if case .server = $0.role { $0.container == number } else { false } }
     memory.running.update(number) {
       $0.servers = [:]
       $0.hasStartedWorkers = false
     }
-    findServices(of: number, isReloading: true, at: now)
+    configureServices(of: number, isReloading: true, at: now)
     startWorkers(of: number, isReloading: true, at: now, into: &out)
   }
 
   /// Makes an unknown program's generic server listen on the target ports that its swarm service publishes.
   mutating func listenOnTargetPorts(_ ports: [MeshPort], of number: ContainerNumber) {
-    if ports.isEmpty || !knownPersona(of: number).usesGenericServer { return }
+    if ports.isEmpty || !lookUpPersona(of: number).usesGenericServer { return }
     memory.running.update(number) { run in
       run.services.removeAll { $0.port == Self.anyPort }
-      run.services.add(ports.map { ContainerPort($0.target, $0.transport) })
+      run.services.addGenericServers(ports.map { ContainerPort($0.target, $0.transport) })
     }
   }
 
@@ -112,8 +112,8 @@ extension Engine {
   }
 
   /// Returns the command that listens on a container's port, if any.
-  func command(on port: ContainerPort, of number: ContainerNumber) -> ProgramID? {
-    if let real = realProgram(of: number) { return real }
+  func listeningCommand(on port: ContainerPort, of number: ContainerNumber) -> ProgramID? {
+    if let real = realPlaceholderProgram(of: number) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == number && $0.value.machine.openPort == wanted }?.key
   }
@@ -131,7 +131,7 @@ extension Engine {
 
 extension [PersonaService] {
   /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
-  fileprivate mutating func add(_ ports: [ContainerPort]) {
+  fileprivate mutating func addGenericServers(_ ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
       append(PersonaService(port.number, FallbackServer.page))
     }

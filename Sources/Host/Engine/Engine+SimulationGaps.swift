@@ -26,7 +26,7 @@ extension Engine {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
-      let texts = machineFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
+      let texts = nodeDaemonFlags(of: number) == nil ? programGaps(of: number) + container.settingGaps : container.nodeGaps
       all += texts.map { SimulationGap(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
@@ -67,11 +67,11 @@ extension Engine {
 
   private func programGaps(of number: ContainerNumber) -> [String] {
     let services = services(of: number)
-    if knownPersona(of: number).usesGenericServer, !services.isEmpty { return [SimulationGap.standIn] }
+    if lookUpPersona(of: number).usesGenericServer, !services.isEmpty { return [SimulationGap.standIn] }
     let place = programContext(of: number)
     return services.indices.flatMap { index in
-      let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? Server }
-      return (running ?? Server(services[index].server)).unmodelledFeatures(in: place)
+      let running = memory.running[number]?.servers[index].flatMap { memory.programs[$0]?.machine as? SimulatedServer }
+      return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: place)
     }
   }
 }

@@ -10,10 +10,10 @@ extension Engine {
   /// that cannot run, and 128 for networks that cannot be set up.
   ///
   /// Source: moby/moby `daemon/start.go`.
-  public mutating func start(
+  public mutating func startContainer(
     _ key: ContainerKey, asRestart isRestart: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     switch disk.containers[existing: number].state.status {
     case .paused: throw .startOfPaused
     case .running, .restarting: throw .alreadyStarted
@@ -30,11 +30,11 @@ extension Engine {
   /// Stops a container if it runs, and starts it again. `.restarted` follows.
   ///
   /// Source: moby/moby `daemon/restart.go`.
-  public mutating func restart(
+  public mutating func restartContainer(
     _ key: ContainerKey, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     if memory.running.contains(number) {
       do { try beginStop(number, timeout: timeout, signal: signal, at: now, into: &out) } catch {
         guard case .invalidSignal(let text, .stop(let name)) = error else { throw error }
@@ -84,7 +84,7 @@ extension Engine {
     let ready = needs == nil ? now + randomDelay(config.costs.start) + gossipDelay(of: number) : .distantFuture
     memory.running[number] = RunningContainer(startingUntil: ready, launch: launch)
     if isReal(number) { requestRealStart(of: number) }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
   /// Returns the start delay of the first container on an overlay while gossip is blocked: the network sync must time
@@ -95,7 +95,7 @@ extension Engine {
     guard isGossipBlocked, !config.behavesAsInFormat1 else { return .zero }
     let isFirst = disk.containers[existing: number].endpoints.contains { endpoint in
       guard let record = disk.networks[endpoint.network] else { return false }
-      return record.hasSwarmAddresses && !record.isIngress && members(of: record.id).count == 1
+      return record.hasSwarmAddresses && !record.isIngress && networkMembers(of: record.id).count == 1
     }
     return isFirst ? .seconds(10) : .zero
   }
@@ -107,7 +107,7 @@ extension Engine {
     disk.containers[existing: number].state.error = error.message
     disk.containers[existing: number].state.exitCode = code
     if disk.containers[existing: number].host.value.autoRemove {
-      erase(number, withVolumes: true, at: now, into: &out)
+      deleteContainer(number, withVolumes: true, at: now, into: &out)
     }
     return error
   }
@@ -130,16 +130,16 @@ extension Engine {
 
   /// Returns whether a container is starting but its process is not running yet.
   public func isStarting(_ key: ContainerKey) -> Bool {
-    guard let number = try? find(key), case .starting? = memory.running[number]?.phase else { return false }
+    guard let number = try? findContainerNumber(key), case .starting? = memory.running[number]?.phase else { return false }
     return true
   }
 
   /// Starts the main process of a container whose setup has finished.
-  mutating func becomeRunning(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func startMainProcess(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
     let container = disk.containers[existing: number]
-    let setting = setting(for: container, of: number, tty: container.config.value.tty, at: now)
+    let setting = processStartOptions(for: container, of: number, tty: container.config.value.tty, at: now)
     disk.containers.update(number) { container in
       container.state.status = .running
       container.state.pid = pid
@@ -154,32 +154,32 @@ extension Engine {
     }
     memory.running.update(number) { run in
       run.phase = .running
-      run.process = Process(run.launch, setting, at: now)
+      run.process = SimulatedProcess(run.launch, setting, at: now)
     }
-    if !isReal(number) { findServices(of: number, at: now) }
+    if !isReal(number) { configureServices(of: number, at: now) }
     scheduleProbe(number, after: now)
-    post(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
     queueMachineEvent(number) { .on($0) }
     if memory.running[existing: number].isRestart {
       memory.running[existing: number].isRestart = false
-      post(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
+      recordEvent(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
       out.post(.restarted(container.id))
     }
     let asked = memory.running[existing: number].pendingSignals
     memory.running[existing: number].pendingSignals = []
-    step(.main(number), .wake, at: now, into: &out)
+    stepProcess(.main(number), .wake, at: now, into: &out)
     startWorkers(of: number, at: now, into: &out)
     if !container.config.value.openStdin && !container.config.value.tty {
-      step(.main(number), .endOfInput, at: now, into: &out)
+      stepProcess(.main(number), .endOfInput, at: now, into: &out)
     }
-    deliverEarlyInput(number, at: now, into: &out)
-    for signal in asked { deliver(signal, to: number, at: now, into: &out) }
-    reschedule(number)
+    deliverBufferedStdin(number, at: now, into: &out)
+    for signal in asked { deliverSignal(signal, to: number, at: now, into: &out) }
+    updateContainerDeadline(number)
   }
 
   /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
-  mutating func continueContainer(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func handleContainerDeadline(_ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
     if let timer = memory.restarts[number], let due = timer.due, due <= now {
       memory.restarts[existing: number].due = nil
       restartByPolicy(number, at: now, into: &out)
@@ -190,7 +190,7 @@ extension Engine {
     case .starting(let instant):
       if instant > now { return }
       guard let failure = memory.running[existing: number].startFailure else {
-        return becomeRunning(number, at: now, into: &out)
+        return startMainProcess(number, at: now, into: &out)
       }
       failStart(number, .system(failure), code: 128, at: now, into: &out)
     case .ending(let code, let instant): if instant <= now { handleExit(number, code: code, at: now, into: &out) }
@@ -198,19 +198,19 @@ extension Engine {
       if let killAt = memory.running[existing: number].killAt, killAt <= now {
         memory.running[existing: number].killAt = nil
         emitKillEvent(.kill, number, at: now, into: &out)
-        deliver(.kill, to: number, at: now, into: &out)
+        deliverSignal(.kill, to: number, at: now, into: &out)
       }
       if memory.running[existing: number].pausedAt == nil {
-        if memory.running[existing: number].hungAt == nil { step(.main(number), .wake, at: now, into: &out) }
+        if memory.running[existing: number].hungAt == nil { stepProcess(.main(number), .wake, at: now, into: &out) }
         startWorkers(of: number, at: now, into: &out)
-        continueHealth(number, at: now, into: &out)
+        advanceHealthCheck(number, at: now, into: &out)
       }
-      reschedule(number)
+      updateContainerDeadline(number)
     }
   }
 
   /// Records that a container's main process has exited. The engine handles the exit after a short delay.
-  mutating func processEnded(_ number: ContainerNumber, code: Int32, at now: Instant) {
+  mutating func recordMainProcessExit(_ number: ContainerNumber, code: Int32, at now: Instant) {
     queueMachineEvent(number) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
     let reportedAt = isReal(number) ? now : now + randomDelay(config.costs.exit)
     endRealProcess(of: .main(number))
@@ -223,7 +223,7 @@ extension Engine {
   }
 
   /// Sets a container's deadline to the earliest of its pending timers.
-  mutating func reschedule(_ number: ContainerNumber) {
+  mutating func updateContainerDeadline(_ number: ContainerNumber) {
     if let next = earliest(memory.running[number]?.nextDeadline, memory.restarts[number]?.due) {
       memory.deadlines.set(.container(number), to: next)
     } else {
@@ -236,8 +236,8 @@ extension Engine {
     let id = disk.containers[existing: number].image
     if memory.buildSteps.contains(number) { return Shared(persona(ofImage: id).value.forBuilding) }
     let persona = persona(ofImage: id)
-    let files = ownFiles(of: number) ?? memory.freshFiles[id]
-    let packages = files.map(PackageManager.installed) ?? []
+    let files = writableLayerFiles(of: number) ?? memory.freshFiles[id]
+    let packages = files.map(PackageManager.installedPackages) ?? []
     return packages.isEmpty ? persona : Shared(persona.value.installing(packages))
   }
 
@@ -257,7 +257,7 @@ extension Engine {
   }
 
   /// Returns how containers of a locally built image with these names will be simulated; nil if it has no command.
-  public func behaviour(of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
+  public func simulatedBehaviour(of image: Image, named names: [ImageReference]) -> LocalImage.Behaviour? {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
     return adaptPersona(&persona, of: image, named: names)
   }
@@ -265,9 +265,9 @@ extension Engine {
   private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage
     .Behaviour?
   {
-    for step in image.history { persona.install(by: step.createdBy) }
-    let names = names + self.names(of: image.id).tags.compactMap { try? ImageReference($0) }
-    return persona.adapt(
-      LocalImage(config: image.config, names: names, files: freshFiles(of: image)), with: config.library.value)
+    for step in image.history { persona.installPackages(by: step.createdBy) }
+    let names = names + self.tagsAndDigests(of: image.id).tags.compactMap { try? ImageReference($0) }
+    return persona.adaptToImage(
+      LocalImage(config: image.config, names: names, files: initialFiles(of: image)), with: config.library.value)
   }
 }

@@ -79,7 +79,7 @@ extension Engine {
 
   /// Returns a container's current resource usage; zeros if it is not running.
   public func stats(of key: ContainerKey, at now: Instant) throws(EngineError) -> ContainerStats {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     let ran = now - (container.state.startedAt ?? now)
     let isUp = container.state.status == .running || container.state.status == .paused
@@ -123,20 +123,20 @@ extension Engine {
       usage.images.append((image, shared, containerCount(of: image.id)))
     }
     for container in containers.reversed() {
-      usage.containers.append((container, ownSize(of: container), disk.images[container.image]?.size ?? 0))
+      usage.containers.append((container, writableLayerSize(of: container), disk.images[container.image]?.size ?? 0))
     }
     for volume in volumes {
-      usage.volumes.append((volume, volume.files.totalSize, self.users(ofVolume: volume.name).count))
+      usage.volumes.append((volume, volume.files.totalSize, self.containerIDs(ofVolume: volume.name).count))
     }
     return usage
   }
 
   /// Returns the total size in bytes of the container's files that differ from its image.
-  public func ownSize(of container: Container) -> UInt64 {
+  public func writableLayerSize(of container: Container) -> UInt64 {
     guard let own = container.files, let image = disk.images[container.image] else { return 0 }
-    let fresh = freshFiles(of: image)
+    let fresh = initialFiles(of: image)
     var size: UInt64 = 0
-    for path in own.paths where container.owns(path) {
+    for path in own.paths where container.isInWritableLayer(path) {
       guard let entry = own.entryWithoutFollowingLink(path), case .file(let bytes) = entry.content else { continue }
       if fresh.entryWithoutFollowingLink(path)?.content != entry.content { size += UInt64(bytes.count) }
     }
@@ -144,8 +144,8 @@ extension Engine {
   }
 
   /// Returns an image's history, newest first, as in `docker history`.
-  public func history(of text: String) throws(EngineError) -> [ImageHistoryEntry] {
-    let image = try image(text)
+  public func imageHistory(of text: String) throws(EngineError) -> [ImageHistoryEntry] {
+    let image = try findImage(text)
     var entries: [ImageHistoryEntry] = []
     var layers = image.layers[...]
     for step in image.history {
@@ -166,16 +166,16 @@ extension Engine {
   }
 
   /// Updates a container's host config, such as its limits or restart policy.
-  public mutating func update(
+  public mutating func updateHostConfig(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>, _ change: (inout HostConfig) -> Void
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     var host = disk.containers[existing: number].host.value
     change(&host)
     if let error = host.validationError(cpus: config.cpus) { throw .invalidConfig(error) }
     disk.containers[existing: number].host = Shared(host)
     if host.restartPolicy.name == .no { memory.restarts[number] = nil }
-    post(EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    recordEvent(EngineEvent("update", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
   }
 }
 

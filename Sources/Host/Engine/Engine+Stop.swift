@@ -11,16 +11,16 @@ extension Engine {
   /// - Throws: `.alreadyStopped` if there is nothing to stop.
   ///
   /// Source: moby/moby `daemon/stop.go`.
-  public mutating func stop(
+  public mutating func stopContainer(
     _ key: ContainerKey, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
       cancelRestart(number, at: now)
       disk.containers[existing: number].state.isStoppedByUser = true
       let container = disk.containers[existing: number]
-      post(EngineEvent("stop", container: container, attributes: [], at: now), into: &out)
+      recordEvent(EngineEvent("stop", container: container, attributes: [], at: now), into: &out)
       out.post(.stopped(container.id))
       return
     }
@@ -41,20 +41,20 @@ extension Engine {
     disk.containers[existing: number].state.isStoppedByUser = !memory.isShuttingDown
     memory.running[existing: number].isStopRequested = true
     emitKillEvent(asked, number, at: now, into: &out)
-    deliver(asked, to: number, at: now, into: &out)
+    deliverSignal(asked, to: number, at: now, into: &out)
     if timeout >= .zero && !isEnding(number) { memory.running[existing: number].killAt = now + timeout }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
   /// Sends a signal to a container's process. With SIGKILL, `.died` follows.
   ///
   /// Source: moby/moby `daemon/kill.go`.
-  public mutating func kill(
+  public mutating func killContainer(
     _ key: ContainerKey, signal: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? "SIGKILL"
     guard let signal = Signal(name) else { throw .invalidSignal(name, .kill(key.description)) }
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     guard memory.running.contains(number) else {
       throw .cannotKill(name: key.description, disk.containers[existing: number].id)
     }
@@ -62,15 +62,15 @@ extension Engine {
     let own = disk.containers[existing: number].config.value.stopSignal.flatMap { Signal($0) }
     if own == nil || own == signal || signal == .kill { disk.containers[existing: number].state.isStoppedByUser = true }
     emitKillEvent(signal, number, at: now, into: &out)
-    deliver(signal, to: number, at: now, into: &out)
-    reschedule(number)
+    deliverSignal(signal, to: number, at: now, into: &out)
+    updateContainerDeadline(number)
   }
 
   /// Freezes a container's processes.
-  public mutating func pause(
+  public mutating func pauseContainer(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     switch container.state.status {
     case .paused: throw .alreadyPaused(container.id)
@@ -86,29 +86,29 @@ extension Engine {
       run.nextProbe = nil
     }
     queueMachineEvent(number) { .halted($0) }
-    post(EngineEvent("pause", container: container, attributes: [], at: now), into: &out)
-    reschedule(number)
+    recordEvent(EngineEvent("pause", container: container, attributes: [], at: now), into: &out)
+    updateContainerDeadline(number)
   }
 
   /// Resumes a paused container. Its next health probe runs after a full interval.
-  public mutating func unpause(
+  public mutating func unpauseContainer(
     _ key: ContainerKey, at now: Instant, into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status != .paused {
       throw .notPaused(disk.containers[existing: number].id)
     }
-    thaw(number, at: now)
+    unfreezeProcesses(number, at: now)
     deliverHeldEvents(of: number, at: now, into: &out)
-    post(EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
-    reschedule(number)
+    recordEvent(EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
+    updateContainerDeadline(number)
   }
 
-  private mutating func thaw(_ number: ContainerNumber, at now: Instant) {
+  private mutating func unfreezeProcesses(_ number: ContainerNumber, at now: Instant) {
     queueMachineEvent(number) { .resumed($0) }
     disk.containers[existing: number].state.status = .running
     memory.running.update(number) { run in
-      if let pausedAt = run.pausedAt { run.process?.freeze(for: now - pausedAt) }
+      if let pausedAt = run.pausedAt { run.process?.delayDeadlines(for: now - pausedAt) }
       run.pausedAt = nil
     }
     scheduleProbe(number, after: now)
@@ -118,18 +118,18 @@ extension Engine {
   /// gone.
   ///
   /// Source: moby/moby `daemon/delete.go`.
-  public mutating func remove(
+  public mutating func removeContainer(
     _ key: ContainerKey, force: Bool = false, withVolumes: Bool = false, at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) throws(EngineError) {
-    let number = try find(key)
+    let number = try findContainerNumber(key)
     let state = disk.containers[existing: number].state
     if state.status == .restarting && !force {
       throw .cannotRemove(name: key.description, status: .restarting)
     }
     cancelRestart(number, at: now)
     guard memory.running.contains(number) else {
-      erase(number, withVolumes: withVolumes, at: now, into: &out)
+      deleteContainer(number, withVolumes: withVolumes, at: now, into: &out)
       return
     }
     if !force {
@@ -139,8 +139,8 @@ extension Engine {
     memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: withVolumes)
     disk.containers[existing: number].state.isStoppedByUser = true
     emitKillEvent(.kill, number, at: now, into: &out)
-    deliver(.kill, to: number, at: now, into: &out)
-    reschedule(number)
+    deliverSignal(.kill, to: number, at: now, into: &out)
+    updateContainerDeadline(number)
   }
 
   /// Cancels a container's pending restart. A container that was `restarting` becomes `exited`.
@@ -149,7 +149,7 @@ extension Engine {
     if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
       disk.containers[existing: number].state.status = .exited
     }
-    reschedule(number)
+    updateContainerDeadline(number)
   }
 
   private func isEnding(_ number: ContainerNumber) -> Bool {
@@ -160,11 +160,11 @@ extension Engine {
     _ signal: Signal, _ number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     let attributes = [("signal", String(signal.number))]
-    post(EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
+    recordEvent(EngineEvent("kill", container: disk.containers[existing: number], attributes: attributes, at: now), into: &out)
   }
 
   /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.
-  mutating func deliver(
+  mutating func deliverSignal(
     _ signal: Signal, to number: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let phase = memory.running[number]?.phase else { return }
@@ -173,13 +173,13 @@ extension Engine {
     case .starting: memory.running[existing: number].pendingSignals.append(signal)
     case .running:
       if memory.running[existing: number].hungAt != nil, signal != .kill { return }
-      if memory.running[existing: number].pausedAt != nil { thaw(number, at: now) }
+      if memory.running[existing: number].pausedAt != nil { unfreezeProcesses(number, at: now) }
       if signal.number == 1 { queueMachineEvent(number) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadProxy(of: number, at: now, into: &out) }
       for server in memory.running[existing: number].servers.values {
         _ = stepProgram(server, .signal(Int(signal.number)), at: now, into: &out)
       }
-      step(.main(number), .signal(signal), at: now, into: &out)
+      stepProcess(.main(number), .signal(signal), at: now, into: &out)
     }
   }
 }

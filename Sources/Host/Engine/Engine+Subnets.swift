@@ -5,17 +5,17 @@ import SimBase
 
 extension Engine {
   /// Returns the lowest free subnet in the default address pools.
-  private func freeSubnet() throws(EngineError) -> IPv4Subnet {
+  private func lowestFreeSubnet() throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
     let blocked = (own + config.hostSubnets).sorted()
-    guard let free = AddressSpace.lowestFree(in: PredefinedPool.local, besides: blocked) else {
+    guard let free = AddressSpace.lowestFreeSubnet(in: PredefinedPool.local, besides: blocked) else {
       throw .network(.poolsUsedUp)
     }
     return free
   }
 
   /// Returns whether a subnet overlaps that of any network on this engine, including swarm networks.
-  func overlaps(_ subnet: IPv4Subnet) -> Bool {
+  func overlapsExistingSubnet(_ subnet: IPv4Subnet) -> Bool {
     disk.networks.values.contains { record in
       !record.isConfigOnly && record.subnet.map { $0.overlaps(subnet) } ?? false
     }
@@ -23,27 +23,27 @@ extension Engine {
 
   /// Assigns a network's subnets and gateway: the requested ones, or else the lowest free subnet and its first address.
   /// A gateway chosen for a requested subnet is not written back into the requested config.
-  func allocate(_ asked: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
+  func allocateSubnets(_ asked: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
     var configs = asked
     var isOwnChoice = true
     if configs.isEmpty {
-      configs = [SubnetConfig(subnet: try freeSubnet().description)]
+      configs = [SubnetConfig(subnet: try lowestFreeSubnet().description)]
     } else if record.hasIPv4, !configs.contains(where: { IPv4Subnet($0.subnet) != nil }) {
       // Only IPv6 subnets were requested, so add an IPv4 one.
-      configs.append(SubnetConfig(subnet: try freeSubnet().description))
+      configs.append(SubnetConfig(subnet: try lowestFreeSubnet().description))
     } else {
       for config in configs {
         guard let subnet = IPv4Subnet(config.subnet) else { continue }
-        if overlaps(subnet) { throw .network(.poolOverlap) }
+        if overlapsExistingSubnet(subnet) { throw .network(.poolOverlap) }
         isOwnChoice = false
       }
     }
     record.subnets = configs
     for text in configs.flatMap({ $0.auxiliary.values }) {
-      if let address = IPv4Address(text) { _ = record.reserve(address) }
+      if let address = IPv4Address(text) { _ = record.reserveAddress(address) }
     }
     if let gateway = record.gateway {
-      _ = record.reserve(gateway)
+      _ = record.reserveAddress(gateway)
     } else if let index = record.subnets.firstIndex(where: { IPv4Subnet($0.subnet) != nil }), record.driver == "bridge"
     {
       record.impliedGateway = record.allocateAddress()
@@ -88,7 +88,7 @@ extension Engine {
   }
 
   /// Throws if the engine's local network drivers cannot create this network.
-  func checkDriver(_ spec: NetworkSpec) throws(EngineError) {
+  func checkNetworkDriver(_ spec: NetworkSpec) throws(EngineError) {
     if ["host", "null"].contains(spec.driver) { throw .network(.onlyOne(driver: spec.driver)) }
     if !["bridge", "macvlan", "ipvlan"].contains(spec.driver) { throw .network(.noSuchDriver(spec.driver)) }
     if !spec.hasIPv4 && !spec.hasIPv6 { throw .network(.noFamily) }

@@ -10,13 +10,13 @@ extension Engine {
   public func has(volume name: String) -> Bool { disk.volumes.contains(name) }
 
   /// Returns the volume with this name.
-  public func volume(_ name: String) throws(EngineError) -> Volume {
+  public func findVolume(_ name: String) throws(EngineError) -> Volume {
     guard let volume = disk.volumes[name] else { throw .noSuchVolume(name) }
     return volume
   }
 
   /// Returns the containers that use a volume, oldest first.
-  public func users(ofVolume name: String) -> [ContainerID] {
+  public func containerIDs(ofVolume name: String) -> [ContainerID] {
     disk.containers.values.filter { $0.mounts.contains { $0.kind == .volume && $0.source == name } }.map(\.id)
   }
 
@@ -34,7 +34,7 @@ extension Engine {
     var labels = labels
     var name = name
     if name.isEmpty {
-      let id: HexID<ContainerTag> = randomID()
+      let id: HexID<ContainerIDTag> = randomID()
       name = id.description
       labels = labels ?? [:]
       labels?["com.docker.volume.anonymous"] = ""
@@ -54,7 +54,7 @@ extension Engine {
     volume.labels = labels
     volume.options = options
     disk.volumes[name] = volume
-    post(EngineEvent(.volume, "create", actor: name, attributes: [("driver", driver)], at: now), into: &out)
+    recordEvent(EngineEvent(.volume, "create", actor: name, attributes: [("driver", driver)], at: now), into: &out)
     return volume
   }
 
@@ -66,11 +66,11 @@ extension Engine {
       if force { return }
       throw .noSuchVolume(name)
     }
-    let holders = users(ofVolume: name)
+    let holders = containerIDs(ofVolume: name)
     if !holders.isEmpty { throw .volumeInUse(name, by: holders) }
     disk.volumes[name] = nil
     invalidateFileUse()
-    post(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
+    recordEvent(EngineEvent(.volume, "destroy", actor: name, attributes: [("driver", driver)], at: now), into: &out)
   }
 
   /// Removes volumes that no container uses: anonymous ones, or all.
@@ -97,7 +97,7 @@ extension Engine {
       if action == "mount" {
         attributes += [("destination", mount.target), ("propagation", ""), ("read/write", "\(!mount.isReadOnly)")]
       }
-      post(EngineEvent(.volume, action, actor: mount.source, attributes: attributes, at: now), into: &out)
+      recordEvent(EngineEvent(.volume, action, actor: mount.source, attributes: attributes, at: now), into: &out)
     }
   }
 
@@ -138,8 +138,8 @@ extension Engine {
       try? disk.machineFiles.makeDirectory(mount.source, parents: true, at: now)
     }
     for index in asked.indices where asked[index].kind == .image {
-      let image = try image(asked[index].source)
-      memory.freshFiles[image.id] = freshFiles(of: image)
+      let image = try findImage(asked[index].source)
+      memory.freshFiles[image.id] = initialFiles(of: image)
       asked[index].isReadOnly = true
     }
     for (index, mount) in asked.enumerated() where asked[..<index].contains(where: { $0.target == mount.target }) {

@@ -33,7 +33,7 @@ public struct Engine: Sendable {
   public var isGossipBlocked = false
   public var condition: MachineCondition = MachineCondition()
   var disk: EngineDisk
-  var memory = EngineMemory()
+  var memory = EngineVolatileState()
   private var idRNG: SeededRNG
   private var costRNG: SeededRNG
   private var nameRNG: SeededRNG
@@ -65,9 +65,9 @@ public struct Engine: Sendable {
   public mutating func advance(to now: Instant, into out: inout Outbox<EngineNotice>) {
     while let due = memory.deadlines.popFirst(upTo: now) {
       switch due.key {
-      case .container(let number): continueContainer(number, at: due.instant, into: &out)
-      case .exec(let number): continueExec(number, at: due.instant, into: &out)
-      case .program(let id): continueProgram(id, at: due.instant, into: &out)
+      case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
+      case .exec(let number): advanceExec(number, at: due.instant, into: &out)
+      case .program(let id): wakeProgram(id, at: due.instant, into: &out)
       case .push(let id): deliverPush(id, at: due.instant, into: &out)
       case .pull(let id): continuePull(id, at: due.instant, into: &out)
       }
@@ -78,7 +78,7 @@ public struct Engine: Sendable {
 
   /// Returns the container with this ID, name or ID prefix.
   public func container(_ key: ContainerKey) throws(EngineError) -> Container {
-    disk.containers[existing: try find(key)]
+    disk.containers[existing: try findContainerNumber(key)]
   }
 
   /// Returns the container with this ID, or nil if it does not exist.
@@ -91,16 +91,16 @@ public struct Engine: Sendable {
 
   /// Looks up a container by full ID, name or unique ID prefix. Source: moby/moby `daemon/container.go`
   /// (`GetContainer`).
-  func find(_ key: ContainerKey) throws(EngineError) -> ContainerNumber {
+  func findContainerNumber(_ key: ContainerKey) throws(EngineError) -> ContainerNumber {
     switch key {
-    case .typed(let text): return try find(text)
+    case .typed(let text): return try findContainerNumber(text)
     case .id(let id):
       guard let number = disk.numbers[id] else { throw .noSuchContainer(id.description) }
       return number
     }
   }
 
-  private func find(_ text: String) throws(EngineError) -> ContainerNumber {
+  private func findContainerNumber(_ text: String) throws(EngineError) -> ContainerNumber {
     if text.isEmpty { throw .emptyIdentifier }
     if let id = ContainerID(text), let number = disk.numbers[id] { return number }
     let name = text.hasPrefix("/") ? String(text.dropFirst()) : text
@@ -124,21 +124,21 @@ public struct Engine: Sendable {
 }
 
 /// An engine's volatile state, which is lost in a crash.
-struct EngineMemory: Sendable {
+struct EngineVolatileState: Sendable {
   var running: SortedMap<ContainerNumber, RunningContainer> = [:]
   var restarts: SortedMap<ContainerNumber, RestartTimer> = [:]
   /// Stdin data from attached clients for containers whose process has not started yet.
-  var earlyInput: SortedMap<ContainerNumber, EarlyInput> = [:]
+  var earlyInput: SortedMap<ContainerNumber, BufferedStdin> = [:]
   var execs: SortedMap<Int, Exec> = [:]
   var execNumbers: SortedMap<ExecID, Int> = [:]
   var nextExec = 0
-  var pulls: SortedMap<PullID, Pull> = [:]
+  var pulls: SortedMap<PullID, ActiveImagePull> = [:]
   var nextPull = 0
-  var pushes: SortedMap<PushID, Push> = [:]
+  var pushes: SortedMap<PushID, ActiveImagePush> = [:]
   /// Registry calls that have not been drained yet.
   var registryCalls: [RegistryCall] = []
   var nextRegistryCall = 0
-  var hostPorts: SortedMap<HostPort, [PortHolder]> = [:]
+  var hostPorts: SortedMap<HostPort, [HostPortOwner]> = [:]
   /// The host ports that the routing mesh has reserved.
   var meshPorts: SortedMap<HostPort, Bool> = [:]
   var deadlines = DeadlineHeap<DeadlineKey>()
@@ -162,7 +162,7 @@ struct EngineMemory: Sendable {
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.
-  var nodeViews: SortedMap<ContainerID, NodeView> = [:]
+  var nodeViews: SortedMap<ContainerID, NodeFileView> = [:]
   var nodeConditions: SortedMap<ContainerID, MachineCondition> = [:]
   /// Writes made through node containers that have not been sent to their nodes yet.
   var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []

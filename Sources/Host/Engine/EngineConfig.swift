@@ -7,7 +7,7 @@ import Workloads
 /// The configuration of a simulated machine and its engine. The defaults are valid.
 public struct EngineConfig: Sendable {
   /// The latencies of engine operations.
-  public var costs = EngineCosts()
+  public var costs = EngineLatencies()
   /// How many processors the machine has.
   public var cpus = 2
   /// The machine's memory, in bytes.
@@ -53,7 +53,7 @@ public struct EngineConfig: Sendable {
   public init() {}
 
   /// Uses the minimal image file systems of lab format 3 and earlier, on top of which such labs stored their changes.
-  public mutating func keepImagesSparse() {
+  public mutating func useMinimalImageFiles() {
     var sparse = library.value
     sparse.hasDetailedFiles = false
     library = Shared(sparse)
@@ -77,7 +77,7 @@ public struct CommandCatalog: Sendable {
 ///
 /// Source: a real 28.5.2 swarm on one machine: a container whose process ends at once lives 0.2 s from request to
 /// report, one that handles SIGTERM is reported dead 0.19 s later, a cheap health probe takes 0.07 to 0.1 s.
-public struct EngineCosts: Sendable, Hashable {
+public struct EngineLatencies: Sendable, Hashable {
   /// The delay from a start request until the process runs.
   public var start = Duration.milliseconds(120)..<Duration.milliseconds(180)
   /// The delay from a process's exit until the engine reports it.
@@ -95,8 +95,8 @@ public struct EngineCosts: Sendable, Hashable {
   public init() {}
 
   /// Zero latencies, for tests that do not depend on timing.
-  public static var none: EngineCosts {
-    var costs = EngineCosts()
+  public static var none: EngineLatencies {
+    var costs = EngineLatencies()
     let nothing = Duration.zero..<Duration.zero
     costs.start = nothing
     costs.exit = nothing

@@ -79,7 +79,7 @@ extension Container {
   /// other fields in full.
   fileprivate mutating func archiveChanges(_ a: inout Archive, since old: Container) {
     var isNew = id != old.id
-    var logChange = a.isReading ? LogChange() : LogChange(from: old.log, to: log)
+    var logChange = a.isReading ? ContainerLogDelta() : ContainerLogDelta(from: old.log, to: log)
     a.field(&isNew, adding: &logChange)
     if isNew { archiveCreationFields(&a) }
     a.field(&name)

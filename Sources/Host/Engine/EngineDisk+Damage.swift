@@ -3,13 +3,13 @@ import SimBase
 
 extension EngineDisk {
   /// Returns descriptions of the files and images whose content is `bytes`, for reporting data corruption.
-  public func users(of bytes: [UInt8]) -> [String] {
-    func files(in tree: FileTree, of owner: String) -> [String] {
+  public func describeFilesAndImages(of bytes: [UInt8]) -> [String] {
+    func matchingFiles(in tree: FileTree, of owner: String) -> [String] {
       tree.paths.filter { tree.entryWithoutFollowingLink($0)?.content == .file(bytes) }.map { "\($0) in \(owner)" }
     }
     let damagedImages = images.values.filter { $0.layers.contains { $0.content?.bytes == bytes } }
-    return containers.values.flatMap { files(in: $0.files ?? FileTree(), of: "container \($0.name)") }
-      + volumes.flatMap { files(in: $0.value.files, of: "volume \($0.key)") }
+    return containers.values.flatMap { matchingFiles(in: $0.files ?? FileTree(), of: "container \($0.name)") }
+      + volumes.flatMap { matchingFiles(in: $0.value.files, of: "volume \($0.key)") }
       + damagedImages.map { image in "image \(imageNames.first { $0.value == image.id }?.key ?? "\(image.id)")" }
   }
 }

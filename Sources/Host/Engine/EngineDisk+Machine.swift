@@ -16,7 +16,7 @@ extension EngineDisk {
   ]
 
   /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated, as all machines share one tree.
-  func machineTree(at path: String, hostname: String) -> FileTree {
+  func bindMountSourceFiles(at path: String, hostname: String) -> FileTree {
     guard path == "/etc/hostname", machineFiles.readText(path) == "" else { return machineFiles.subtree(at: path) }
     var named = FileTree()
     try? named.makeDirectory("/etc", at: .zero)

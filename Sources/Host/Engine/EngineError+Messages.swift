@@ -143,7 +143,7 @@ extension EngineError {
     "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: "
 }
 
-extension EngineError.ImageUse {
+extension EngineError.ImageInUseReason {
   var message: String {
     switch self {
     case .running(let id): "image is being used by running container \(id.short)"

@@ -52,7 +52,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// A container that is not running cannot be killed.
   case cannotKill(name: String, ContainerID)
   /// The signal name is invalid. The second value is the operation that was requested.
-  case invalidSignal(String, SignalUse)
+  case invalidSignal(String, SignalOperation)
   case alreadyPaused(ContainerID)
   case notPaused(ContainerID)
   /// The container is waiting for its restart policy's delay.
@@ -118,7 +118,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// The last reference to an image that a container uses cannot be removed without force.
   case imageNameInUse(name: String, by: ContainerID, ImageID)
   /// An image cannot be removed.
-  case imageInUse(ImageID, canBeForced: Bool, ImageUse)
+  case imageInUse(ImageID, canBeForced: Bool, ImageInUseReason)
 
   // Volumes.
   /// The volume is used by these containers.
@@ -138,14 +138,14 @@ public enum EngineError: Error, Sendable, Hashable {
   case network(NetworkError)
 
   /// The operation for which a signal was specified, with the container's name.
-  public enum SignalUse: Sendable, Hashable {
+  public enum SignalOperation: Sendable, Hashable {
     case kill(String)
     case stop(String)
     case restart(String)
   }
 
   /// The reason why an image cannot be removed.
-  public enum ImageUse: Sendable, Hashable {
+  public enum ImageInUseReason: Sendable, Hashable {
     /// A running container uses the image.
     case running(ContainerID)
     /// A stopped container uses the image.

@@ -12,22 +12,22 @@ extension FileTree {
       try? tree.write(FileTree.singleFilePath, bytes, mode: entry.mode, at: entry.modified)
       tree.copyPermissions(rightsOf: entry, at: FileTree.singleFilePath)
     } else if let entry = entry(path) {
-      copy(from: path, into: &tree, at: "/")
+      copyDirectoryContents(from: path, into: &tree, at: "/")
       tree.copyPermissions(rightsOf: entry, at: "/")
     }
     return tree
   }
 
   /// Replaces whatever is at `path` with the contents of `tree`.
-  package mutating func graft(_ tree: FileTree, at path: String, at now: Instant) {
+  package mutating func replaceSubtree(_ tree: FileTree, at path: String, at now: Instant) {
     if let entry = tree.entry(FileTree.singleFilePath), case .file(let bytes) = entry.content {
-      makeParent(of: path, at: now)
+      makeParentDirectory(of: path, at: now)
       try? write(path, bytes, mode: entry.mode, at: entry.modified)
       return copyPermissions(rightsOf: entry, at: path)
     }
     if path != "/" { try? remove(path, recursive: true) }
     try? makeDirectory(path, parents: true, at: now)
-    tree.copy(from: "/", into: &self, at: path)
+    tree.copyDirectoryContents(from: "/", into: &self, at: path)
     if let root = tree.entry("/") { copyPermissions(rightsOf: root, at: path) }
   }
 
@@ -50,11 +50,11 @@ extension FileTree {
     return found
   }
 
-  private mutating func makeParent(of path: String, at now: Instant) {
+  private mutating func makeParentDirectory(of path: String, at now: Instant) {
     try? makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
   }
 
-  private func copy(from source: String, into tree: inout FileTree, at target: String) {
+  private func copyDirectoryContents(from source: String, into tree: inout FileTree, at target: String) {
     for name in (try? listDirectory(source)) ?? [] {
       let from = source == "/" ? "/" + name : source + "/" + name
       let to = target == "/" ? "/" + name : target + "/" + name
@@ -64,7 +64,7 @@ extension FileTree {
       case .link(let goal): try? tree.createSymlink(to, to: goal, at: entry.modified)
       case .directory:
         try? tree.makeDirectory(to, mode: entry.mode, at: entry.modified)
-        copy(from: from, into: &tree, at: to)
+        copyDirectoryContents(from: from, into: &tree, at: to)
       }
       if entry.user != 0 || entry.group != 0 { try? tree.setOwner(to, user: entry.user, group: entry.group) }
     }

@@ -158,7 +158,7 @@ public struct HostConfig: Equatable, Sendable {
   /// The container's ulimits.
   public var limits: [ResourceLimit]?
   /// Block I/O rate limits.
-  public var blockIO = BlockIO()
+  public var blockIO = BlockIOLimits()
   /// Host devices mapped into the container.
   public var devices: [DeviceMapping]?
   /// Requests for devices from drivers, such as `--gpus`.

@@ -1,36 +1,36 @@
 import SimBase
 
 /// The phantom type that distinguishes container IDs.
-public enum ContainerTag {}
+public enum ContainerIDTag {}
 /// The phantom type that distinguishes exec IDs.
-public enum ExecTag {}
+public enum ExecIDTag {}
 /// The phantom type that distinguishes image IDs.
-public enum ImageTag {}
+public enum ImageIDTag {}
 /// The phantom type that distinguishes endpoint IDs.
-public enum EndpointTag {}
+public enum EndpointIDTag {}
 /// The phantom type that distinguishes network IDs.
-public enum NetworkTag {}
+public enum NetworkIDTag {}
 
 /// A container ID: 64 hexadecimal digits.
-public typealias ContainerID = HexID<ContainerTag>
-public typealias ExecID = HexID<ExecTag>
+public typealias ContainerID = HexID<ContainerIDTag>
+public typealias ExecID = HexID<ExecIDTag>
 /// An image ID: the digest of the image's config, without `sha256:`.
-public typealias ImageID = HexID<ImageTag>
+public typealias ImageID = HexID<ImageIDTag>
 /// The ID of a container's network endpoint.
-public typealias EndpointID = HexID<EndpointTag>
+public typealias EndpointID = HexID<EndpointIDTag>
 
 /// A network ID: 64 hexadecimal digits for a local network, or 25 characters for a swarm network.
 public enum EngineNetworkID: Hashable, Comparable, Sendable {
   /// A network that is local to this engine.
-  case local(HexID<NetworkTag>)
+  case local(HexID<NetworkIDTag>)
   /// A swarm-scoped network.
-  case swarm(ID<NetworkTag>)
+  case swarm(ID<NetworkIDTag>)
 
   /// Parses a network ID of either form.
   public init?(_ text: String) {
-    if let id = HexID<NetworkTag>(text) {
+    if let id = HexID<NetworkIDTag>(text) {
       self = .local(id)
-    } else if let id = ID<NetworkTag>(text) {
+    } else if let id = ID<NetworkIDTag>(text) {
       self = .swarm(id)
     } else {
       return nil
@@ -61,8 +61,8 @@ extension EngineNetworkID: Archivable {
   public init() { self = .local(HexID()) }
   /// Archives the optional swarm ID, followed by the local ID if there is no swarm ID.
   public mutating func archive(_ a: inout Archive) {
-    var swarm: ID<NetworkTag>?
-    var local = HexID<NetworkTag>()
+    var swarm: ID<NetworkIDTag>?
+    var local = HexID<NetworkIDTag>()
     switch self {
     case .local(let id): local = id
     case .swarm(let id): swarm = id

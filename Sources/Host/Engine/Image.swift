@@ -95,23 +95,23 @@ public struct Image: Sendable, Equatable {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
-    func list(_ words: [String]) -> String { "[" + words.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
+    func formatQuotedList(_ words: [String]) -> String { "[" + words.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
     for (index, layer) in layers.enumerated() {
       let isFirst = index == 0
       addEntry(
         isFirst ? "/bin/sh -c #(nop) ADD file:\(layer.digest) in / " : "RUN /bin/sh -c set -x # buildkit",
         isEmpty: false)
     }
-    if let entrypoint = config.entrypoint { addEntry("ENTRYPOINT \(list(entrypoint))") }
+    if let entrypoint = config.entrypoint { addEntry("ENTRYPOINT \(formatQuotedList(entrypoint))") }
     for port in config.exposedPorts.reversed() { addEntry("EXPOSE map[\(port):{}]") }
-    if let command = config.command { addEntry("CMD \(list(command))") }
+    if let command = config.command { addEntry("CMD \(formatQuotedList(command))") }
     return entries
   }
 
   /// Returns a child image with one more history entry and, unless `layer` is empty, one more layer.
   ///
   /// Call `setConfigDocument(with:)` on the result to give it its own ID.
-  public func child(
+  public func makeChildImage(
     _ layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
     by dockerVersion: String, at now: Instant
   ) -> Image {
@@ -147,7 +147,7 @@ public struct Image: Sendable, Equatable {
   }
 
   /// Sets the image's config JSON and derives the image ID from it.
-  public mutating func seal(with document: [UInt8]) {
+  public mutating func setConfigDocument(with document: [UInt8]) {
     self.document = Shared(document)
     id = ImageID(bytes: SHA256.digest(document))
     digest = ""

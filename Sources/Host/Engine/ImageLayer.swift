@@ -154,7 +154,7 @@ extension Persona {
   /// Returns `layers` with content added: the persona's files in the top layer, and empty archives below.
   func addingContent(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
-    let tree = freshFiles()
+    let tree = initialFiles()
     for path in tree.paths {
       if let entry = tree.entryWithoutFollowingLink(path) { archive.add(String(path.dropFirst()), entry) }
     }

@@ -6,7 +6,7 @@ import SimBase
 /// **Differs from Docker:** only commonly read files exist, and `/proc/self` is always the container's main process.
 ///
 /// Source: Linux `Documentation/filesystems/proc.rst`; measured, a real 28.5.2 engine with control groups of version 1.
-struct KernelView: Sendable {
+struct ContainerKernelInfo: Sendable {
   let id: ContainerID
   let hostname: String
   let config: Shared<ContainerConfig>
@@ -80,16 +80,16 @@ struct KernelView: Sendable {
 
   private var controlGroups: SortedMap<String, String> {
     let host = host.value
-    func limit(_ asked: Int64, else usual: Int64 = 9_223_372_036_854_771_712) -> String {
+    func formatLimit(_ asked: Int64, else usual: Int64 = 9_223_372_036_854_771_712) -> String {
       String(asked > 0 ? asked : usual)
     }
     return [
-      "cpu/cpu.cfs_period_us": limit(host.cpuPeriod, else: 100_000),
-      "cpu/cpu.cfs_quota_us": limit(max(host.cpuQuota, host.nanoCPUs / 10_000), else: -1),
-      "cpu/cpu.shares": limit(host.cpuShares, else: 1_024),
+      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, else: 100_000),
+      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), else: -1),
+      "cpu/cpu.shares": formatLimit(host.cpuShares, else: 1_024),
       "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
-      "memory/memory.limit_in_bytes": limit(host.memory), "memory/memory.memsw.limit_in_bytes": limit(host.memorySwap),
-      "memory/memory.soft_limit_in_bytes": limit(host.memoryReservation),
+      "memory/memory.limit_in_bytes": formatLimit(host.memory), "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
+      "memory/memory.soft_limit_in_bytes": formatLimit(host.memoryReservation),
       "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
     ]
   }
@@ -97,12 +97,12 @@ struct KernelView: Sendable {
 
 extension Engine {
   /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
-  func kernel(of number: ContainerNumber, at now: Instant) -> KernelView {
+  func kernelInfo(of number: ContainerNumber, at now: Instant) -> ContainerKernelInfo {
     let container = disk.containers[existing: number]
-    return KernelView(
+    return ContainerKernelInfo(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
       hasInit: hasInit(container), mounts: container.mounts, injectedFiles: memory.injectedFiles[number] ?? [],
-      cpus: config.cpus, memory: config.memory, isDiskFull: condition(in: container.id).isDiskFull,
+      cpus: config.cpus, memory: config.memory, isDiskFull: machineCondition(in: container.id).isDiskFull,
       now: now)
   }
 }

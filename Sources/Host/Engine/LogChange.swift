@@ -4,7 +4,7 @@ import Workloads
 /// The persisted delta of a container's log.
 ///
 /// New lines are encoded in separate segments, so that a corrupt segment loses only its own lines.
-struct LogChange: Archivable, Equatable {
+struct ContainerLogDelta: Archivable, Equatable {
   private static let linesPerSegment: Int = 8_192
 
   private var segments: [[UInt8]] = []
@@ -18,7 +18,7 @@ struct LogChange: Archivable, Equatable {
     lineCount = UInt64(log.count)
     for start in stride(from: max(old.endNumber, log.firstNumber), to: log.endNumber, by: Self.linesPerSegment) {
       var archive = Archive()
-      var lines = log.elements(in: start..<start + Self.linesPerSegment)
+      var lines = log.retainedLines(in: start..<start + Self.linesPerSegment)
       archive.field(lines: &lines)
       segments.append(archive.exactBytes)
     }
@@ -31,7 +31,7 @@ struct LogChange: Archivable, Equatable {
       archive.field(lines: &lines)
       if archive.isValid { for line in lines { log.append(line) } }
     }
-    if let lineCount { log.drop(before: log.endNumber - Int(clamping: lineCount)) }
+    if let lineCount { log.dropLines(before: log.endNumber - Int(clamping: lineCount)) }
   }
 
   mutating func archive(_ a: inout Archive) {

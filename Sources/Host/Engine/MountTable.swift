@@ -31,7 +31,7 @@ struct MountTable {
   private let usedPercent: Int64
   private static let diskSize: Int64 = 80_000_000
 
-  init(_ kernel: KernelView) {
+  init(_ kernel: ContainerKernelInfo) {
     usedPercent = kernel.isDiskFull ? 100 : 15
     let host = kernel.host.value
     let disk = MountTable.diskSize
@@ -46,7 +46,7 @@ struct MountTable {
       Row("mqueue", "/dev/mqueue", "mqueue", "rw,nosuid,nodev,noexec,relatime"),
       Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
     ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
-    var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.row(ofMemory: $0, usualSize: half) }
+    var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.makeTmpfsRow(ofMemory: $0, usualSize: half) }
     own += kernel.injectedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
     for mount in kernel.mounts where mount.kind != .tmpfs {
       own.append(Row("/dev/vda1", mount.target, "ext4", mount.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk))
@@ -57,13 +57,13 @@ struct MountTable {
     rows += own.indices.sorted { (own[$0].depth, $0) < (own[$1].depth, $1) }.map { own[$0] }
   }
 
-  private static func row(ofMemory mount: Mount, usualSize: Int64) -> Row {
+  private static func makeTmpfsRow(ofMemory mount: Mount, usualSize: Int64) -> Row {
     var options = [mount.isReadOnly ? "ro" : "rw"]
     for power in ["suid", "dev", "exec"] where !mount.details.memoryOptions.contains(power) {
       options.append("no" + power)
     }
     options.append("relatime")
-    let bytes = mount.memorySize ?? mount.tmpfsOption("size").flatMap(size) ?? 0
+    let bytes = mount.memorySize ?? mount.tmpfsOption("size").flatMap(parseSize) ?? 0
     let size = bytes > 0 ? (bytes - 1) / 1_024 + 1 : usualSize
     if bytes > 0 { options.append("size=\(size)k") }
     if mount.memoryMode != 0 { options.append("mode=\(String(mount.memoryMode & 0o7777, radix: 8))") }
@@ -72,7 +72,7 @@ struct MountTable {
   }
 
   /// Parses a size such as `10m` into bytes.
-  private static func size(_ text: Substring) -> Int64? {
+  private static func parseSize(_ text: Substring) -> Int64? {
     let digits = text.prefix(while: \.isNumber)
     guard let power = ["", "k", "m", "g"].firstIndex(of: text.dropFirst(digits.count).lowercased()) else { return nil }
     return Int64(digits).map { $0 << (10 * power) }
@@ -85,14 +85,14 @@ struct MountTable {
   var procText: String { rows.map { "\($0.source) \($0.path) \($0.type) \($0.options) 0 0" }.joined(separator: "\n") }
 
   /// Returns the output of busybox's `df` for this command line.
-  func usage(_ command: ExternalCommand) -> String {
+  func formatDfOutput(_ command: ExternalCommand) -> String {
     let words = command.arguments.dropFirst()
     let letters = words.filter { $0.hasPrefix("-") }.joined()
     let asked = words.filter { !$0.hasPrefix("-") }.map { word in
       let path = FileTree.absolutePath(word, from: command.directory) + "/"
       return rows.last { path.hasPrefix($0.path + "/") } ?? rows[0]
     }
-    func cell(_ size: Int64) -> String {
+    func formatSize(_ size: Int64) -> String {
       guard letters.contains("h"), size > 0 else { return String(letters.contains("m") ? size >> 10 : size) }
       let power = size >= 1 << 20 ? 2 : size >= 1 << 10 ? 1 : 0
       let tenths = (size * 10) >> (10 * power)
@@ -103,7 +103,7 @@ struct MountTable {
     var text = "Filesystem           \(unit.rightAligned(9))      Used Available Use% Mounted on\n"
     for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
-      let cells = [row.size, used, row.size - used].map { cell($0).rightAligned(10) }.joined()
+      let cells = [row.size, used, row.size - used].map { formatSize($0).rightAligned(10) }.joined()
       text +=
         "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(4))% \(row.path)\n"
     }

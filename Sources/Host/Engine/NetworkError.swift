@@ -104,7 +104,7 @@ public enum NetworkError: Sendable, Hashable {
     case .emptyName: "invalid name: name is empty"
     case .predefinedName(let name): "operation is not permitted on predefined \(name) network "
     case .nameInUse(let name): "network with name \(name) already exists"
-    case .badConfig(let reasons): "invalid network config:\n" + NetworkError.list(reasons)
+    case .badConfig(let reasons): "invalid network config:\n" + NetworkError.formatReasons(reasons)
     case .severalSubnets: "bridge driver doesn't support multiple subnets"
     case .poolOverlap: "invalid pool request: Pool overlaps with other one on this address space"
     case .poolsUsedUp: "all predefined address pools have been fully subnetted"
@@ -148,7 +148,7 @@ public enum NetworkError: Sendable, Hashable {
     case .badMACAddress(let text): "invalid MAC address \(text)"
     case .badEndpoint(let reasons, let network):
       (network.map { "invalid config for network \($0): " } ?? "") + "invalid endpoint settings:\n"
-        + NetworkError.list(reasons)
+        + NetworkError.formatReasons(reasons)
     case .portAllocated(let endpoint, let id, let address, let port):
       "driver failed programming external connectivity on endpoint \(endpoint) (\(id)): "
         + "Bind for \(address):\(port) failed: port is already allocated"
@@ -168,7 +168,7 @@ public enum NetworkError: Sendable, Hashable {
   }
 
   /// Formats one reason as it is, or several as a bulleted list.
-  private static func list(_ reasons: [String]) -> String {
+  private static func formatReasons(_ reasons: [String]) -> String {
     reasons.count == 1 ? reasons[0] : reasons.map { "* " + $0 }.joined(separator: "\n")
   }
 }

@@ -63,7 +63,7 @@ public struct NetworkRecord: Equatable, Sendable {
   public var options: SortedMap<String, String> = [:]
   public var labels: SortedMap<String, String> = [:]
   /// The gateway, auxiliary and container addresses in use. Addresses that the swarm allocates are not tracked here.
-  var used = IDSpace(0...UInt32.max)
+  var used = IntegerAllocator(0...UInt32.max)
 
   public init(_ id: EngineNetworkID, name: String, driver: String, created: Instant) {
     self.id = id
@@ -123,10 +123,10 @@ public struct NetworkRecord: Equatable, Sendable {
   }
 
   /// Reserves a specific address. Returns false if it is already in use.
-  mutating func reserve(_ address: IPv4Address) -> Bool { (try? used.reserve(address.raw)) != nil }
+  mutating func reserveAddress(_ address: IPv4Address) -> Bool { (try? used.reserve(address.raw)) != nil }
 
   /// Frees an address for reuse.
-  mutating func release(_ address: IPv4Address) { used.release(address.raw) }
+  mutating func releaseAddress(_ address: IPv4Address) { used.release(address.raw) }
 }
 
 extension NetworkRecord: Archivable {
@@ -152,7 +152,7 @@ extension NetworkRecord: Archivable {
     a.field(&labels)
     var addresses = used.numbers.map { IPv4Address(raw: $0) }
     a.list(&addresses, IPv4Address.any) { $0.field(&$1) }
-    if a.isReading { for address in addresses { _ = reserve(address) } }
+    if a.isReading { for address in addresses { _ = reserveAddress(address) } }
   }
 }
 

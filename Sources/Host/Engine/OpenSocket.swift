@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// A listening socket, as `netstat` and `ss` show it. Established connections are too short-lived to be listed.
-public struct OpenSocket: Sendable {
+public struct ListeningSocketInfo: Sendable {
   public let port: UInt16
   public let transport: TransportProtocol
   let address: String
@@ -17,23 +17,23 @@ public struct OpenSocket: Sendable {
   }
 
   /// Returns the output of a `netstat` or `ss` command line for these sockets.
-  public static func listing(_ sockets: [OpenSocket], _ words: [String]) -> String {
+  public static func formatListing(_ sockets: [ListeningSocketInfo], _ words: [String]) -> String {
     let letters = words.dropFirst().filter { $0.hasPrefix("-") && !$0.hasPrefix("--") }.joined()
     let wanted = [("t", TransportProtocol.tcp), ("u", .udp)].filter { letters.includes($0.0) }.map(\.1)
     let shown = sockets.filter { wanted.isEmpty || wanted.contains($0.transport) }
-    func program(_ socket: OpenSocket) -> String { letters.includes("p") ? socket.program : "" }
+    func programColumn(_ socket: ListeningSocketInfo) -> String { letters.includes("p") ? socket.program : "" }
     if words.first?.hasSuffix("ss") == true {
       let rows = shown.map { socket in
         let address = socket.address == "::" ? "*" : socket.address
         return (socket.transport == .tcp ? "LISTEN" : "UNCONN").padded(to: 9) + "0".padded(to: 9) + "511".padded(to: 9)
-          + "\(address):\(socket.port)".padded(to: 23) + "\(address):* \(program(socket))".trimmed() + "\n"
+          + "\(address):\(socket.port)".padded(to: 23) + "\(address):* \(programColumn(socket))".trimmed() + "\n"
       }
       return "State    Recv-Q   Send-Q   Local Address:Port     Peer Address:Port\n" + rows.joined()
     }
     let rows = shown.map { socket in
       socket.transport.name.padded(to: 6) + "     0      0 " + "\(socket.address):\(socket.port)".padded(to: 24)
         + (socket.address == "::" ? ":::*" : "0.0.0.0:*").padded(to: 24)
-        + (socket.transport == .tcp ? "LISTEN" : "").padded(to: 12) + program(socket) + "\n"
+        + (socket.transport == .tcp ? "LISTEN" : "").padded(to: 12) + programColumn(socket) + "\n"
     }
     return "Active Internet connections (only servers)\n"
       + "Proto Recv-Q Send-Q Local Address           Foreign Address         State       \n" + rows.joined()

@@ -1,7 +1,7 @@
 import SimBase
 
 /// A server that an engine must reach before a container starts: a log collector or a file server.
-public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
+public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible {
   public let host: String
   public let port: UInt16
 
@@ -38,12 +38,12 @@ public struct OutsideServer: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// Returns whether `address`, written as `HOST` or `HOST:PORT`, refers to this server.
-  public func isNamed(by address: String) -> Bool { OutsideServer(address, usualPort: port) == self }
+  public func isNamed(by address: String) -> Bool { ExternalServerAddress(address, usualPort: port) == self }
 }
 
 /// A directory exported by an NFS or SMB server.
 public struct NetworkShare: Sendable, Hashable {
-  public let server: OutsideServer
+  public let server: ExternalServerAddress
   public let path: String
 
   /// Parses a local volume's options. Returns nil if they do not describe a network share.
@@ -54,12 +54,12 @@ public struct NetworkShare: Sendable, Hashable {
     switch options["type"] {
     case "nfs", "nfs4":
       guard let address, let colon = device.firstIndex(of: ":") else { return nil }
-      server = OutsideServer(host: address, port: OutsideServer.nfsPort)
+      server = ExternalServerAddress(host: address, port: ExternalServerAddress.nfsPort)
       path = String(device[colon...].dropFirst())
     case "cifs", "smb3":
       let parts = device.split(separator: "/")
       guard let host = address ?? parts.first.map(String.init) else { return nil }
-      (server, path) = (OutsideServer(host: host, port: 445), "/" + parts.dropFirst().joined(separator: "/"))
+      (server, path) = (ExternalServerAddress(host: host, port: 445), "/" + parts.dropFirst().joined(separator: "/"))
     default: return nil
     }
   }

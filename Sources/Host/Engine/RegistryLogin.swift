@@ -16,9 +16,9 @@ public struct RegistryLogin: Sendable {
   init?(header: String) {
     let plain = header.replacing("-", with: "+").replacing("_", with: "/")
     guard let bytes = Base64.bytes(plain), let fields = (try? JSON.parse(bytes))?.fields else { return nil }
-    func text(_ name: String) -> String { fields.first { $0.key.lowercased() == name }?.value.string ?? "" }
-    if text("username").isEmpty { return nil }
-    self.init(user: text("username"), password: text("password"))
+    func stringField(_ name: String) -> String { fields.first { $0.key.lowercased() == name }?.value.string ?? "" }
+    if stringField("username").isEmpty { return nil }
+    self.init(user: stringField("username"), password: stringField("password"))
   }
 
   /// The credentials encoded as an `X-Registry-Auth` header.

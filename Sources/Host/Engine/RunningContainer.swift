@@ -16,7 +16,7 @@ struct RunningContainer: Sendable {
   var phase: Phase
   /// The program that the main process will run.
   let launch: ResolvedCommand
-  var process: Process?
+  var process: SimulatedProcess?
   /// Signals received while the container was starting.
   var pendingSignals: [Signal] = []
   /// The error message with which the pending start will fail.
@@ -84,7 +84,7 @@ struct RestartTimer: Sendable {
   /// Returns the next restart delay: 100 ms, doubling up to a minute. A run of ten seconds resets it.
   ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go`.
-  mutating func nextWait(afterRunOf duration: Duration) -> Duration {
+  mutating func nextRestartDelay(afterRunOf duration: Duration) -> Duration {
     if duration >= .seconds(10) { wait = .zero }
     wait = wait == .zero ? .milliseconds(100) : min(wait * 2, .minutes(1))
     return wait
@@ -100,7 +100,7 @@ struct HostPort: Hashable, Comparable, Sendable {
 }
 
 /// The container that has bound a host port, and the host address that it bound.
-struct PortHolder: Sendable {
+struct HostPortOwner: Sendable {
   var container: ContainerNumber
   var address: IPv4Address
 }

@@ -3,23 +3,23 @@ import SimServers
 import YAML
 
 /// Parses the calls that a persona makes to other services, either before it responds or for each queued job.
-struct CallReader {
+struct ServiceCallParser {
   private let field: YAMLField
 
   init(_ field: YAMLField) { self.field = field }
 
   /// Parses a mapping of named calls. They run in order, and each can use the results of earlier ones in templates.
-  func calls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
+  func parseCalls(_ scope: Template.Scope, at host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
     var scope = scope
     var calls: [ServiceCall] = []
     for (name, value) in try field.pairs() {
-      calls.append(try call(name, value, scope, at: host))
+      calls.append(try parseCall(name, value, scope, at: host))
       scope.names.append(name)
     }
     return calls
   }
 
-  private func call(_ name: String, _ field: YAMLField, _ scope: Template.Scope, at host: YAMLField?)
+  private func parseCall(_ name: String, _ field: YAMLField, _ scope: Template.Scope, at host: YAMLField?)
     throws(YAMLFileError)
     -> ServiceCall
   {
@@ -40,15 +40,15 @@ struct CallReader {
         switch key {
         case "do": break
         case "at": place = value
-        case "else": otherwise = try value.template(scope)
+        case "else": otherwise = try value.parseTemplate(scope)
         case "within": timeout = try value.duration()
         default: throw value.unknownKeyError(["do", "at", "else", "within"])
         }
       }
     }
     let text = try line.text()
-    try line.check(Template(text), in: scope)
-    let host = try place?.template(scope)
+    try line.checkPlaceholders(Template(text), in: scope)
+    let host = try place?.parseTemplate(scope)
     do throws(ServiceCall.ParseError) {
       var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
       if let timeout { call.timeout = timeout }
@@ -61,24 +61,24 @@ struct CallReader {
   // MARK: Workers
 
   /// Parses a queue worker, which listens on no port, from the keys `takes`, `calls`, `at` and `says`.
-  func worker() throws(YAMLFileError) -> QueueWorker {
+  func parseWorker() throws(YAMLFileError) -> QueueWorker {
     var scope = Template.Scope(hasRequest: false)
     let pairs = try field.pairs()
-    func value(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
+    func fieldForKey(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
     for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
       throw value.unknownKeyError(["takes", "calls", "at", "says"])
     }
-    guard let takes = value("takes") else {
+    guard let takes = fieldForKey("takes") else {
       throw field.validationError("`takes` is missing: how it gets a job, as `{job: BLPOP votes 30}`.")
     }
-    let jobs = try CallReader(takes).calls(scope)
+    let jobs = try ServiceCallParser(takes).parseCalls(scope)
     guard let job = jobs.first, jobs.count == 1 else {
       throw takes.validationError("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
     }
     scope.names.append(job.name)
     var worker = QueueWorker(job: job, work: [])
-    if let calls = value("calls") { worker.work = try CallReader(calls).calls(scope, at: value("at")) }
-    worker.line = try value("says")?.template(scope)
+    if let calls = fieldForKey("calls") { worker.work = try ServiceCallParser(calls).parseCalls(scope, at: fieldForKey("at")) }
+    worker.line = try fieldForKey("says")?.parseTemplate(scope)
     return worker
   }
 }

@@ -31,7 +31,7 @@ public struct PersonaCatalog: Sendable, Equatable {
   public init(_ files: [PersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
     self.files = files
     self.isStrict = isStrict
-    entries = try PersonaFile.entries(of: files)
+    entries = try PersonaFile.parseEntries(of: files)
   }
 
   /// The default engine configuration, with this catalog's images and outside servers.

@@ -26,20 +26,20 @@ public struct PersonaFile: Sendable, Equatable {
   }
 
   /// Parses the images, in file order. Throws at the first error.
-  public func entries() throws(YAMLFileError) -> [Entry] {
+  public func parseEntries() throws(YAMLFileError) -> [Entry] {
     let documents = try YAMLField.documents(of: text, file: name)
     if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
     var entries: [Entry] = []
-    for document in documents { entries.append(try PersonaReader(document).entry()) }
+    for document in documents { entries.append(try PersonaParser(document).parseEntry()) }
     return entries
   }
 
   /// Parses the images of several files, in order. Throws if two entries describe the same image and tag.
-  public static func entries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
+  public static func parseEntries(of files: [PersonaFile]) throws(YAMLFileError) -> [Entry] {
     var all: [Entry] = []
     var seen = SortedMap<String, String>()
     for file in files {
-      for entry in try file.entries() {
+      for entry in try file.parseEntries() {
         for tag in entry.persona.tags.isEmpty ? ["*"] : entry.persona.tags {
           let name = "\(entry.persona.name):\(tag)"
           if let other = seen[name] {

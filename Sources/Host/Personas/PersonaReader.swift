@@ -5,7 +5,7 @@ import Workloads
 import YAML
 
 /// Parses one persona from its YAML document: its base image, then its configuration, then its behaviour.
-struct PersonaReader {
+struct PersonaParser {
   private let document: YAMLField
   private var persona = Persona("", layers: [])
   private var atHand = false
@@ -19,30 +19,30 @@ struct PersonaReader {
     "programs", "serves", "works",
   ]
 
-  consuming func entry() throws(YAMLFileError) -> PersonaFile.Entry {
+  consuming func parseEntry() throws(YAMLFileError) -> PersonaFile.Entry {
     let pairs = try document.pairs()
-    for (key, value) in pairs where !PersonaReader.keys.contains(key) {
-      throw value.unknownKeyError(PersonaReader.keys)
+    for (key, value) in pairs where !PersonaParser.keys.contains(key) {
+      throw value.unknownKeyError(PersonaParser.keys)
     }
     // The fields are read in a fixed order, whatever their order in the file.
-    let fields = Fields(pairs: pairs)
+    let fields = YAMLMappingFields(pairs: pairs)
     try readIdentity(fields)
     try readConfig(fields)
     try readToolsAndFiles(fields)
     try readPrograms(fields)
     try readServices(fields)
-    return PersonaFile.Entry(persona: persona, atHand: try references(fields))
+    return PersonaFile.Entry(persona: persona, atHand: try preloadedReferences(fields))
   }
 
   // MARK: Name, base image and layers
 
-  private mutating func readIdentity(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readIdentity(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     guard let image = fields["image"] else {
       throw document.validationError("`image` is missing: which name it stands for.")
     }
-    let reference = try self.reference(image)
+    let reference = try self.parseImageReference(image)
     if let base = fields["from"] {
-      do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.reference(base)) } catch {
+      do { persona = try PersonaLibrary(isStrict: true).persona(for: try self.parseImageReference(base)) } catch {
         throw base.validationError(
           "no built-in image is called so; there are \(PersonaLibrary.builtInNames.joined(separator: ", ")).")
       }
@@ -62,9 +62,9 @@ struct PersonaReader {
     }
   }
 
-  private func references(_ fields: Fields) throws(YAMLFileError) -> [ImageReference] {
+  private func preloadedReferences(_ fields: YAMLMappingFields) throws(YAMLFileError) -> [ImageReference] {
     guard let atHand = fields["at-hand"], try atHand.flag(), let image = fields["image"] else { return [] }
-    let name = try reference(image)
+    let name = try parseImageReference(image)
     return (persona.tags.isEmpty ? ["latest"] : persona.tags).map { tag in
       var reference = name
       reference.tag = tag
@@ -72,14 +72,14 @@ struct PersonaReader {
     }
   }
 
-  private func reference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
+  private func parseImageReference(_ field: YAMLField) throws(YAMLFileError) -> ImageReference {
     let text = try field.text()
     do { return try ImageReference(text) } catch { throw field.validationError("'\(text)': \(error.message).") }
   }
 
   // MARK: Image configuration
 
-  private mutating func readConfig(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readConfig(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     // A server needs a running process, so an image that serves but has no command gets a default one.
     let hasCommand = fields["command"] != nil || fields["entrypoint"] != nil
     if !hasCommand, persona.services.isEmpty, fields["serves"] != nil || fields["works"] != nil {
@@ -104,7 +104,7 @@ struct PersonaReader {
     if let user = fields["user"] { persona.config.user = try user.text() }
     if let place = fields["workdir"] { persona.config.workingDirectory = try place.text() }
     for port in try fields["expose"]?.elements() ?? [] {
-      persona.config.exposedPorts.append(try self.port(port.text(), at: port))
+      persona.config.exposedPorts.append(try self.parsePort(port.text(), at: port))
     }
     persona.config.exposedPorts = SortedMap(persona.config.exposedPorts.map { ($0, true) }).keys
     persona.config.volumes += try fields["volumes"]?.texts() ?? []
@@ -115,10 +115,10 @@ struct PersonaReader {
       if Signal(name) == nil { throw signal.validationError("'\(name)' is no signal; write SIGTERM or 15.") }
       persona.config.stopSignal = name
     }
-    if let health = fields["health"] { persona.config.healthCheck = try healthCheck(health) }
+    if let health = fields["health"] { persona.config.healthCheck = try parseHealthCheck(health) }
   }
 
-  private func healthCheck(_ field: YAMLField) throws(YAMLFileError) -> HealthCheck {
+  private func parseHealthCheck(_ field: YAMLField) throws(YAMLFileError) -> HealthCheck {
     var check = HealthCheck()
     for (key, value) in try field.pairs() where !value.isNull || key == "test" {
       switch key {
@@ -143,14 +143,14 @@ struct PersonaReader {
     return check
   }
 
-  private func port(_ text: String, at field: YAMLField) throws(YAMLFileError) -> ContainerPort {
+  private func parsePort(_ text: String, at field: YAMLField) throws(YAMLFileError) -> ContainerPort {
     if let port = ContainerPort(text), port.number > 0 { return port }
     throw field.validationError("'\(text)' is no port; write 8080 or 53/udp.")
   }
 
   // MARK: Tools and files
 
-  private mutating func readToolsAndFiles(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readToolsAndFiles(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     if let tools = fields["tools"] {
       persona.toolbox = try tools.choice([("none", .none), ("busybox", .busybox), ("debian", .debian)])
     }
@@ -165,9 +165,9 @@ struct PersonaReader {
 
   // MARK: Servers and programs
 
-  private mutating func readServices(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readServices(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
-      let service = PersonaService(try self.port(port, at: value).number, try ServerReader(value).server())
+      let service = PersonaService(try self.parsePort(port, at: value).number, try PersonaServerParser(value).parseServer())
       // Replace the base image's server on this port, if it has one.
       persona.services.removeAll { $0.port == service.port }
       persona.services.append(service)
@@ -176,13 +176,13 @@ struct PersonaReader {
       }
     }
     if let works = fields["works"] {
-      persona.services.append(PersonaService(nil, .worker(try CallReader(works).worker())))
+      persona.services.append(PersonaService(nil, .worker(try ServiceCallParser(works).parseWorker())))
     }
   }
 
-  private mutating func readPrograms(_ fields: Fields) throws(YAMLFileError) {
+  private mutating func readPrograms(_ fields: YAMLMappingFields) throws(YAMLFileError) {
     for (name, value) in try fields["programs"]?.pairs() ?? [] {
-      persona.binaries.insert(Persona.Binary(name, program: try ProgramReader(value).program()), at: 0)
+      persona.binaries.insert(Persona.Binary(name, program: try PersonaProgramParser(value).parseProgram()), at: 0)
     }
     let words = ((persona.config.entrypoint ?? []) + (persona.config.command ?? []))[...].drop {
       persona.wrappers.contains($0)
@@ -196,19 +196,19 @@ struct PersonaReader {
     let name = String(first.split(separator: "/").last ?? "")
     if let does = fields["does"] {
       // For a standard tool, `does` applies only with the image's own arguments: `sh -c` may run anything else.
-      var binary = Persona.Binary(name, program: try ProgramReader(does).program())
+      var binary = Persona.Binary(name, program: try PersonaProgramParser(does).parseProgram())
       if persona.has(tool: name) { binary.arguments = Array(words.dropFirst()) }
       persona.binaries.insert(binary, at: 0)
     } else if fields["command"] != nil || fields["entrypoint"] != nil || name == "app", !persona.has(tool: name),
       !persona.binaries.contains(where: { $0.names.contains(name) })
     {
-      persona.binaries.insert(Persona.Binary(name, program: Program()), at: 0)
+      persona.binaries.insert(Persona.Binary(name, program: SimulatedProgram()), at: 0)
     }
   }
 }
 
 /// The values of a mapping by their keys.
-private struct Fields {
+private struct YAMLMappingFields {
   let pairs: [(key: String, value: YAMLField)]
   /// Returns the value of a key. A key with a null value counts as absent.
   subscript(key: String) -> YAMLField? { pairs.first { $0.key == key && !$0.value.isNull }?.value }

@@ -3,19 +3,19 @@ import Workloads
 import YAML
 
 /// Parses a persona's program from the YAML keys `start`, `loop`, `exit` and `on-stop`.
-struct ProgramReader {
+struct PersonaProgramParser {
   private let field: YAMLField
 
   init(_ field: YAMLField) { self.field = field }
 
-  func program() throws(YAMLFileError) -> Program {
-    var program = Program()
+  func parseProgram() throws(YAMLFileError) -> SimulatedProgram {
+    var program = SimulatedProgram()
     for (key, value) in try field.pairs() where !value.isNull {
       switch key {
-      case "start": program.prologue = try steps(value)
-      case "loop": program.rounds = try steps(value)
+      case "start": program.prologue = try parseSteps(value)
+      case "loop": program.rounds = try parseSteps(value)
       case "exit": program.ending = .exit(Int32(try value.number(in: 0...255)))
-      case "on-stop": program.onStop = try stopReaction(value)
+      case "on-stop": program.onStop = try parseStopReaction(value)
       default: throw value.unknownKeyError(["start", "loop", "exit", "on-stop"])
       }
     }
@@ -25,8 +25,8 @@ struct ProgramReader {
     return program
   }
 
-  private func steps(_ field: YAMLField) throws(YAMLFileError) -> [Step] {
-    var steps: [Step] = []
+  private func parseSteps(_ field: YAMLField) throws(YAMLFileError) -> [ProgramStep] {
+    var steps: [ProgramStep] = []
     for step in try field.elements() {
       let text = try step.text()
       let verb = text.prefix { $0 != " " }
@@ -41,7 +41,7 @@ struct ProgramReader {
     return steps
   }
 
-  private func stopReaction(_ field: YAMLField) throws(YAMLFileError) -> Program.StopReaction {
+  private func parseStopReaction(_ field: YAMLField) throws(YAMLFileError) -> SimulatedProgram.StopReaction {
     if field.isText { return try field.choice([("ignore", .none)]) }
     var code: Int32 = 0
     var duration = Duration.zero

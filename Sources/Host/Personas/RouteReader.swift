@@ -5,27 +5,27 @@ import YAML
 ///
 /// The order of the file does not matter: `/users/me` comes before `/users/{id}`, that before `/users/*`, and a path with a
 /// method before the same one without.
-struct RouteReader {
+struct WebRouteParser {
   static let plainText = "text/plain; charset=utf-8"
 
   private let field: YAMLField
 
   init(_ field: YAMLField) { self.field = field }
 
-  func routes() throws(YAMLFileError) -> [WebRoute] {
+  func parseRoutes() throws(YAMLFileError) -> [WebRoute] {
     var found: [(rank: [Int], route: WebRoute)] = []
     var seen: Set<String> = []
     for (key, value) in try field.pairs() {
       let (methods, path) = try parseRouteKey(key, at: value)
       let parts = path.split(separator: "/")
       var names: [String] = []
-      for part in parts { if let name = try name(of: part, isLast: part == parts.last, value) { names.append(name) } }
+      for part in parts { if let name = try parseParameterName(of: part, isLast: part == parts.last, value) { names.append(name) } }
       let shape =
         parts.map { $0.hasPrefix("{") ? "{}" : String($0) }.joined(separator: "/") + (path.hasSuffix("/") ? "/" : "")
       for method in methods.isEmpty ? ["*"] : methods where !seen.insert("\(method) /\(shape)").inserted {
         throw value.validationError("another path fits the same requests already.")
       }
-      var route = try self.route(value, WebPath(path), names: names)
+      var route = try self.parseRoute(value, URLPathPattern(path), names: names)
       route.methods = methods
       let segmentRanks = parts.map { part -> Int in
         if part == "*" { return 2 }
@@ -52,8 +52,8 @@ struct RouteReader {
     }
     if path.contains("?") { throw value.validationError("a path ends before the '?'; templates have {query:NAME}.") }
     let methods = words.map { $0.uppercased() }
-    for method in methods where !RouteReader.methods.contains(method) {
-      throw value.validationError("'\(method)' is none of \(RouteReader.methods.joined(separator: ", ")).")
+    for method in methods where !WebRouteParser.methods.contains(method) {
+      throw value.validationError("'\(method)' is none of \(WebRouteParser.methods.joined(separator: ", ")).")
     }
     return (methods, path)
   }
@@ -61,7 +61,7 @@ struct RouteReader {
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
   /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
-  private func name(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
+  private func parseParameterName(of part: Substring, isLast: Bool, _ value: YAMLField) throws(YAMLFileError) -> String? {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.validationError("'*' stands for all that follows: alone, after the last '/'.") }
     if !part.contains("{"), !part.contains("}") { return nil }
@@ -76,27 +76,27 @@ struct RouteReader {
 
   // MARK: Responses
 
-  private func route(_ field: YAMLField, _ path: WebPath, names: [String]) throws(YAMLFileError) -> WebRoute {
+  private func parseRoute(_ field: YAMLField, _ path: URLPathPattern, names: [String]) throws(YAMLFileError) -> WebRoute {
     if field.isText {
       if try field.text() == "echo-socket" {
         var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))
         route.echoesSocket = true
         return route
       }
-      return WebRoute(nil, path, try reply(field, status: 200, Template.Scope(names: names)))
+      return WebRoute(nil, path, try parseReply(field, status: 200, Template.Scope(names: names)))
     }
     let own = ["calls", "at", "failure", "delay"]
     var route = WebRoute(nil, path, "")
     let pairs = try field.pairs()
     if let calls = pairs.first(where: { $0.key == "calls" }) {
-      route.calls = try CallReader(calls.value).calls(
+      route.calls = try ServiceCallParser(calls.value).parseCalls(
         Template.Scope(names: names), at: pairs.first { $0.key == "at" }?.value)
     }
     let scope = Template.Scope(names: names + route.calls.map(\.name))
     for (key, value) in pairs {
       switch key {
       case "delay": route.delay = try value.duration()
-      case "failure": route.failure = try reply(value, status: 502, scope)
+      case "failure": route.failure = try parseReply(value, status: 502, scope)
       case "calls": break
       case "at": if route.calls.isEmpty { throw value.validationError("it says where `calls` go, and there are none.") }
       default: break
@@ -105,12 +105,12 @@ struct RouteReader {
     if let failure = pairs.first(where: { $0.key == "failure" }), route.calls.isEmpty {
       throw failure.value.validationError("it answers where one of `calls` fails, and there are none.")
     }
-    route.reply = try reply(field, status: 200, scope, besides: own)
+    route.reply = try parseReply(field, status: 200, scope, besides: own)
     return route
   }
 
   /// Parses an HTTP response. A plain string is the response's body.
-  private func reply(_ field: YAMLField, status: Int, _ scope: Template.Scope, besides others: [String] = [])
+  private func parseReply(_ field: YAMLField, status: Int, _ scope: Template.Scope, besides others: [String] = [])
     throws(YAMLFileError)
     -> WebReply
   {
@@ -122,7 +122,7 @@ struct RouteReader {
       if field.isBareNumber, text.count == 3 {
         throw field.validationError("write {status: \(text)}, or \"\(text)\" in quotes if that is the text.")
       }
-      reply.body = try field.template(scope)
+      reply.body = try field.parseTemplate(scope)
     } else {
       for (key, value) in try field.pairs() where !others.contains(key) {
         switch key {
@@ -130,26 +130,26 @@ struct RouteReader {
         case "type": type = try value.text()
         case "body":
           text = try value.text()
-          reply.body = try value.template(scope)
-        case "says": reply.line = try value.template(scope)
+          reply.body = try value.parseTemplate(scope)
+        case "says": reply.line = try value.parseTemplate(scope)
         case "headers":
           for (name, value) in try value.pairs() {
             if name.lowercased() == "content-type" {
               type = try value.text()
             } else {
-              reply.headers.append(.init(name, try value.template(scope)))
+              reply.headers.append(.init(name, try value.parseTemplate(scope)))
             }
           }
         default: throw value.unknownKeyError(["status", "type", "headers", "body", "says"] + others)
         }
       }
     }
-    reply.type = type ?? RouteReader.contentType(of: text)
+    reply.type = type ?? WebRouteParser.guessContentType(of: text)
     return reply
   }
 
   /// Guesses a body's content type from its first characters. Returns "" for an empty body.
-  private static func contentType(of text: String) -> String {
+  private static func guessContentType(of text: String) -> String {
     let letters = text.filter { !$0.isWhitespace }
     if letters.isEmpty { return "" }
     if letters.hasPrefix("<") { return "text/html; charset=utf-8" }

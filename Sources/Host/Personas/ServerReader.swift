@@ -2,7 +2,7 @@ import SimServers
 import YAML
 
 /// Parses the server on a persona's port: a built-in server's name, or a web site with its routes and files.
-struct ServerReader {
+struct PersonaServerParser {
   private let field: YAMLField
 
   init(_ field: YAMLField) { self.field = field }
@@ -13,36 +13,36 @@ struct ServerReader {
   ]
   private static let keys = ["page", "type", "paths", "folder", "like", "log", "crash", "visits-in"]
 
-  func server() throws(YAMLFileError) -> ServerDescription {
+  func parseServer() throws(YAMLFileError) -> ServerDescription {
     if field.isText {
       let word = try field.text()
-      if let known = ServerReader.known.first(where: { $0.word == word }) { return known.value }
+      if let known = PersonaServerParser.known.first(where: { $0.word == word }) { return known.value }
       throw field.validationError(
-        "'\(word)' is none of \(ServerReader.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
+        "'\(word)' is none of \(PersonaServerParser.known.map(\.word).joined(separator: ", ")); write a page as {page: TEXT}.")
     }
     var values: [String: YAMLField] = [:]
     for (key, value) in try field.pairs() {
-      if !ServerReader.keys.contains(key) { throw value.unknownKeyError(ServerReader.keys) }
+      if !PersonaServerParser.keys.contains(key) { throw value.unknownKeyError(PersonaServerParser.keys) }
       values[key] = value
     }
-    guard case .site(var site) = try plainServer(values) else { return .opaque }
-    if let paths = values["paths"] { site.routes = try RouteReader(paths).routes() + site.routes }
+    guard case .site(var site) = try parseShorthandServer(values) else { return .opaque }
+    if let paths = values["paths"] { site.routes = try WebRouteParser(paths).parseRoutes() + site.routes }
     if let folder = values["folder"] {
       let path = try folder.text()
       if !path.hasPrefix("/") { throw folder.validationError("a folder's path begins with '/'.") }
-      site.folder = WebFolder(path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path)
+      site.folder = StaticFileDirectory(path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path)
     }
-    if let like = values["like"] { (site.style, site.log) = try like.choice(ServerReader.styles) }
-    if let log = values["log"] { site.log = try self.log(log) }
-    if let crash = values["crash"] { site.crash = try self.crash(crash) }
+    if let like = values["like"] { (site.style, site.log) = try like.choice(PersonaServerParser.styles) }
+    if let log = values["log"] { site.log = try self.parseLogFormat(log) }
+    if let crash = values["crash"] { site.crash = try self.parseCrash(crash) }
     return .site(site)
   }
 
   /// Parses the short forms `visits-in` and `page`. Without either, returns an empty site.
-  private func plainServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
-    if let host = values["visits-in"] { return .visits(in: try host.text()) }
+  private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
+    if let host = values["visits-in"] { return .visitCounter(in: try host.text()) }
     if let page = values["page"] {
-      return .page(Template(try page.text()), type: try values["type"]?.text() ?? RouteReader.plainText)
+      return .page(Template(try page.text()), type: try values["type"]?.text() ?? WebRouteParser.plainText)
     }
     if let type = values["type"] {
       throw type.validationError("it goes with `page`; under `paths` each answer has its own.")
@@ -54,27 +54,27 @@ struct ServerReader {
   }
 
   /// The web servers that `like` can imitate, each with its default access log format.
-  private static let styles: [(word: String, value: (WebStyle, WebLog?))] = [
+  private static let styles: [(word: String, value: (WebServerFlavor, AccessLogFormat?))] = [
     ("nginx", (.nginx, .nginx)), ("apache", (.apache, .common)), ("python", (.python, .python)),
     ("flask", (.flask, .python)), ("go", (.go, nil)), ("spring", (.spring, nil)), ("express", (.express, nil)),
     ("busybox", (.busybox, nil)),
   ]
 
-  private static let logs: [(word: String, value: WebLog?)] = [
+  private static let logs: [(word: String, value: AccessLogFormat?)] = [
     ("nginx", .nginx), ("combined", .combined), ("common", .common), ("python", .python), ("none", nil),
   ]
 
-  private func log(_ field: YAMLField) throws(YAMLFileError) -> WebLog? {
+  private func parseLogFormat(_ field: YAMLField) throws(YAMLFileError) -> AccessLogFormat? {
     let text = try field.text()
-    if let known = ServerReader.logs.first(where: { $0.word == text }) { return known.value }
+    if let known = PersonaServerParser.logs.first(where: { $0.word == text }) { return known.value }
     if !text.contains("{") {
-      let names = ServerReader.logs.map(\.word).joined(separator: ", ")
+      let names = PersonaServerParser.logs.map(\.word).joined(separator: ", ")
       throw field.validationError("'\(text)' is none of \(names), and no line such as \"{method} {path} {status}\".")
     }
-    return WebLog(try field.template())
+    return AccessLogFormat(try field.parseTemplate())
   }
 
-  private func crash(_ field: YAMLField) throws(YAMLFileError) -> WebSite.Crash {
+  private func parseCrash(_ field: YAMLField) throws(YAMLFileError) -> WebSite.Crash {
     var crash = WebSite.Crash(after: 0)
     for (key, value) in try field.pairs() {
       switch key {

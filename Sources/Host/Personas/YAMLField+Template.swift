@@ -3,15 +3,15 @@ import YAML
 
 extension YAMLField {
   /// Parses the field as a template with `{name}` placeholders, and validates them.
-  func template(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
+  func parseTemplate(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
     let text = try text()
     let template = Template(text)
-    try check(template, in: scope)
+    try checkPlaceholders(template, in: scope)
     return template
   }
 
   /// Throws if the template has a placeholder that is unknown in the scope, which usually is a typo.
-  func check(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
+  func checkPlaceholders(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
     guard let slip = template.firstUnknownPlaceholder(in: scope) else { return }
     if let meant = slip.suggestion { throw validationError("there is no {\(slip.word)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "

@@ -25,7 +25,7 @@ struct DatabaseServer: Sendable {
   {
     if !hasLoaded {
       hasLoaded = true
-      for line in (context.read(file) ?? []).split(separator: 10) { _ = execute(line) }
+      for line in (context.read(file) ?? []).split(separator: 10) { _ = executeCommand(line) }
     }
     switch event {
     case .accepted(let socket, _, _): clients[socket] = []
@@ -34,7 +34,7 @@ struct DatabaseServer: Sendable {
       var buffer = (clients[socket] ?? []) + bytes
       var answers: [UInt8] = []
       while let end = buffer.firstIndex(of: 10) {
-        let (answer, isChange) = execute(buffer[..<end])
+        let (answer, isChange) = executeCommand(buffer[..<end])
         answers += answer + [10]
         if isChange, nextDeadline == nil { nextDeadline = now + .seconds(1) }
         buffer.removeFirst(end + 1)
@@ -50,15 +50,15 @@ struct DatabaseServer: Sendable {
       clients[socket] = nil
       out.post(.close(socket))
     case .reset(let socket): clients[socket] = nil
-    case .due: if let due = nextDeadline, due <= now { save(into: &out) }
+    case .due: if let due = nextDeadline, due <= now { saveRows(into: &out) }
     case .signal(15), .signal(2):
-      save(into: &out)
+      saveRows(into: &out)
       out.post(.exit(0))
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
   }
 
-  private mutating func execute(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
+  private mutating func executeCommand(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
     let words = line.filter { $0 != 13 }.split(separator: 32, maxSplits: 3).map(Array.init)
     let ok = Array("OK".utf8)
     guard words.count > 1 else { return (Array("ERROR a line is COMMAND TABLE …".utf8), false) }
@@ -81,7 +81,7 @@ struct DatabaseServer: Sendable {
   }
 
   /// Saves the rows as the `PUT` lines that recreate them.
-  private mutating func save(into out: inout Outbox<NetAction>) {
+  private mutating func saveRows(into out: inout Outbox<NetAction>) {
     nextDeadline = nil
     var bytes: [UInt8] = []
     for (table, rows) in tables {

@@ -8,7 +8,7 @@ public enum FallbackServer {
   /// Returns the ports that an image exposes, given its name without a tag; empty for an unknown image.
   ///
   /// Source: the `EXPOSE` lines of these images on Docker Hub, 2025.
-  public static func ports(of image: String) -> [UInt16] {
+  public static func exposedPorts(of image: String) -> [UInt16] {
     image.split(separator: "/").last.flatMap { known[String($0)] } ?? []
   }
 

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// Parses URL-encoded forms, queries and cookies, such as `vote=a&next=%2Fhome`.
-package enum FormText {
+package enum URLEncodedForm {
   /// Returns the query of a request target: the part after the question mark.
   static func query(of target: String) -> ArraySlice<UInt8> {
     let bytes = Array(target.utf8)
@@ -13,8 +13,8 @@ package enum FormText {
   static func value(of name: String, in form: ArraySlice<UInt8>) -> [UInt8]? {
     for pair in form.split(separator: UInt8(ascii: "&")) {
       let halves = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
-      if decoded(halves[0], plusIsBlank: true).elementsEqual(name.utf8) {
-        return halves.count > 1 ? decoded(halves[1], plusIsBlank: true) : []
+      if percentDecoded(halves[0], plusIsBlank: true).elementsEqual(name.utf8) {
+        return halves.count > 1 ? percentDecoded(halves[1], plusIsBlank: true) : []
       }
     }
     return nil
@@ -45,7 +45,7 @@ package enum FormText {
   }
 
   /// Decodes percent escapes such as `%2F`. Invalid escapes are left unchanged.
-  static func decoded(_ bytes: some Collection<UInt8>, plusIsBlank: Bool = false) -> [UInt8] {
+  static func percentDecoded(_ bytes: some Collection<UInt8>, plusIsBlank: Bool = false) -> [UInt8] {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
     var rest = bytes[...]
@@ -65,9 +65,9 @@ package enum FormText {
 }
 
 /// Minimal JSON helpers that extract one field of an object and quote strings.
-enum JSONText {
+enum JSONFieldScanner {
   /// Returns a top-level field of a JSON object: a string unquoted, any other value as raw JSON. Nil if it is absent.
-  static func field(_ name: String, of json: [UInt8]) -> [UInt8]? {
+  static func extractField(_ name: String, of json: [UInt8]) -> [UInt8]? {
     var depth = 0
     var key: [UInt8]?
     var index = 0
@@ -77,12 +77,12 @@ enum JSONText {
       case UInt8(ascii: "}"), UInt8(ascii: "]"): depth -= 1
       case UInt8(ascii: ","): key = nil
       case UInt8(ascii: "\""):
-        let (text, end) = string(json, from: index)
+        let (text, end) = parseString(json, from: index)
         if depth == 1, key == nil { key = text }
         index = end
         continue
       case UInt8(ascii: ":") where depth == 1 && key.map { $0.elementsEqual(name.utf8) } == true:
-        return value(json, from: index + 1)
+        return parseValue(json, from: index + 1)
       default: break
       }
       index += 1
@@ -90,15 +90,15 @@ enum JSONText {
     return nil
   }
 
-  private static func value(_ json: [UInt8], from start: Int) -> [UInt8] {
+  private static func parseValue(_ json: [UInt8], from start: Int) -> [UInt8] {
     let start = json[start...].firstIndex { $0 > 32 } ?? json.count
-    if start < json.count, json[start] == UInt8(ascii: "\"") { return string(json, from: start).text }
+    if start < json.count, json[start] == UInt8(ascii: "\"") { return parseString(json, from: start).text }
     var depth = 0
     var index = start
     while index < json.count {
       let byte = json[index]
       if byte == UInt8(ascii: "\"") {
-        index = string(json, from: index).end
+        index = parseString(json, from: index).end
         continue
       }
       if depth == 0, byte == UInt8(ascii: ",") || byte == UInt8(ascii: "}") || byte <= 32 { break }
@@ -110,7 +110,7 @@ enum JSONText {
   }
 
   /// Parses the JSON string whose opening quote is at `start`. Returns its text and the offset after it.
-  private static func string(_ json: [UInt8], from start: Int) -> (text: [UInt8], end: Int) {
+  private static func parseString(_ json: [UInt8], from start: Int) -> (text: [UInt8], end: Int) {
     var text: [UInt8] = []
     var index = start + 1
     while index < json.count, json[index] != UInt8(ascii: "\"") {

@@ -7,14 +7,14 @@ import SimSockets
 /// layers are not served here, because simulated engines transfer images themselves.
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
-enum ImageCatalog {
+enum RegistryCatalogEndpoint {
   static func response(method: some StringProtocol, _ path: [UInt8], in context: ProgramContext) -> WebReply {
     let text = String(decoding: path, as: UTF8.self)
     guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
     guard method == "GET" || method == "HEAD" else {
-      return error(405, "UNSUPPORTED", "The operation is unsupported.", detail: nil)
+      return makeErrorReply(405, "UNSUPPORTED", "The operation is unsupported.", detail: nil)
     }
-    if text.utf8.count <= 4 { return json(200, "{}") }
+    if text.utf8.count <= 4 { return makeJSONReply(200, "{}") }
     var images: SortedMap<String, SortedMap<String, Bool>> = [:]
     for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n")
     {
@@ -22,28 +22,28 @@ enum ImageCatalog {
       if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
     }
     if text == "/v2/_catalog" {
-      return json(200, "{\"repositories\":[\(list(images.keys))]}\n")
+      return makeJSONReply(200, "{\"repositories\":[\(formatQuotedList(images.keys))]}\n")
     }
     let name = text.dropFirst(4)
     guard name.hasSuffix("/tags/list") else { return WebReply(404, "404 page not found\n") }
     let repository = String(name.dropLast(10))
     guard let tags = images[repository] else {
-      return error(
-        404, "NAME_UNKNOWN", "repository name not known to registry", detail: "{\"name\":\(quoted(repository))}")
+      return makeErrorReply(
+        404, "NAME_UNKNOWN", "repository name not known to registry", detail: "{\"name\":\(jsonQuoted(repository))}")
     }
-    return json(200, "{\"name\":\(quoted(repository)),\"tags\":[\(list(tags.keys))]}\n")
+    return makeJSONReply(200, "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
   }
 
-  private static func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
+  private static func jsonQuoted(_ text: String) -> String { String(decoding: JSONFieldScanner.quoted(text.utf8), as: UTF8.self) }
 
-  private static func list(_ names: [String]) -> String { names.map(quoted).joined(separator: ",") }
+  private static func formatQuotedList(_ names: [String]) -> String { names.map(jsonQuoted).joined(separator: ",") }
 
-  private static func error(_ status: Int, _ code: String, _ message: String, detail: String?) -> WebReply {
+  private static func makeErrorReply(_ status: Int, _ code: String, _ message: String, detail: String?) -> WebReply {
     let more = detail.map { ",\"detail\":\($0)" } ?? ""
-    return json(status, "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
+    return makeJSONReply(status, "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
   }
 
-  private static func json(_ status: Int, _ body: String) -> WebReply {
+  private static func makeJSONReply(_ status: Int, _ body: String) -> WebReply {
     WebReply(
       status, type: "application/json; charset=utf-8",
       headers: [.init("Docker-Distribution-Api-Version", "registry/2.0"), .init("X-Content-Type-Options", "nosniff")],

@@ -30,7 +30,7 @@ extension KnownServers {
       """
     let cookie = WebReply.Header("Set-Cookie", "voter_id={cookie:voter_id?id}; Path=/")
     let reply = WebReply(type: "text/html; charset=utf-8", headers: [cookie], page)
-    var push = ServiceCall.redis(
+    var push = ServiceCall.redisCall(
       "vote", "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
     push.resultTemplate = "You have voted for {html:form:vote}. "
     var line = reply
@@ -42,16 +42,16 @@ extension KnownServers {
 
   static let voteWorker = QueueWorker(
     checks: [
-      .init(.rows("db", "COUNT votes"), success: "Connected to db", failure: "Waiting for db"),
-      .init(.redis("redis", "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
+      .init(.databaseCall("db", "COUNT votes"), success: "Connected to db", failure: "Waiting for db"),
+      .init(.redisCall("redis", "PING"), success: "Connecting to redis", failure: "Waiting for redis"),
     ],
     job: {
       // BLPOP has a timeout, so that the worker notices a Redis that disappeared without closing the connection.
-      var pop = ServiceCall.redis("job", "BLPOP votes 30")
+      var pop = ServiceCall.redisCall("job", "BLPOP votes 30")
       pop.timeout = .seconds(35)
       return pop
     }(),
-    work: [.rows("saved", "PUT votes {job.voter_id} {job.vote}")],
+    work: [.databaseCall("saved", "PUT votes {job.voter_id} {job.vote}")],
     line: "Processing vote for '{job.vote}' by '{job.voter_id}'")
 
   static let result: WebSite = {
@@ -68,7 +68,7 @@ extension KnownServers {
 
       """
     let calls = [
-      ServiceCall.rows("a", "COUNT votes a"), .rows("b", "COUNT votes b"), .rows("all", "COUNT votes"),
+      ServiceCall.databaseCall("a", "COUNT votes a"), .databaseCall("b", "COUNT votes b"), .databaseCall("all", "COUNT votes"),
     ]
     return WebSite(.express, routes: [WebRoute("GET", "/", .html(page), calls: calls)])
   }()

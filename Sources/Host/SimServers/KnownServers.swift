@@ -33,7 +33,7 @@ public enum KnownServers {
   private static let all: SortedMap<String, [ImageServer]> = {
     var all: SortedMap<String, [ImageServer]> = [
       "nginx": [ImageServer(80, .site(nginx))], "httpd": [ImageServer(80, .site(httpd))],
-      "traefik": [ImageServer(80, proxy(.traefik(major: 3)))],
+      "traefik": [ImageServer(80, makeProxyServer(.traefik(major: 3)))],
       "whoami": [ImageServer(80, .whoami)], "lab/whoami": [ImageServer(80, .site(labWhoami))],
       "http-echo": [ImageServer(5678, .httpEcho)], "redis": [ImageServer(6379, .redis)],
       "registry": [ImageServer(5000, .registry)],
@@ -47,17 +47,17 @@ public enum KnownServers {
   }()
 
   /// Returns the server for a reverse proxy image that is recognised only by its name, or nil for other images.
-  public static func proxy(of image: String) -> ServerDescription? {
-    if image == "caddy" { return proxy(.caddy) }
-    if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return proxy(.haproxy) }
+  public static func proxyServer(of image: String) -> ServerDescription? {
+    if image == "caddy" { return makeProxyServer(.caddy) }
+    if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return makeProxyServer(.haproxy) }
     let others = [
       "haproxy", "nginx-proxy", "nginx-proxy-manager", "caddy-docker-proxy", "docker-flow-proxy", "envoy", "openresty",
       "varnish", "caddy", "haproxy", "kong", "swag",
     ]
-    return others.contains(String(image.split(separator: "/").last ?? "")) ? proxy(.other(name: image)) : nil
+    return others.contains(String(image.split(separator: "/").last ?? "")) ? makeProxyServer(.other(name: image)) : nil
   }
 
-  private static func proxy(_ kind: ProxyKind) -> ServerDescription {
+  private static func makeProxyServer(_ kind: ProxyKind) -> ServerDescription {
     var site = WebSite(.go, log: .combined)
     site.proxyKind = kind
     return .site(site)
@@ -69,7 +69,7 @@ public enum KnownServers {
 
   /// nginx with its image's default configuration: static files, and request bodies of at most 1 MiB.
   public static let nginx: WebSite = {
-    var site = WebSite(.nginx, folder: WebFolder("/usr/share/nginx/html"), log: .nginx)
+    var site = WebSite(.nginx, folder: StaticFileDirectory("/usr/share/nginx/html"), log: .nginx)
     site.bodyLimit = 1 << 20
     site.proxyKind = .nginx
     return site
@@ -77,7 +77,7 @@ public enum KnownServers {
 
   /// httpd with the configuration of its image.
   public static let httpd = WebSite(
-    .apache, folder: WebFolder("/usr/local/apache2/htdocs", date: Timestamp(year: 2007, month: 6, day: 11, hour: 18)),
+    .apache, folder: StaticFileDirectory("/usr/local/apache2/htdocs", date: Timestamp(year: 2007, month: 6, day: 11, hour: 18)),
     log: .common)
 
   /// A busybox `httpd` with one CGI script, which prints the server's host name and the client's address.
@@ -88,11 +88,11 @@ public enum KnownServers {
   private static let portainer: WebSite = {
     var site = titleOnlySite("Portainer", .go)
     let status = WebReply.json("{\"Version\":\"2.33.3\",\"InstanceID\":\"299ab403-70a8-4c05-92f7-bf7a994d50df\"}\n")
-    site.routes += ["/api/status", "/api/system/status"].map { WebRoute("GET", WebPath($0), status) }
+    site.routes += ["/api/status", "/api/system/status"].map { WebRoute("GET", URLPathPattern($0), status) }
     return site
   }()
 
-  static func titleOnlySite(_ title: String, _ style: WebStyle) -> WebSite {
+  static func titleOnlySite(_ title: String, _ style: WebServerFlavor) -> WebSite {
     let page = "<!DOCTYPE html>\n<html><head><title>\(title)</title></head><body><h1>\(title)</h1></body></html>\n"
     return WebSite(style, routes: [WebRoute("GET", "/", .html(Template(page)))])
   }

@@ -44,7 +44,7 @@ public struct QueueWorker: Hashable, Sendable {
 }
 
 /// Runs a `QueueWorker`: it makes one call at a time, or pauses before the next.
-struct WorkerProgram: Sendable {
+struct QueueWorkerProgram: Sendable {
   private enum Stage: Sendable {
     case check(Int)
     case job
@@ -68,7 +68,7 @@ struct WorkerProgram: Sendable {
     if event == .started { startNextCall(in: context, at: now, into: &out) }
     for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
       call = nil
-      handleResult(outcome.result, in: context, at: now, into: &out)
+      handleCallResult(outcome.result, in: context, at: now, into: &out)
       startNextCall(in: context, at: now, into: &out)
     }
     if event == .due, let until = pausesUntil, until <= now {
@@ -91,12 +91,12 @@ struct WorkerProgram: Sendable {
     case .job: next = worker.job
     case .work(let index): next = worker.work[index]
     }
-    call = caller.begin(next, templateContext(context, now), into: &out)
+    call = caller.startCall(next, templateContext(context, now), into: &out)
     // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }
 
-  private mutating func handleResult(
+  private mutating func handleCallResult(
     _ result: [UInt8]?, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     if result == nil { pausesUntil = now + worker.pause }

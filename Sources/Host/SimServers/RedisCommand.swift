@@ -4,7 +4,7 @@ import SimSockets
 /// The metadata of a Redis command: its arity, and whether it can add data.
 ///
 /// Source: redis `src/commands/*.json` (`arity`, `command_flags`).
-struct RedisCommand: Sendable {
+struct RedisCommandInfo: Sendable {
   /// The number of arguments, including the command name; a negative value is a minimum.
   var arity: Int
   /// Whether the command can add data, and so is rejected when memory is full (Redis's `denyoom` flag).
@@ -12,13 +12,13 @@ struct RedisCommand: Sendable {
 
   func acceptsArgumentCount(_ words: Int) -> Bool { arity >= 0 ? words == arity : words >= -arity }
 
-  static let all: [String: RedisCommand] = {
-    var all: [String: RedisCommand] = [:]
+  static let all: [String: RedisCommandInfo] = {
+    var all: [String: RedisCommandInfo] = [:]
     for (arity, names) in plain {
-      for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity) }
+      for name in names.split(separator: " ") { all[String(name)] = RedisCommandInfo(arity: arity) }
     }
     for (arity, names) in denyOOMCommands {
-      for name in names.split(separator: " ") { all[String(name)] = RedisCommand(arity: arity, brings: true) }
+      for name in names.split(separator: " ") { all[String(name)] = RedisCommandInfo(arity: arity, brings: true) }
     }
     return all
   }()
@@ -56,20 +56,20 @@ struct RedisRequest {
   var now: Instant
 
   /// Returns the argument at this index as a key.
-  func key(_ place: Int = 1) -> RedisKey { RedisKey(words[place], in: database) }
+  func keyArgument(_ place: Int = 1) -> RedisKey { RedisKey(words[place], in: database) }
 
   /// Returns the argument at this index in upper case, for comparing with option names.
-  func option(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
+  func uppercasedArgument(_ place: Int) -> String { String(decoding: words[place], as: UTF8.self).uppercased() }
 
-  func integer(_ place: Int) throws(RedisError) -> Int {
+  func parseIntegerArgument(_ place: Int) throws(RedisError) -> Int {
     guard place < words.count else { throw .syntax }
     guard let number = RedisProtocolParser.parseInteger(words[place]) else { throw .notInteger }
     return number
   }
 
   /// Parses an argument as an expiry time: a duration in `unit`, or with `isDate` a Unix time in `unit`.
-  func expiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
-    let number = try integer(place)
+  func parseExpiry(_ place: Int, unit: Duration, isDate: Bool = false) throws(RedisError) -> Instant {
+    let number = try parseIntegerArgument(place)
     let (duration, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
     if overflow { throw RedisError("ERR invalid expire time in '\(name)' command") }
     return isDate ? Epoch.fixed.instant(Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
@@ -89,7 +89,7 @@ struct RedisRequest {
   }
 
   /// Converts Redis's inclusive start and stop indexes to a range. Negative indexes count from the end.
-  static func range(_ first: Int, _ last: Int, of count: Int) -> Range<Int> {
+  static func resolveIndexRange(_ first: Int, _ last: Int, of count: Int) -> Range<Int> {
     let start = max(0, first < 0 ? max(first, -count) + count : first)
     let end = min(count, (last < 0 ? max(last, -count - 1) + count : min(last, count)) + 1)
     return start < end ? start..<end : 0..<0

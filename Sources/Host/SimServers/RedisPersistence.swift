@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// The persistence settings of a Redis server: when and where it saves its data. Source: redis `redis.conf`.
-struct RedisPersistence: Sendable {
+struct RedisPersistenceSettings: Sendable {
   var appendsOnly: Bool
   /// The `save` rules, as a flat list of pairs: a number of seconds, then a number of changes.
   var saveRules: [Int64]
@@ -38,7 +38,7 @@ struct RedisPersistence: Sendable {
 
 extension RedisServer {
   /// Applies one setting of `CONFIG SET`.
-  mutating func configure(_ name: String, as value: String) throws(RedisError) {
+  mutating func applyConfigSetting(_ name: String, as value: String) throws(RedisError) {
     let refusal = RedisError("ERR CONFIG SET failed (possibly related to argument '\(name)') - Invalid value")
     switch name {
     case "appendonly":
@@ -47,7 +47,7 @@ extension RedisServer {
       loggedChanges = -1
       persistence?.appendsOnly = value == "yes"
     case "save":
-      guard let rules = RedisPersistence.parseSaveRules(value.split(separator: " ").map(String.init)) else {
+      guard let rules = RedisPersistenceSettings.parseSaveRules(value.split(separator: " ").map(String.init)) else {
         throw refusal
       }
       persistence?.saveRules = rules

@@ -48,13 +48,13 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in execute(name, words, socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
+      for reply in executeCommand(name, words, socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
     }
     if !answers.isEmpty { out.post(.send(socket, answers)) }
     serveBlockedClients(in: context, at: now, into: &out)
   }
 
-  private mutating func execute(
+  private mutating func executeCommand(
     _ name: String, _ words: [[UInt8]], _ socket: SocketNumber, in context: ProgramContext, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
@@ -62,7 +62,7 @@ extension RedisServer {
       if context.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
         throw RedisError("NOAUTH Authentication required.")
       }
-      guard let command = RedisCommand.all[name] else { throw RedisServer.unknownCommandError(words) }
+      guard let command = RedisCommandInfo.all[name] else { throw RedisServer.unknownCommandError(words) }
       if !command.acceptsArgumentCount(words.count) {
         throw RedisError("ERR wrong number of arguments for '\(name)' command")
       }
@@ -79,7 +79,7 @@ extension RedisServer {
   }
 
   /// Returns the error for an unknown subcommand of a command such as `CONFIG`.
-  func unknownSubcommand(_ name: String, _ words: [[UInt8]]) -> RedisError {
+  func unknownSubcommandError(_ name: String, _ words: [[UInt8]]) -> RedisError {
     let word = words.count > 1 ? String(decoding: words[1], as: UTF8.self) : ""
     return RedisError("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
@@ -88,11 +88,11 @@ extension RedisServer {
     throws(RedisError)
     -> RedisReply
   {
-    if RedisCommand.all[name]?.brings == true {
+    if RedisCommandInfo.all[name]?.brings == true {
       try store.reserveMemory(for: words.reduce(0) { $0 + $1.count }, at: now)
     }
     let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
-    guard let reply = try store.run(request) else { throw RedisServer.unknownCommandError(words) }
+    guard let reply = try store.runCommand(request) else { throw RedisServer.unknownCommandError(words) }
     return reply
   }
 
@@ -115,10 +115,10 @@ extension RedisServer {
       throw RedisError("ERR timeout is not a float or out of range")
     }
     if seconds < 0 { throw RedisError("ERR timeout is negative") }
-    let keys = request.words.indices.dropFirst().dropLast().map { request.key($0) }
+    let keys = request.words.indices.dropFirst().dropLast().map { request.keyArgument($0) }
     let isLeft = request.name == "blpop"
     for key in keys {
-      if let value = try store.pop(key, left: isLeft, at: request.now) { return .bulkArray([key.bytes, value]) }
+      if let value = try store.popListEntry(key, left: isLeft, at: request.now) { return .bulkArray([key.bytes, value]) }
     }
     if !mayWait { return .nullArray }
     let deadline = seconds == 0 ? nil : request.now + .nanoseconds(Int64(seconds * 1e9))
@@ -134,7 +134,7 @@ extension RedisServer {
     while index < waiters.count {
       let waiter = waiters[index]
       let full = waiter.keys.first { key in store.entries[key].map { $0.value.kind == "list" } ?? false }
-      guard let key = full, let value = (try? store.pop(key, left: waiter.isLeft, at: now)) ?? nil else {
+      guard let key = full, let value = (try? store.popListEntry(key, left: waiter.isLeft, at: now)) ?? nil else {
         index += 1
         continue
       }

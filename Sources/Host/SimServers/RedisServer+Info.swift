@@ -3,7 +3,7 @@ import SimSockets
 
 extension RedisServer {
   /// Returns the text of `INFO`, with only the commonly used sections.
-  func info(_ section: String, at now: Instant) -> String {
+  func formatInfoOutput(_ section: String, at now: Instant) -> String {
     let seconds = now.nanoseconds / 1_000_000_000
     var sections = [
       (
@@ -43,10 +43,10 @@ extension RedisServer {
     throws(RedisError)
     -> RedisReply
   {
-    let word = request.words.count > 1 ? request.option(1) : ""
+    let word = request.words.count > 1 ? request.uppercasedArgument(1) : ""
     switch (request.name, word) {
     case ("config", "GET"):
-      let files = persistence ?? RedisPersistence(in: context)
+      let files = persistence ?? RedisPersistenceSettings(in: context)
       let settings = [
         ("appendonly", files.appendsOnly ? "yes" : "no"), ("databases", "16"), ("dbfilename", files.dumpName),
         ("dir", files.folder),
@@ -63,10 +63,10 @@ extension RedisServer {
       if texts.isEmpty || texts.count % 2 == 1 {
         throw RedisError("ERR wrong number of arguments for 'config|set' command")
       }
-      for index in stride(from: 0, to: texts.count, by: 2) { try configure(texts[index], as: texts[index + 1]) }
+      for index in stride(from: 0, to: texts.count, by: 2) { try applyConfigSetting(texts[index], as: texts[index + 1]) }
       return .ok
     case ("config", "RESETSTAT"): return .ok
-    case ("command", "COUNT"): return .integer(RedisCommand.all.count)
+    case ("command", "COUNT"): return .integer(RedisCommandInfo.all.count)
     // redis-cli requests command documentation at startup, and accepts an empty reply.
     case ("command", _): return .array([])
     case ("client", "SETNAME"):
@@ -84,12 +84,12 @@ extension RedisServer {
       }
       return .bulk(Array(lines.joined().utf8))
     case ("object", "ENCODING"):
-      if request.words.count < 3 || store.entries[request.key(2)] == nil { return .null }
-      return .bulk(Array((store.entries[request.key(2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
+      if request.words.count < 3 || store.entries[request.keyArgument(2)] == nil { return .null }
+      return .bulk(Array((store.entries[request.keyArgument(2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
     case ("memory", "USAGE"):
-      guard request.words.count > 2, let entry = store.entries[request.key(2)] else { return .null }
+      guard request.words.count > 2, let entry = store.entries[request.keyArgument(2)] else { return .null }
       return .integer(entry.value.size + 64)
-    default: throw unknownSubcommand(request.name, request.words)
+    default: throw unknownSubcommandError(request.name, request.words)
     }
   }
 

@@ -40,13 +40,13 @@ extension RedisServer {
       clients[existing: socket].transaction = nil
     case "exec": return [try runTransaction(socket, in: context, at: now, into: &out)]
     case "watch", "unwatch": break
-    case "save": save(at: now, into: &out)
+    case "save": saveSnapshot(at: now, into: &out)
     case "bgsave":
-      save(at: now, into: &out)
+      saveSnapshot(at: now, into: &out)
       return [.status("Background saving started")]
     case "lastsave": return [.integer(Int(Epoch.fixed.date(lastSave).unixNanoseconds / 1_000_000_000))]
     case "shutdown":
-      let saves = words.count < 2 ? nil : request.option(1) != "NOSAVE"
+      let saves = words.count < 2 ? nil : request.uppercasedArgument(1) != "NOSAVE"
       shutDown(saying: false, saves: saves, at: now, into: &out)
       return []
     case "hello":
@@ -58,7 +58,7 @@ extension RedisServer {
     case "time":
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.bulkArray([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
-    case "info": return [.bulk(Array(info(words.count > 1 ? request.option(1) : "", at: now).utf8))]
+    case "info": return [.bulk(Array(formatInfoOutput(words.count > 1 ? request.uppercasedArgument(1) : "", at: now).utf8))]
     case "config", "command", "client", "object", "debug", "memory":
       return [try runAdminCommand(request, socket, in: context)]
     default: return nil

@@ -40,7 +40,7 @@ struct RedisServer: Sendable {
   var clients: SortedMap<SocketNumber, Client> = [:]
   var waiters: [BlockedClient] = []
   /// The persistence settings; nil until the settings and the saved data have been loaded.
-  var persistence: RedisPersistence?
+  var persistence: RedisPersistenceSettings?
   /// The value of `store.changes` when the append-only file was last written.
   var loggedChanges: Int = 0
   private var nextLog: Instant = .zero
@@ -59,7 +59,7 @@ struct RedisServer: Sendable {
 
   mutating func step(_ event: NetEvent, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>)
   {
-    load(from: context, at: now)
+    loadSavedData(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
     case .received(let socket, let bytes): handleReceived(bytes, socket, in: context, at: now, into: &out)
@@ -75,8 +75,8 @@ struct RedisServer: Sendable {
     case .signal(15), .signal(2): shutDown(saying: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
-    if let nextSave, nextSave <= now { save(at: now, into: &out) }
-    if nextLog <= now { writeLog(at: now, into: &out) }
+    if let nextSave, nextSave <= now { saveSnapshot(at: now, into: &out) }
+    if nextLog <= now { writeAppendOnlyFile(at: now, into: &out) }
   }
 
   private mutating func removeClient(_ socket: SocketNumber) -> Bool {
@@ -86,9 +86,9 @@ struct RedisServer: Sendable {
 
   // MARK: Persistence
 
-  private mutating func load(from place: ProgramContext, at now: Instant) {
+  private mutating func loadSavedData(from place: ProgramContext, at now: Instant) {
     if persistence != nil { return }
-    let settings = RedisPersistence(in: place)
+    let settings = RedisPersistenceSettings(in: place)
     persistence = settings
     lastSave = now
     guard let bytes = (settings.appendsOnly ? place.read(settings.logPath) : nil) ?? place.read(settings.dumpPath)
@@ -100,24 +100,24 @@ struct RedisServer: Sendable {
       guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
       if name == "select", words.count == 2 {
         database = UInt8(RedisProtocolParser.parseInteger(words[1]) ?? 0)
-      } else if RedisCommand.all[name]?.acceptsArgumentCount(words.count) == true {
-        _ = try? store.run(RedisRequest(name: name, words: words, database: database, now: now))
+      } else if RedisCommandInfo.all[name]?.acceptsArgumentCount(words.count) == true {
+        _ = try? store.runCommand(RedisRequest(name: name, words: words, database: database, now: now))
       }
     }
     store.changes = 0
   }
 
-  mutating func save(at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func saveSnapshot(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let persistence else { return }
-    out.post(.save(path: persistence.dumpPath, store.dump(at: now)))
+    out.post(.save(path: persistence.dumpPath, store.encodeSnapshot(at: now)))
     loggedChanges -= store.changes
     store.changes = 0
     lastSave = now
   }
 
-  private mutating func writeLog(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func writeAppendOnlyFile(at now: Instant, into out: inout Outbox<NetAction>) {
     guard isLogBehind, let persistence else { return }
-    let bytes = store.dump(at: now)
+    let bytes = store.encodeSnapshot(at: now)
     out.post(.save(path: persistence.logPath, bytes))
     loggedChanges = store.changes
     nextLog = bytes.count > Self.smallLog ? now + .seconds(1) : now
@@ -137,9 +137,9 @@ struct RedisServer: Sendable {
       let seconds = date.unixNanoseconds / 1_000_000_000
       lines = "1:signal-handler (\(seconds)) Received SIGTERM scheduling shutdown...\n" + lines
     }
-    writeLog(at: now, into: &out)
+    writeAppendOnlyFile(at: now, into: &out)
     if saves ?? (persistence?.saveRules.isEmpty == false) {
-      save(at: now, into: &out)
+      saveSnapshot(at: now, into: &out)
       lines += "\(stamp) * Saving the final RDB snapshot before exiting.\n\(stamp) * DB saved on disk\n"
     }
     out.post(.write(.output, Array((lines + "\(stamp) # Redis is now ready to exit, bye bye...\n").utf8)))
@@ -149,7 +149,7 @@ struct RedisServer: Sendable {
 
 extension RedisStore {
   /// Runs a data command. Returns nil if there is no such command.
-  mutating func run(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
+  mutating func runCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     if let reply = try runStringCommand(request) { return reply }
     if let reply = try runListCommand(request) { return reply }
     if let reply = try runKeyCommand(request) { return reply }
@@ -159,22 +159,22 @@ extension RedisStore {
   }
 
   /// Serializes all data as the RESP commands that recreate it.
-  func dump(at now: Instant) -> [UInt8] {
+  func encodeSnapshot(at now: Instant) -> [UInt8] {
     var bytes: [UInt8] = []
     var database: UInt8 = 0
-    func add(_ name: String, _ words: [[UInt8]]) { RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes) }
+    func appendCommand(_ name: String, _ words: [[UInt8]]) { RedisReply.bulkArray([Array(name.utf8)] + words).write(to: &bytes) }
     for (key, entry) in entries where entry.expiry.map({ $0 > now }) ?? true {
       if key.database != database {
         database = key.database
-        add("select", [Array(String(database).utf8)])
+        appendCommand("select", [Array(String(database).utf8)])
       }
       let (name, words) = RedisStore.restoreCommand(entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: words.count, by: 1_000) {
-        add(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
+        appendCommand(name, [key.bytes] + words[start..<min(start + 1_000, words.count)])
       }
       if let expiry = entry.expiry {
-        add("pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
+        appendCommand("pexpireat", [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
       }
     }
     return bytes

@@ -7,39 +7,39 @@ extension RedisStore {
     let words = request.words
     let now = request.now
     switch request.name {
-    case "zadd": return try addScores(request)
+    case "zadd": return try runZAdd(request)
     case "zincrby":
       let number = try RedisRequest.parseFloat(words[2])
       return .bulk(
         RedisRequest.formatNumber(
-          try updateCollection(.scores, request.key(), at: now) { members throws(RedisError) in
+          try updateCollection(.scores, request.keyArgument(), at: now) { members throws(RedisError) in
             let sum = (members[RedisKey(words[3])] ?? 0) + number
             members[RedisKey(words[3])] = sum
             return sum
           }))
     case "zrem":
-      if entry(request.key(), at: now) == nil { return .integer(0) }
+      if unexpiredEntry(request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
-        try updateCollection(.scores, request.key(), at: now) { members throws(RedisError) in
+        try updateCollection(.scores, request.keyArgument(), at: now) { members throws(RedisError) in
           words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
-    case "zcard": return .integer(try read(.scores, request.key(), at: now).count)
+    case "zcard": return .integer(try readCollection(.scores, request.keyArgument(), at: now).count)
     case "zscore":
-      return .bulkOrNull(try read(.scores, request.key(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
+      return .bulkOrNull(try readCollection(.scores, request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
     case "zrank", "zrevrank":
-      let order = try ranking(request.key(), at: now, backwards: request.name == "zrevrank")
+      let order = try membersByScore(request.keyArgument(), at: now, backwards: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
-    case "zrange", "zrevrange": return try range(request)
+    case "zrange", "zrevrange": return try runZRange(request)
     case "zrangebyscore", "zcount":
       let low = try RedisStore.parseScoreBound(words[2])
       let high = try RedisStore.parseScoreBound(words[3])
-      let found = try ranking(request.key(), at: now, backwards: false).filter {
+      let found = try membersByScore(request.keyArgument(), at: now, backwards: false).filter {
         (low.isOpen ? $0.score > low.score : $0.score >= low.score)
           && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
       }
       if request.name == "zcount" { return .integer(found.count) }
-      let withScores = words.count > 4 && request.option(4) == "WITHSCORES"
-      return RedisStore.reply(found[...], withScores: withScores)
+      let withScores = words.count > 4 && request.uppercasedArgument(4) == "WITHSCORES"
+      return RedisStore.makeRangeReply(found[...], withScores: withScores)
     default: return nil
     }
   }
@@ -47,29 +47,29 @@ extension RedisStore {
   private typealias Ranked = (member: [UInt8], score: Double)
 
   /// Returns the members by score, with ties by name. Sorting on demand is enough, as sets in a lab are small.
-  private mutating func ranking(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked] {
-    let members = try read(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
+  private mutating func membersByScore(_ key: RedisKey, at now: Instant, backwards: Bool) throws(RedisError) -> [Ranked] {
+    let members = try readCollection(.scores, key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
     let ranked = sorted.map { (member: $0.key.bytes, score: $0.score) }
     return backwards ? ranked.reversed() : ranked
   }
 
-  private mutating func range(_ request: RedisRequest) throws(RedisError) -> RedisReply {
+  private mutating func runZRange(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var withScores = false
     var backwards = request.name == "zrevrange"
     for place in request.words.indices.dropFirst(4) {
-      switch request.option(place) {
+      switch request.uppercasedArgument(place) {
       case "WITHSCORES": withScores = true
       case "REV": backwards = true
       default: throw .syntax
       }
     }
-    let order = try ranking(request.key(), at: request.now, backwards: backwards)
-    let range = RedisRequest.range(try request.integer(2), try request.integer(3), of: order.count)
-    return RedisStore.reply(order[range], withScores: withScores)
+    let order = try membersByScore(request.keyArgument(), at: request.now, backwards: backwards)
+    let range = RedisRequest.resolveIndexRange(try request.parseIntegerArgument(2), try request.parseIntegerArgument(3), of: order.count)
+    return RedisStore.makeRangeReply(order[range], withScores: withScores)
   }
 
-  private static func reply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
+  private static func makeRangeReply(_ ranked: ArraySlice<Ranked>, withScores: Bool) -> RedisReply {
     .bulkArray(ranked.flatMap { withScores ? [$0.member, RedisRequest.formatNumber($0.score)] : [$0.member] })
   }
 
@@ -82,11 +82,11 @@ extension RedisStore {
     return (score, isOpen)
   }
 
-  private mutating func addScores(_ request: RedisRequest) throws(RedisError) -> RedisReply {
+  private mutating func runZAdd(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var place = 2
     var options: [String] = []
-    while place < request.words.count, ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.option(place)) {
-      options.append(request.option(place))
+    while place < request.words.count, ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(place)) {
+      options.append(request.uppercasedArgument(place))
       place += 1
     }
     let pairs = request.words[place...]
@@ -96,7 +96,7 @@ extension RedisStore {
       scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(
-      try updateCollection(.scores, request.key(), at: request.now) { members throws(RedisError) in
+      try updateCollection(.scores, request.keyArgument(), at: request.now) { members throws(RedisError) in
         var added = 0
         var changed = 0
         for (member, score) in scores {

@@ -35,7 +35,7 @@ struct RedisStore: Sendable {
   var count: Int { entries.count }
 
   /// Returns the entry for a key, removing it instead if it has expired.
-  mutating func entry(_ key: RedisKey, at now: Instant) -> Entry? {
+  mutating func unexpiredEntry(_ key: RedisKey, at now: Instant) -> Entry? {
     guard let entry = entries[key] else { return nil }
     guard let expiry = entry.expiry, expiry <= now else { return entry }
     entries[key] = nil
@@ -49,14 +49,14 @@ struct RedisStore: Sendable {
   }
 
   /// Sets a key's expiry time; nil removes the expiry.
-  mutating func expire(_ key: RedisKey, at instant: Instant?) {
+  mutating func setExpiry(_ key: RedisKey, at instant: Instant?) {
     entries[existing: key].expiry = instant
     changes += 1
   }
 
   /// Removes a key. Returns false if it did not exist.
   mutating func remove(_ key: RedisKey, at now: Instant) -> Bool {
-    guard entry(key, at: now) != nil else { return false }
+    guard unexpiredEntry(key, at: now) != nil else { return false }
     entries[key] = nil
     isFullSince = nil
     changes += 1
@@ -64,7 +64,7 @@ struct RedisStore: Sendable {
   }
 
   /// Removes all keys of a database, or of all databases if it is nil.
-  mutating func flush(_ database: UInt8?) {
+  mutating func flushDatabase(_ database: UInt8?) {
     if let database {
       for key in entries.keys where key.database == database { entries[key] = nil }
     } else {
@@ -86,15 +86,15 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the string value of a key, or nil if the key does not exist.
-  mutating func text(_ key: RedisKey, at now: Instant) throws(RedisError) -> [UInt8]? {
-    guard let entry = entry(key, at: now) else { return nil }
+  mutating func stringValue(_ key: RedisKey, at now: Instant) throws(RedisError) -> [UInt8]? {
+    guard let entry = unexpiredEntry(key, at: now) else { return nil }
     guard case .text(let bytes) = entry.value else { throw .wrongType }
     return bytes
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func read<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError) -> C {
-    guard var value = entry(key, at: now)?.value else { return kind.empty }
+  mutating func readCollection<C>(_ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant) throws(RedisError) -> C {
+    guard var value = unexpiredEntry(key, at: now)?.value else { return kind.empty }
     guard let collection = kind.take(&value) else { throw .wrongType }
     return collection
   }
@@ -103,7 +103,7 @@ struct RedisStore: Sendable {
   mutating func updateCollection<C, Result>(
     _ kind: RedisCollectionType<C>, _ key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisError) -> Result
   ) throws(RedisError) -> Result {
-    if entry(key, at: now) == nil { entries[key] = Entry(value: kind.value(kind.empty)) }
+    if unexpiredEntry(key, at: now) == nil { entries[key] = Entry(value: kind.value(kind.empty)) }
     guard var collection = kind.take(&entries[existing: key].value) else { throw .wrongType }
     defer {
       let value = kind.value(collection)

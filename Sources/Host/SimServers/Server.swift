@@ -6,7 +6,7 @@ import SimSockets
 /// The host delivers `.started` first, then events for incoming and outgoing connections. Redis and the database handle
 /// SIGINT and SIGTERM by saving and exiting with 0; the other servers leave stopping to their container. Memory use is
 /// bounded, and a copy of the value is a snapshot.
-public struct Server: NetProgram {
+public struct SimulatedServer: NetProgram {
   /// The description that this server was created from.
   public let description: ServerDescription
 
@@ -14,7 +14,7 @@ public struct Server: NetProgram {
   private var web: WebServer?
   private var redis: RedisServer?
   private var rows: DatabaseServer?
-  private var worker: WorkerProgram?
+  private var worker: QueueWorkerProgram?
 
   /// Creates a server in its initial state.
   public init(_ description: ServerDescription) {
@@ -23,7 +23,7 @@ public struct Server: NetProgram {
     case .site(let site): web = WebServer(site)
     case .redis: redis = RedisServer()
     case .rows(let file): rows = DatabaseServer(file: file)
-    case .worker(let queue): worker = WorkerProgram(queue)
+    case .worker(let queue): worker = QueueWorkerProgram(queue)
     case .opaque: break
     }
   }

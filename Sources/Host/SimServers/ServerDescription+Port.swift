@@ -3,13 +3,13 @@ import SimSockets
 
 extension ServerDescription {
   /// Returns the listening port: the default, unless the command line, configuration or environment overrides it.
-  public func port(_ usual: UInt16, in context: ProgramContext) -> UInt16 {
+  public func listeningPort(_ usual: UInt16, in context: ProgramContext) -> UInt16 {
     let configured: String?
     switch (self, usual) {
     case (.site(let site), _):
       let variable = site.portOption == "port" ? context.environmentVariable("WHOAMI_PORT_NUMBER") : nil
       configured =
-        site.portOption.flatMap { context.option($0) } ?? variable
+        site.portOption.flatMap { context.commandLineOption($0) } ?? variable
         ?? (site.isRegistry ? context.environmentVariable("REGISTRY_HTTP_ADDR") : nil)
     case (.redis, _): configured = context.redisSetting("port")
     case (.rows, _):
@@ -36,7 +36,7 @@ extension ProgramContext {
   fileprivate func optionValue(_ names: [String]) -> String? {
     let words = commandWords
     for name in names {
-      if let value = ProgramContext.option(name, in: words) { return value }
+      if let value = ProgramContext.commandLineOption(name, in: words) { return value }
       guard name.count == 1 else { continue }
       if let word = words.first(where: { $0.hasPrefix("-" + name) && UInt16($0.dropFirst(2)) != nil }) {
         return String(word.dropFirst(2))

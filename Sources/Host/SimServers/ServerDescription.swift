@@ -17,16 +17,16 @@ public enum ServerDescription: Hashable, Sendable {
   /// Returns a server with one page: at `/` and `/index.html` for HTML, or on every path for other content types.
   public static func page(_ text: Template, type: String = "text/html; charset=utf-8") -> ServerDescription {
     let reply = WebReply(type: type, text)
-    let paths: [WebPath] = type.hasPrefix("text/html") ? ["/", "/index.html"] : ["/*"]
+    let paths: [URLPathPattern] = type.hasPrefix("text/html") ? ["/", "/index.html"] : ["/*"]
     return .site(WebSite(.go, routes: paths.map { WebRoute(nil, $0, reply) }))
   }
 
   /// Returns a web app that counts its visits in the Redis server at `host`.
-  public static func visits(
+  public static func visitCounter(
     in host: String, counting key: String = "hits", page: String = "Hello World! I have been seen {visits} times.\n",
     otherwise excuse: String? = nil
   ) -> ServerDescription {
-    let call = ServiceCall.redis("visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
+    let call = ServiceCall.redisCall("visits", "INCR \(key)", at: Template(host), otherwise: excuse.map { Template($0) })
     let route = WebRoute("GET", "/", .html(Template(page)), calls: [call])
     return .site(WebSite(.flask, routes: [route], log: .python))
   }
@@ -36,7 +36,7 @@ public enum ServerDescription: Hashable, Sendable {
     let reply = WebReply(
       headers: [.init("X-App-Name", "http-echo"), .init("X-App-Version", "1.0.0")],
       "{argument:text?env:ECHO_TEXT|hello-world}\n")
-    let log = WebLog("{log-time} {header:Host} {remote} \"{request-line}\" {status} {size} \"{header:User-Agent}\" 0s")
+    let log = AccessLogFormat("{log-time} {header:Host} {remote} \"{request-line}\" {status} {size} \"{header:User-Agent}\" 0s")
     var site = WebSite(.go, routes: [WebRoute(nil, "/*", reply)], log: log)
     site.portOption = "listen"
     return .site(site)

@@ -28,7 +28,7 @@ public struct ServiceCall: Hashable, Sendable {
   }
 
   /// Creates an HTTP call whose result is the response body. A status of 400 or higher is a failure.
-  public static func web(
+  public static func httpCall(
     _ name: String, _ method: String = "GET", _ url: Template, body: Template? = nil, otherwise: Template? = nil
   ) -> ServiceCall {
     ServiceCall(name, .web(method: method, url: url, body: body), otherwise: otherwise)
@@ -36,7 +36,7 @@ public struct ServiceCall: Hashable, Sendable {
 
   /// Creates a Redis call such as `INCR hits`. The command is split, with redis-cli's quoting, before placeholders are
   /// expanded, so values may contain any bytes.
-  public static func redis(
+  public static func redisCall(
     _ name: String, _ command: String, at host: Template = "redis:6379", otherwise: Template? = nil
   ) -> ServiceCall {
     let words = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
@@ -45,7 +45,7 @@ public struct ServiceCall: Hashable, Sendable {
   }
 
   /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.
-  public static func rows(_ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil)
+  public static func databaseCall(_ name: String, _ line: Template, at host: Template = "db:5432", otherwise: Template? = nil)
     -> ServiceCall
   {
     ServiceCall(name, .rows(host: host, line: line), otherwise: otherwise)

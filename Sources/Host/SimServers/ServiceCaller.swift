@@ -7,19 +7,19 @@ import SimSockets
 /// number. A call ends with a result, with a failure, or by `cancel`.
 struct ServiceCaller: Sendable {
   /// A response parser for the call's protocol.
-  private enum Reader: Sendable {
+  private enum ResponseParser: Sendable {
     case web(WebMessageReader)
     /// With `takesLast`, the result is the entry of a `BLPOP` reply, without the list's name.
     case redis(RedisProtocolParser, takesLast: Bool)
     case line([UInt8])
   }
 
-  private struct Call: Sendable {
+  private struct InFlightServiceCall: Sendable {
     var host: DNSLookup?
     var port: UInt16
     var addresses: ArraySlice<IPv4Address>
     var question: [UInt8]
-    var reader: Reader
+    var reader: ResponseParser
     var deadline: Instant
   }
 
@@ -29,17 +29,17 @@ struct ServiceCaller: Sendable {
     var result: [UInt8]?
   }
 
-  private var calls: SortedMap<Int, Call> = [:]
+  private var calls: SortedMap<Int, InFlightServiceCall> = [:]
   private var last = 0
 
   /// The earliest timeout of the calls in flight. A linear search is enough, because there are few.
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func begin(_ call: ServiceCall, _ context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
+  mutating func startCall(_ call: ServiceCall, _ context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
     let host: String
     let question: [UInt8]
-    let reader: Reader
+    let reader: ResponseParser
     var usualPort: UInt16 = 80
     switch call.question {
     case .web(let method, let url, let body):
@@ -48,7 +48,7 @@ struct ServiceCaller: Sendable {
       let rest = text.dropFirst(7)
       host = String(rest.prefix { $0 != "/" && $0 != "?" })
       let path = String(rest.dropFirst(host.count))
-      question = ServiceCaller.request(method, path, host, body.map { context.render($0) })
+      question = ServiceCaller.encodeHTTPRequest(method, path, host, body.map { context.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
     case .redis(let address, let words):
       host = context.renderString(address)
@@ -66,7 +66,7 @@ struct ServiceCaller: Sendable {
     let parts = host.split(separator: ":")
     guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
     last += 1
-    var began = Call(
+    var began = InFlightServiceCall(
       host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout)
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.own(last), to: SocketAddress(address, port)))
@@ -93,28 +93,28 @@ struct ServiceCaller: Sendable {
       for (number, call) in calls where call.host == question {
         if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
         calls[existing: number].host = nil
-        if !dial(number, into: &out) { failed.append(end(number, nil)) }
+        if !connectToNextAddress(number, into: &out) { failed.append(finishCall(number, nil)) }
       }
       return failed
     case .connected(.own(let number)):
       if let call = calls[number] { out.post(.send(.own(number), call.question)) }
     case .failed(.own(let number), _):
-      if calls.contains(number), !dial(number, into: &out) { return [end(number, nil)] }
+      if calls.contains(number), !connectToNextAddress(number, into: &out) { return [finishCall(number, nil)] }
     case .received(.own(let number), let bytes):
       guard calls.contains(number) else { break }
-      if let answer = ServiceCaller.read(bytes, with: &calls[existing: number].reader) {
+      if let answer = ServiceCaller.parseResponse(bytes, with: &calls[existing: number].reader) {
         out.post(.close(.own(number)))
-        return [end(number, answer.result)]
+        return [finishCall(number, answer.result)]
       }
     case .finished(.own(let number)):
       guard let call = calls[number] else { break }
       out.post(.close(.own(number)))
       if case .web(var reader) = call.reader, let answer = reader.finishAtEndOfStream() {
-        return [end(number, ServiceCaller.result(answer))]
+        return [finishCall(number, ServiceCaller.resultBody(answer))]
       }
-      return [end(number, nil)]
+      return [finishCall(number, nil)]
     case .reset(.own(let number)):
-      if calls.contains(number) { return [end(number, nil)] }
+      if calls.contains(number) { return [finishCall(number, nil)] }
     case .due:
       let late = calls.filter { $0.value.deadline <= now }.map(\.key)
       for number in late { cancel(number, into: &out) }
@@ -124,25 +124,25 @@ struct ServiceCaller: Sendable {
     return []
   }
 
-  private mutating func end(_ number: Int, _ result: [UInt8]?) -> Outcome {
+  private mutating func finishCall(_ number: Int, _ result: [UInt8]?) -> Outcome {
     calls[number] = nil
     return Outcome(call: number, result: result)
   }
 
   /// Connects to the call's next address. Returns false if none is left.
-  private mutating func dial(_ number: Int, into out: inout Outbox<NetAction>) -> Bool {
+  private mutating func connectToNextAddress(_ number: Int, into out: inout Outbox<NetAction>) -> Bool {
     guard let address = calls[existing: number].addresses.popFirst() else { return false }
     out.post(.dial(.own(number), to: SocketAddress(address, calls[existing: number].port)))
     return true
   }
 
   /// Parses more response bytes. Returns nil while the response is incomplete.
-  private static func read(_ bytes: [UInt8], with reader: inout Reader) -> (result: [UInt8]?, Void)? {
+  private static func parseResponse(_ bytes: [UInt8], with reader: inout ResponseParser) -> (result: [UInt8]?, Void)? {
     switch reader {
     case .web(var web):
       guard let answers = try? web.parse(bytes) else { return (nil, ()) }
       reader = .web(web)
-      return answers.first { ($0.status ?? 0) >= 200 }.map { (result($0), ()) }
+      return answers.first { ($0.status ?? 0) >= 200 }.map { (resultBody($0), ()) }
     case .redis(var redis, let takesLast):
       guard let replies = try? redis.parse(bytes) else { return (nil, ()) }
       reader = .redis(redis, takesLast: takesLast)
@@ -156,12 +156,12 @@ struct ServiceCaller: Sendable {
     }
   }
 
-  private static func result(_ answer: WebMessage) -> [UInt8]? {
+  private static func resultBody(_ answer: WebMessage) -> [UInt8]? {
     // Drop the trailing newline, because the result is embedded in another page.
     (answer.status ?? 500) >= 400 ? nil : answer.body.last == 10 ? answer.body.dropLast() : answer.body
   }
 
-  private static func request(_ method: String, _ path: String, _ host: String, _ body: [UInt8]?) -> [UInt8] {
+  private static func encodeHTTPRequest(_ method: String, _ path: String, _ host: String, _ body: [UInt8]?) -> [UInt8] {
     let target = path.hasPrefix("/") ? path : "/" + path
     var request = WebMessage(
       start: "\(method) \(target) HTTP/1.1",

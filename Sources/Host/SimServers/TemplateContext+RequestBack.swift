@@ -6,7 +6,7 @@ import SimSockets
 extension TemplateContext {
   /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
   func writeWhoami(to bytes: inout [UInt8]) {
-    if let name = place.option("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
+    if let name = place.commandLineOption("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
       bytes.append(contentsOf: "Name: \(name)\n".utf8)
     }
     bytes.append(contentsOf: "Hostname: \(place.hostname)\nIP: 127.0.0.1\nIP: ::1\n".utf8)
@@ -26,29 +26,29 @@ extension TemplateContext {
 
   /// Writes the host name, the IP addresses and the request as JSON.
   func writeWhoamiJSON(to bytes: inout [UInt8]) {
-    func quoted(_ text: String) -> String { String(decoding: JSONText.quoted(text.utf8), as: UTF8.self) }
-    var fields = ["\"hostname\":\(quoted(place.hostname))"]
+    func jsonQuoted(_ text: String) -> String { String(decoding: JSONFieldScanner.quoted(text.utf8), as: UTF8.self) }
+    var fields = ["\"hostname\":\(jsonQuoted(place.hostname))"]
     fields.append(
-      "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(quoted).joined(separator: ",") + "]")
+      "\"ip\":[" + (["127.0.0.1", "::1"] + place.addresses.map(\.description)).map(jsonQuoted).joined(separator: ",") + "]")
     let headers = SortedMap(goHeaders.filter { $0.name != "Host" }.map { ($0.name, $0.value) })
     fields.append(
-      "\"headers\":{" + headers.map { "\(quoted($0.key)):[\(quoted($0.value))]" }.joined(separator: ",") + "}")
-    fields.append("\"url\":\(quoted(request?.target ?? ""))")
-    fields.append("\"host\":\(quoted(request?.header("Host") ?? ""))")
-    fields.append("\"method\":\(quoted(request?.method ?? ""))")
-    if let name = place.option("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
-      fields.append("\"name\":\(quoted(name))")
+      "\"headers\":{" + headers.map { "\(jsonQuoted($0.key)):[\(jsonQuoted($0.value))]" }.joined(separator: ",") + "}")
+    fields.append("\"url\":\(jsonQuoted(request?.target ?? ""))")
+    fields.append("\"host\":\(jsonQuoted(request?.header("Host") ?? ""))")
+    fields.append("\"method\":\(jsonQuoted(request?.method ?? ""))")
+    if let name = place.commandLineOption("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
+      fields.append("\"name\":\(jsonQuoted(name))")
     }
-    fields.append("\"remoteAddr\":\(quoted(remote?.description ?? ""))")
+    fields.append("\"remoteAddr\":\(jsonQuoted(remote?.description ?? ""))")
     bytes.append(contentsOf: ("{" + fields.joined(separator: ",") + "}\n").utf8)
   }
 
   /// Writes as many filler bytes as the query's `size` and `unit` request, up to 100 MiB: repeated letters between `|`.
   func writeFiller(to bytes: inout [UInt8]) {
-    let query = FormText.query(of: request?.target ?? "")
-    func word(_ name: String) -> String { String(decoding: FormText.value(of: name, in: query) ?? [], as: UTF8.self) }
+    let query = URLEncodedForm.query(of: request?.target ?? "")
+    func queryParameter(_ name: String) -> String { String(decoding: URLEncodedForm.value(of: name, in: query) ?? [], as: UTF8.self) }
     let units = ["KB": 1 << 10, "MB": 1 << 20, "GB": 1 << 30]
-    let wanted = max(1, Int(word("size")) ?? 1).multipliedReportingOverflow(by: units[word("unit").uppercased()] ?? 1)
+    let wanted = max(1, Int(queryParameter("size")) ?? 1).multipliedReportingOverflow(by: units[queryParameter("unit").uppercased()] ?? 1)
     let size = wanted.overflow ? 100 << 20 : min(wanted.partialValue, 100 << 20)
     let letters = Array("-ABCDEFGHIJKLMNOPQRSTUVWXYZ".utf8)
     bytes.reserveCapacity(bytes.count + size)

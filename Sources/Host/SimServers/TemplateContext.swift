@@ -20,7 +20,7 @@ struct TemplateContext {
     if template.pieces.count == 1, case .text(let bytes) = template.pieces[0] { return bytes }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(128)
-    write(template, to: &bytes)
+    appendRendered(template, to: &bytes)
     return bytes
   }
 
@@ -28,24 +28,24 @@ struct TemplateContext {
   func renderString(_ template: Template) -> String { String(decoding: render(template), as: UTF8.self) }
 
   /// Renders a template and appends the result.
-  func write(_ template: Template, to bytes: inout [UInt8]) {
+  func appendRendered(_ template: Template, to bytes: inout [UInt8]) {
     for piece in template.pieces {
       switch piece {
       case .text(let text): bytes.append(contentsOf: text)
       case .value(let values, let otherwise, .plain):
-        if !values.contains(where: { write($0, to: &bytes) }) { bytes.append(contentsOf: otherwise) }
+        if !values.contains(where: { appendPlaceholderValue($0, to: &bytes) }) { bytes.append(contentsOf: otherwise) }
       case .value(let values, let otherwise, let escaping):
         var value: [UInt8] = []
-        if !values.contains(where: { write($0, to: &value) }) { value = otherwise }
-        bytes.append(contentsOf: escaping == .json ? JSONText.quoted(value) : FormText.htmlEscaped(value))
+        if !values.contains(where: { appendPlaceholderValue($0, to: &value) }) { value = otherwise }
+        bytes.append(contentsOf: escaping == .json ? JSONFieldScanner.quoted(value) : URLEncodedForm.htmlEscaped(value))
       }
     }
   }
 
   /// Appends the value of a placeholder. Returns false if it has no value.
-  private func write(_ value: Template.Value, to bytes: inout [UInt8]) -> Bool {
+  private func appendPlaceholderValue(_ value: Template.Value, to bytes: inout [UInt8]) -> Bool {
     // Path parameters and call results override built-in names such as `{id}` and `{body}`.
-    if !results.isEmpty, let own = value.word.flatMap(result) {
+    if !results.isEmpty, let own = value.word.flatMap(namedValue) {
       bytes.append(contentsOf: own)
       return true
     }
@@ -72,19 +72,19 @@ struct TemplateContext {
     case .filler: writeFiller(to: &bytes)
     case .header(let name): return bytes.append(optional: request?.header(name)?.utf8)
     case .query(let name):
-      return bytes.append(optional: request.flatMap { FormText.value(of: name, in: FormText.query(of: $0.target)) })
-    case .form(let name): return bytes.append(optional: request.flatMap { FormText.value(of: name, in: $0.body[...]) })
-    case .cookie(let name): return bytes.append(optional: request.flatMap { FormText.cookie(name, in: $0) })
+      return bytes.append(optional: request.flatMap { URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: $0.target)) })
+    case .form(let name): return bytes.append(optional: request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
+    case .cookie(let name): return bytes.append(optional: request.flatMap { URLEncodedForm.cookie(name, in: $0) })
     case .environment(let name): return bytes.append(optional: place.environmentVariable(name)?.utf8)
-    case .argument(let name): return bytes.append(optional: place.option(name)?.utf8)
-    case .named(let name): return bytes.append(optional: result(name))
+    case .argument(let name): return bytes.append(optional: place.commandLineOption(name)?.utf8)
+    case .named(let name): return bytes.append(optional: namedValue(name))
     case .field(let name, let field):
-      return bytes.append(optional: result(name).flatMap { JSONText.field(field, of: $0) })
+      return bytes.append(optional: namedValue(name).flatMap { JSONFieldScanner.extractField(field, of: $0) })
     }
     return true
   }
 
-  private func result(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
+  private func namedValue(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
 
   /// A unique request ID of sixteen hexadecimal digits, in place of one that a real program would generate randomly.
   private var requestID: String {
@@ -105,9 +105,9 @@ struct NamedBytes: Hashable, Sendable {
 
 extension ProgramContext {
   /// Returns the value of `-name=value` or `-name value` in the container's command line, with one or two dashes.
-  func option(_ name: String) -> String? { ProgramContext.option(name, in: arguments) }
+  func commandLineOption(_ name: String) -> String? { ProgramContext.commandLineOption(name, in: arguments) }
 
-  static func option(_ name: String, in words: [String]) -> String? {
+  static func commandLineOption(_ name: String, in words: [String]) -> String? {
     for (index, word) in words.enumerated() where word.utf8.first == UInt8(ascii: "-") {
       let bare = word.drop { $0 == "-" }
       if bare.hasPrefix(name + "=") { return String(bare.dropFirst(name.count + 1)) }

@@ -31,11 +31,11 @@ extension WebServer {
     /// Parses received bytes. Returns whether the client is waiting for `100 Continue`.
     mutating func receive(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
-      read(bytes)
+      parseRequests(bytes)
       return reader.takeExpectsContinue()
     }
 
-    private mutating func read(_ bytes: [UInt8]) {
+    private mutating func parseRequests(_ bytes: [UInt8]) {
       if failure != nil { return }
       do throws(WebMessageError) {
         let messages = try reader.parse(bytes)
@@ -47,8 +47,8 @@ extension WebServer {
 
     /// Returns the next request, or after all requests any parse error. An incomplete request at end of input is an
     /// error.
-    mutating func next() -> PendingWork {
-      if waiting.isEmpty { read([]) }
+    mutating func nextPendingWork() -> PendingWork {
+      if waiting.isEmpty { parseRequests([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }
       if let failure { return .failure(failure) }
       if !isEnding { return .nothing }

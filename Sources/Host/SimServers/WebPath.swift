@@ -1,7 +1,7 @@
 /// A URL path pattern, such as `/accounts/{id}` or `/static/*`.
 ///
 /// `{name}` matches one segment, which templates can use by that name. A final `*` matches any remainder, even none.
-public struct WebPath: Hashable, Sendable, ExpressibleByStringLiteral {
+public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
   private enum Part: Hashable, Sendable {
     case exactly([UInt8])
     case any(String)

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// A served static file with its response headers, cached for the next request.
-struct WebFile: Sendable {
+struct CachedStaticFile: Sendable {
   /// The request path.
   var path: [UInt8]
   /// The file's path in the container.
@@ -14,7 +14,7 @@ struct WebFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], _ folder: WebFolder, _ context: TemplateContext, _ socket: SocketNumber,
+    _ path: [UInt8], _ folder: StaticFileDirectory, _ context: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     let method = context.request?.method ?? ""
@@ -24,7 +24,7 @@ extension WebServer {
     }
     // Comparing an unchanged body is cheap, because both usually share the same storage.
     if let file = lastFile, file.path == path, let body = context.place.read(file.name), body == file.body {
-      send(file, context, socket, into: &out)
+      sendFile(file, context, socket, into: &out)
       return
     }
     guard let name = WebServer.normalizedPath(path) else {
@@ -38,34 +38,34 @@ extension WebServer {
       var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, style: site.style))
       head.modified = Array(date.rfc1123("GMT").utf8)
       head.tag = WebServer.entityTag(size: body.count, date: date, style: site.style)
-      let file = WebFile(path: path, name: place, body: body, head: head)
+      let file = CachedStaticFile(path: path, name: place, body: body, head: head)
       lastFile = file
-      send(file, context, socket, into: &out)
+      sendFile(file, context, socket, into: &out)
     } else if !isFolder, context.place.read(folder.path + name + "/" + folder.index) != nil {
       // Redirect a directory to its path with a trailing slash, so that relative links work.
       var page = site.style.errorPage(301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
-      reply(page, context, socket, into: &out)
+      sendReply(page, context, socket, into: &out)
     } else {
       sendErrorPage(name == "/" && site.style == .nginx ? 403 : 404, context, socket, into: &out)
     }
   }
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
-  private mutating func send(
-    _ file: WebFile, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
+  private mutating func sendFile(
+    _ file: CachedStaticFile, _ context: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = file.head
     if let known = context.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
       head.status = 304
-      send(head, [], context, socket, into: &out)
+      sendResponse(head, [], context, socket, into: &out)
     } else if let range = WebServer.parseRange(context.request?.header("Range"), of: file.body.count) {
       head.status = 206
       let duration = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(file.body.count)"
       head.own.append(("Content-Range", Array(duration.utf8)))
-      send(head, Array(file.body[range]), context, socket, into: &out)
+      sendResponse(head, Array(file.body[range]), context, socket, into: &out)
     } else {
-      send(head, file.body, context, socket, into: &out)
+      sendResponse(head, file.body, context, socket, into: &out)
     }
   }
 
@@ -105,7 +105,7 @@ extension WebServer {
   }
 
   /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
-  private static func entityTag(size: Int, date: Timestamp, style: WebStyle) -> [UInt8] {
+  private static func entityTag(size: Int, date: Timestamp, style: WebServerFlavor) -> [UInt8] {
     let text =
       style == .apache
       ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""
@@ -124,7 +124,7 @@ extension WebServer {
     return Int(ends[1]).flatMap { $0 >= first ? first..<min($0, size - 1) + 1 : nil }
   }
 
-  private static func contentType(of file: String, style: WebStyle) -> String {
+  private static func contentType(of file: String, style: WebServerFlavor) -> String {
     let ending = file.utf8.reversed().prefix { $0 != UInt8(ascii: ".") && $0 != UInt8(ascii: "/") }
     let name = String(decoding: ending.reversed(), as: UTF8.self).lowercased()
     return types[name] ?? (style == .apache ? "" : "application/octet-stream")

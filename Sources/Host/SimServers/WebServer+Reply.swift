@@ -7,7 +7,7 @@ struct DateHeaderCache: Sendable {
   private var text: [UInt8] = []
 
   /// Returns the `Date` header value, such as `Thu, 01 Jan 2026 00:00:10 GMT`.
-  mutating func date(_ now: Instant) -> [UInt8] {
+  mutating func headerValue(_ now: Instant) -> [UInt8] {
     let current = now.nanoseconds / 1_000_000_000
     if current != second {
       second = current
@@ -29,13 +29,13 @@ struct WebResponseHead: Sendable {
 
 extension WebServer {
   /// Renders a reply's templates and sends the response.
-  mutating func reply(
+  mutating func sendReply(
     _ reply: WebReply, _ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>
   ) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.own.append((header.name, filling.render(header.value))) }
     if let line = reply.line { out.post(.write(.output, filling.render(line) + [10])) }
-    send(head, filling.render(reply.body), filling, socket, into: &out)
+    sendResponse(head, filling.render(reply.body), filling, socket, into: &out)
   }
 
   /// Sends the server's default error page for a status.
@@ -45,7 +45,7 @@ extension WebServer {
   ) {
     var page = site.style.errorPage(status, server: site.server ?? site.style.server)
     if !methods.isEmpty { page.headers.append(.init("Allow", Template(methods.joined(separator: ", ")))) }
-    reply(page, filling, socket, into: &out)
+    sendReply(page, filling, socket, into: &out)
   }
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
@@ -60,7 +60,7 @@ extension WebServer {
   }
 
   /// Sends a response and writes the access log line. Then closes the connection or crashes, if the site says so.
-  mutating func send(
+  mutating func sendResponse(
     _ head: WebResponseHead, _ body: [UInt8], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
@@ -72,7 +72,7 @@ extension WebServer {
     // A large body is sent separately, to avoid copying it after the headers.
     let isLarge = body.count > 16 << 10
     bytes.reserveCapacity(384 + (isLarge ? 0 : body.count))
-    write(head, length: body.count, request, keepsAlive: keepsAlive, now: filling.now, to: &bytes)
+    writeResponseHead(head, length: body.count, request, keepsAlive: keepsAlive, now: filling.now, to: &bytes)
     let hasBody = !isHead && !body.isEmpty && head.status != 204 && head.status != 304
     if hasBody, !isLarge { bytes.append(contentsOf: body) }
     out.post(.send(socket, bytes))
@@ -87,7 +87,7 @@ extension WebServer {
     if isCrash, let crash = site.crash { out.post(.exit(crash.code)) }
   }
 
-  private mutating func write(
+  private mutating func writeResponseHead(
     _ head: WebResponseHead, length: Int, _ request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
   ) {
     let style = site.style
@@ -97,7 +97,7 @@ extension WebServer {
     if head.status == 200, style != .spring {
       bytes.append(static: "OK")
     } else {
-      bytes.append(contentsOf: style.reason(head.status).utf8)
+      bytes.append(contentsOf: style.reasonPhrase(head.status).utf8)
     }
     bytes.append(static: "\r\n")
     // A CGI response has only the headers that the script wrote.
@@ -108,7 +108,7 @@ extension WebServer {
     for field in style.fields {
       switch field {
       case .server: if let server = site.server ?? style.server { bytes.append(header: "Server", server.utf8) }
-      case .date: if !isScript { bytes.append(header: "Date", clock.date(now)) }
+      case .date: if !isScript { bytes.append(header: "Date", clock.headerValue(now)) }
       case .type:
         if !head.type.isEmpty, !isBare, !isSet {
           bytes.append(header: style == .python || style == .busybox ? "Content-type" : "Content-Type", head.type.utf8)
@@ -123,7 +123,7 @@ extension WebServer {
       case .tag: if let tag = head.tag { bytes.append(header: "ETag", tag) }
       case .ranges: if head.tag != nil, !isBare { bytes.append(static: "Accept-Ranges: bytes\r\n") }
       case .connection:
-        if !isScript { writeConnection(request, keepsAlive: keepsAlive, status: head.status, to: &bytes) }
+        if !isScript { writeConnectionHeader(request, keepsAlive: keepsAlive, status: head.status, to: &bytes) }
       case .own:
         if isSet, !isBare, !head.type.isEmpty { bytes.append(header: "Content-Type", head.type.utf8) }
         for header in head.own {
@@ -140,7 +140,7 @@ extension WebServer {
     bytes.append(static: "\r\n")
   }
 
-  private func writeConnection(_ request: WebMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8]) {
+  private func writeConnectionHeader(_ request: WebMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8]) {
     switch (site.style, keepsAlive) {
     case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
     case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")

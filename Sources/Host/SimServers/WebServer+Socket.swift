@@ -3,7 +3,7 @@ import SimSockets
 
 extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
-  mutating func upgrade(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
+  mutating func upgradeToWebSocket(_ request: WebMessage, _ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
     guard request.hasToken("websocket", in: "Upgrade"), let key = request.header("Sec-WebSocket-Key") else {
       return false
     }
@@ -15,12 +15,12 @@ extension WebServer {
     let rest = connections[existing: socket].reader.takeRest()
     connections[socket] = nil
     sockets[socket] = WebSocketReader()
-    if !rest.isEmpty { echo(rest, socket, into: &out) }
+    if !rest.isEmpty { echoWebSocketFrames(rest, socket, into: &out) }
     return true
   }
 
   /// Echoes a WebSocket client's frames back to it.
-  mutating func echo(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func echoWebSocketFrames(_ bytes: [UInt8], _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.
       out.post(.send(socket, WebSocketReader.encodeFrame(0x88, [3, 234])))

@@ -11,7 +11,7 @@ import SimSockets
 /// **Differs from Docker**: there is no limit on workers, and a file's modification time is derived from its contents,
 /// so that a changed page gets a new `ETag`.
 struct WebServer: Sendable {
-  struct Exchange: Sendable {
+  struct PendingHTTPExchange: Sendable {
     var request: WebMessage
     var route: WebRoute
     var results: [NamedBytes]
@@ -25,7 +25,7 @@ struct WebServer: Sendable {
 
   let site: WebSite
   var connections: SortedMap<SocketNumber, Connection> = [:]
-  var exchanges: SortedMap<SocketNumber, Exchange> = [:]
+  var exchanges: SortedMap<SocketNumber, PendingHTTPExchange> = [:]
   var sockets: SortedMap<SocketNumber, WebSocketReader> = [:]
   private var caller = ServiceCaller()
   /// The client connection for each service call in flight.
@@ -36,7 +36,7 @@ struct WebServer: Sendable {
   var clock = DateHeaderCache()
   var proxy: ProxyState?
   /// The most recently served file, cached because most sites get repeated requests for it.
-  var lastFile: WebFile?
+  var lastFile: CachedStaticFile?
 
   init(_ site: WebSite) {
     self.site = site
@@ -56,17 +56,17 @@ struct WebServer: Sendable {
     case .received(.accepted(let number), let bytes):
       let socket = SocketNumber.accepted(number)
       if sockets.contains(socket) {
-        echo(bytes, socket, into: &out)
+        echoWebSocketFrames(bytes, socket, into: &out)
       } else if connections.contains(socket) {
         let waits = connections.update(socket) { $0.receive(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
-        serve(socket, in: context, at: now, into: &out)
+        serveQueuedRequests(socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
       if sockets.contains(socket), removeConnection(socket, into: &out) { out.post(.close(socket)) }
-      serve(socket, in: context, at: now, into: &out)
+      serveQueuedRequests(socket, in: context, at: now, into: &out)
     case .reset(.accepted(let number)): _ = removeConnection(.accepted(number), into: &out)
     case .due:
       handleTimers(in: context, at: now, into: &out)
@@ -102,7 +102,7 @@ struct WebServer: Sendable {
           scheduleTimer(socket, wake)
         } else {
           exchanges[existing: socket].wake = nil
-          resume(socket, in: context, at: now, into: &out)
+          resumeExchange(socket, in: context, at: now, into: &out)
         }
       }
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
@@ -117,10 +117,10 @@ struct WebServer: Sendable {
   // MARK: Requests
 
   /// Answers a connection's queued requests in order, until one needs a delay or a service call.
-  mutating func serve(
+  mutating func serveQueuedRequests(
     _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    while !exchanges.contains(socket), let next = connections.update(socket, { $0.next() }) {
+    while !exchanges.contains(socket), let next = connections.update(socket, { $0.nextPendingWork() }) {
       switch next {
       case .request(let request):
         served += 1
@@ -147,8 +147,8 @@ struct WebServer: Sendable {
   ) {
     var filling = TemplateContext(
       place: context, now: now, request: request, remote: connections[existing: socket].remote, number: served)
-    if proxy != nil { return route(filling, socket, into: &out) }
-    let path = WebServer.path(of: request)
+    if proxy != nil { return routeProxyRequest(filling, socket, into: &out) }
+    let path = WebServer.decodedPath(of: request)
     let method = request.method
     var allowed: [String] = []
     for route in site.routes {
@@ -157,14 +157,14 @@ struct WebServer: Sendable {
         allowed += route.methods
         continue
       }
-      if route.echoesSocket, upgrade(request, socket, into: &out) { return }
-      let pause = delay(of: route, filling)
+      if route.echoesSocket, upgradeToWebSocket(request, socket, into: &out) { return }
+      let pause = responseDelay(of: route, filling)
       filling.results = parts
       if pause <= .zero, route.calls.isEmpty {
-        reply(route.reply, filling, socket, into: &out)
+        sendReply(route.reply, filling, socket, into: &out)
         return
       }
-      exchanges[socket] = Exchange(
+      exchanges[socket] = PendingHTTPExchange(
         request: request, route: route, results: parts, number: served, wake: pause > .zero ? now + pause : nil)
       if pause > .zero {
         scheduleTimer(socket, now + pause)
@@ -174,7 +174,7 @@ struct WebServer: Sendable {
       return
     }
     if site.isRegistry {
-      reply(ImageCatalog.response(method: method, path, in: context), filling, socket, into: &out)
+      sendReply(RegistryCatalogEndpoint.response(method: method, path, in: context), filling, socket, into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
       serveFile(path, folder, filling, socket, into: &out)
     } else {
@@ -182,20 +182,20 @@ struct WebServer: Sendable {
     }
   }
 
-  private func delay(of route: WebRoute, _ context: TemplateContext) -> Duration {
+  private func responseDelay(of route: WebRoute, _ context: TemplateContext) -> Duration {
     guard let name = route.delayedBy, let request = context.request,
-      let text = FormText.value(of: name, in: FormText.query(of: request.target)),
+      let text = URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: request.target)),
       let asked = Duration(go: String(decoding: text, as: UTF8.self))
     else { return route.delay }
     return route.delay + max(.zero, asked)
   }
 
   /// Returns the request's path, percent-decoded and without the query.
-  private static func path(of request: WebMessage) -> [UInt8] {
+  private static func decodedPath(of request: WebMessage) -> [UInt8] {
     let words = request.start.utf8.split(separator: 32, maxSplits: 2)
     guard words.count > 1 else { return [] }
     let path = words[1].prefix { $0 != UInt8(ascii: "?") }
-    return path.contains(UInt8(ascii: "%")) ? FormText.decoded(path) : Array(path)
+    return path.contains(UInt8(ascii: "%")) ? URLEncodedForm.percentDecoded(path) : Array(path)
   }
 
   // MARK: Exchanges
@@ -211,10 +211,10 @@ struct WebServer: Sendable {
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
-        reply(exchange.route.reply, filling, socket, into: &out)
+        sendReply(exchange.route.reply, filling, socket, into: &out)
         break
       }
-      if let call = caller.begin(exchange.route.calls[exchange.nextCall], filling, into: &out) {
+      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], filling, into: &out) {
         exchanges[existing: socket].call = call
         callers[call] = socket
         return
@@ -224,12 +224,12 @@ struct WebServer: Sendable {
   }
 
   /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
-  private mutating func resume(
+  private mutating func resumeExchange(
     _ socket: SocketNumber, in context: ProgramContext, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     advanceExchange(socket, in: context, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
-    serve(socket, in: context, at: now, into: &out)
+    serveQueuedRequests(socket, in: context, at: now, into: &out)
   }
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
@@ -251,7 +251,7 @@ struct WebServer: Sendable {
     }
     exchanges[socket] = nil
     if let failure = exchange.route.failure {
-      reply(failure, context, socket, into: &out)
+      sendReply(failure, context, socket, into: &out)
     } else {
       sendErrorPage(500, context, socket, into: &out)
     }
@@ -268,7 +268,7 @@ struct WebServer: Sendable {
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       recordCallResult(outcome.result, socket, filling, into: &out)
-      resume(socket, in: context, at: now, into: &out)
+      resumeExchange(socket, in: context, at: now, into: &out)
     }
   }
 }

@@ -7,15 +7,15 @@ import SimSockets
 /// method.
 public struct WebSite: Hashable, Sendable {
   /// The real server whose headers and error pages are imitated.
-  public var style: WebStyle
+  public var style: WebServerFlavor
   /// The `Server` header; nil for the style's default.
   public var server: String?
   /// The routes; the first match handles a request.
   public var routes: [WebRoute]
   /// The directory of static files to serve.
-  public var folder: WebFolder?
+  public var folder: StaticFileDirectory?
   /// The access log format; nil for no log.
-  public var log: WebLog?
+  public var log: AccessLogFormat?
   /// When the server crashes by itself; nil if it never does.
   public var crash: Crash?
   /// Whether the site is an image registry. See `RegistryCatalogEndpoint`.
@@ -31,7 +31,7 @@ public struct WebSite: Hashable, Sendable {
   public var isReloaded: Bool = false
 
   public init(
-    _ style: WebStyle = .go, routes: [WebRoute] = [], folder: WebFolder? = nil, log: WebLog? = nil, crash: Crash? = nil
+    _ style: WebServerFlavor = .go, routes: [WebRoute] = [], folder: StaticFileDirectory? = nil, log: AccessLogFormat? = nil, crash: Crash? = nil
   ) {
     self.style = style
     self.routes = routes
@@ -59,7 +59,7 @@ public struct WebRoute: Hashable, Sendable {
   /// The accepted HTTP methods; empty accepts all. `GET` includes `HEAD`.
   public var methods: [String]
   /// The path pattern that the route matches.
-  public var path: WebPath
+  public var path: URLPathPattern
   /// The processing delay before the route makes its calls and responds.
   public var delay = Duration.zero
   /// The name of a query parameter that adds to the delay, such as `wait` for `?wait=2s`.
@@ -75,7 +75,7 @@ public struct WebRoute: Hashable, Sendable {
 
   /// Creates a route. A nil `method` accepts every method.
   public init(
-    _ method: String? = "GET", _ path: WebPath, _ reply: WebReply, calls: [ServiceCall] = [], failure: WebReply? = nil,
+    _ method: String? = "GET", _ path: URLPathPattern, _ reply: WebReply, calls: [ServiceCall] = [], failure: WebReply? = nil,
     delay: Duration = .zero
   ) {
     methods = method.map { [$0] } ?? []
@@ -137,7 +137,7 @@ public struct WebReply: Hashable, Sendable, ExpressibleByStringLiteral {
 }
 
 /// A directory of static files. They are read from the container on each request, so edits and mounts take effect.
-public struct WebFolder: Hashable, Sendable {
+public struct StaticFileDirectory: Hashable, Sendable {
   /// The document root, such as `/usr/share/nginx/html`.
   public var path: String
   /// The name of the file that is served for a directory.
@@ -154,7 +154,7 @@ public struct WebFolder: Hashable, Sendable {
 }
 
 /// The access log format of a site.
-public struct WebLog: Hashable, Sendable {
+public struct AccessLogFormat: Hashable, Sendable {
   /// The template for each log line, without the newline.
   public var line: Template
   /// The stream that the log is written to.
@@ -166,14 +166,14 @@ public struct WebLog: Hashable, Sendable {
   }
 
   /// The `main` format of the nginx image: the combined format followed by `X-Forwarded-For`.
-  public static let nginx = WebLog(
+  public static let nginx = AccessLogFormat(
     "{remote-ip} - - [{time}] \"{request-line}\" {status} {size} \"{header:Referer|-}\" \"{header:User-Agent|-}\" \"{header:X-Forwarded-For|-}\""
   )
   /// The Combined Log Format of httpd and other servers.
-  public static let combined = WebLog(
+  public static let combined = AccessLogFormat(
     "{remote-ip} - - [{time}] \"{request-line}\" {status} {size} \"{header:Referer|-}\" \"{header:User-Agent|-}\"")
   /// The Common Log Format, which the httpd image uses.
-  public static let common = WebLog("{remote-ip} - - [{time}] \"{request-line}\" {status} {size}")
+  public static let common = AccessLogFormat("{remote-ip} - - [{time}] \"{request-line}\" {status} {size}")
   /// The format that Python's development servers write to standard error.
-  public static let python = WebLog("{remote-ip} - - [{plain-time}] \"{request-line}\" {status} -", to: .error)
+  public static let python = AccessLogFormat("{remote-ip} - - [{plain-time}] \"{request-line}\" {status} -", to: .error)
 }

@@ -1,9 +1,9 @@
 import SimBase
 
-extension WebStyle {
+extension WebServerFlavor {
   /// Returns the default error page for a status, with the text that the real server uses.
   func errorPage(_ status: Int, server: String?) -> WebReply {
-    let reason = self == .nginx ? reason(status) : WebStyle.reasons[status] ?? ""
+    let reason = self == .nginx ? reasonPhrase(status) : WebServerFlavor.reasons[status] ?? ""
     switch self {
     case .nginx:
       let title = "\(status) \(reason)"

@@ -3,7 +3,7 @@ import SimBase
 /// The real web server that a site imitates: its headers and their order, its error pages and its keep-alive behaviour.
 ///
 /// Source: the responses of each server's official image to `curl -i`.
-public enum WebStyle: UInt8, Hashable, Sendable {
+public enum WebServerFlavor: UInt8, Hashable, Sendable {
   /// nginx 1.29.
   case nginx
   /// Apache httpd 2.4.
@@ -22,37 +22,37 @@ public enum WebStyle: UInt8, Hashable, Sendable {
   case busybox
 
   /// A response header, for defining the order of headers.
-  enum Field: Sendable {
+  enum HeaderField: Sendable {
     case server, date, type, length, modified, connection, tag, ranges
     /// The headers that the route adds.
     case own
   }
 
-  var fields: [Field] {
+  var fields: [HeaderField] {
     switch self {
-    case .nginx: WebStyle.nginxFields
-    case .apache: WebStyle.apacheFields
-    case .python: WebStyle.pythonFields
-    case .flask: WebStyle.flaskFields
-    case .go: WebStyle.goFields
-    case .spring: WebStyle.springFields
-    case .express: WebStyle.expressFields
-    case .busybox: WebStyle.busyboxFields
+    case .nginx: WebServerFlavor.nginxFields
+    case .apache: WebServerFlavor.apacheFields
+    case .python: WebServerFlavor.pythonFields
+    case .flask: WebServerFlavor.flaskFields
+    case .go: WebServerFlavor.goFields
+    case .spring: WebServerFlavor.springFields
+    case .express: WebServerFlavor.expressFields
+    case .busybox: WebServerFlavor.busyboxFields
     }
   }
 
-  private static let nginxFields: [Field] = [
+  private static let nginxFields: [HeaderField] = [
     .server, .date, .type, .length, .modified, .connection, .own, .tag, .ranges,
   ]
-  private static let apacheFields: [Field] = [
+  private static let apacheFields: [HeaderField] = [
     .date, .server, .modified, .tag, .ranges, .own, .length, .connection, .type,
   ]
-  private static let pythonFields: [Field] = [.server, .date, .own, .connection, .type, .length, .modified]
-  private static let flaskFields: [Field] = [.type, .own, .length, .server, .date]
-  private static let goFields: [Field] = [.own, .date, .length, .type, .connection]
-  private static let springFields: [Field] = [.own, .type, .length, .date, .connection]
-  private static let expressFields: [Field] = [.own, .type, .length, .tag, .date, .connection]
-  private static let busyboxFields: [Field] = [.date, .connection, .own, .type]
+  private static let pythonFields: [HeaderField] = [.server, .date, .own, .connection, .type, .length, .modified]
+  private static let flaskFields: [HeaderField] = [.type, .own, .length, .server, .date]
+  private static let goFields: [HeaderField] = [.own, .date, .length, .type, .connection]
+  private static let springFields: [HeaderField] = [.own, .type, .length, .date, .connection]
+  private static let expressFields: [HeaderField] = [.own, .type, .length, .tag, .date, .connection]
+  private static let busyboxFields: [HeaderField] = [.date, .connection, .own, .type]
 
   /// The `Server` header; nil where there is none.
   var server: String? {
@@ -92,14 +92,14 @@ public enum WebStyle: UInt8, Hashable, Sendable {
   }
 
   /// Returns the reason phrase for a status. Tomcat sends none.
-  func reason(_ status: Int) -> String {
+  func reasonPhrase(_ status: Int) -> String {
     if self == .spring { return "" }
-    if self == .flask { return (WebStyle.reasons[status] ?? "").uppercased() }
+    if self == .flask { return (WebServerFlavor.reasons[status] ?? "").uppercased() }
     if self == .nginx, status == 405 { return "Not Allowed" }
     if self == .nginx, status == 413 || status == 431 {
       return status == 413 ? "Request Entity Too Large" : "Request Header Fields Too Large"
     }
-    return WebStyle.reasons[status] ?? "Status \(status)"
+    return WebServerFlavor.reasons[status] ?? "Status \(status)"
   }
 
   static let reasons: [Int: String] = [

@@ -3,7 +3,7 @@ import SimBase
 import SimServers
 
 /// A server that is recognized by its command line in any image, such as `python -m http.server 8000`.
-public struct CommandServer: Sendable {
+public struct RecognizedServerCommand: Sendable {
   /// The command by which the server is recognized.
   public var name: String
   /// The simulated server and its port.
@@ -14,63 +14,63 @@ public struct CommandServer: Sendable {
   public var greeting: String?
 
   /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.
-  public static func recognize(_ words: [String], in directory: String) -> CommandServer? {
+  public static func recognize(_ words: [String], in directory: String) -> RecognizedServerCommand? {
     let words = LocalImage.unwrapCommand(words)
     guard let first = words.first else { return nil }
     let name = LocalImage.baseName(first)
     let rest = Array(words.dropFirst())
-    func path(_ word: String?) -> String { FileTree.absolutePath(word ?? ".", from: directory) }
+    func absolutePath(_ word: String?) -> String { FileTree.absolutePath(word ?? ".", from: directory) }
     switch name {
     case "httpd":
-      let port = value(of: ["-p"], in: rest).flatMap(parsePort) ?? 80
-      var server = fileServer(name, .busybox, path(value(of: ["-h"], in: rest)), port)
+      let port = optionValue(of: ["-p"], in: rest).flatMap(parsePort) ?? 80
+      var server = makeFileServer(name, .busybox, absolutePath(optionValue(of: ["-h"], in: rest)), port)
       server.isDaemon = !rest.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.includes("f") }
       return server
     case "caddy" where rest.first == "file-server":
-      return fileServer(
-        "caddy file-server", .go, path(value(of: ["--root", "-r"], in: rest)), port(rest, ["--listen", "-l"], 80))
+      return makeFileServer(
+        "caddy file-server", .go, absolutePath(optionValue(of: ["--root", "-r"], in: rest)), parsePortOption(rest, ["--listen", "-l"], 80))
     case "php":
-      guard let address = value(of: ["-S"], in: rest) else { return nil }
-      return fileServer("php -S", .go, path(value(of: ["-t"], in: rest)), parsePort(address) ?? 80)
+      guard let address = optionValue(of: ["-S"], in: rest) else { return nil }
+      return makeFileServer("php -S", .go, absolutePath(optionValue(of: ["-t"], in: rest)), parsePort(address) ?? 80)
     case "ruby" where rest.starts(with: ["-run", "-e", "httpd"]):
-      return fileServer("ruby -run -e httpd", .go, path(rest.dropFirst(3).first), port(rest, ["-p", "--port"], 8_080))
-    case "http-server": return fileServer(name, .express, path(nil), port(rest, ["-p", "--port"], 8_080))
+      return makeFileServer("ruby -run -e httpd", .go, absolutePath(rest.dropFirst(3).first), parsePortOption(rest, ["-p", "--port"], 8_080))
+    case "http-server": return makeFileServer(name, .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
     case "npx" where rest.contains("http-server"):
-      return fileServer("http-server", .express, path(nil), port(rest, ["-p", "--port"], 8_080))
-    default: return name.hasPrefix("python") ? python(name, rest, path) : nil
+      return makeFileServer("http-server", .express, absolutePath(nil), parsePortOption(rest, ["-p", "--port"], 8_080))
+    default: return name.hasPrefix("python") ? recognizePythonServer(name, rest, absolutePath) : nil
     }
   }
 
   /// Recognizes `python -m http.server`. That server has no signal handlers, so as PID 1 only SIGKILL stops it.
-  private static func python(_ name: String, _ words: [String], _ path: (String?) -> String) -> CommandServer? {
+  private static func recognizePythonServer(_ name: String, _ words: [String], _ path: (String?) -> String) -> RecognizedServerCommand? {
     guard let flag = words.firstIndex(of: "-m"), flag + 1 < words.count,
       ["http.server", "SimpleHTTPServer"].contains(words[flag + 1])
     else { return nil }
     let options = Array(words[(flag + 2)...])
     let port = options.compactMap { UInt16($0) }.first ?? 8_000
-    let folder = WebFolder(path(value(of: ["-d", "--directory"], in: options)))
-    var server = CommandServer(
+    let folder = StaticFileDirectory(path(optionValue(of: ["-d", "--directory"], in: options)))
+    var server = RecognizedServerCommand(
       name: "\(name) -m \(words[flag + 1])",
       service: PersonaService(port, .site(WebSite(.python, folder: folder, log: .python))))
     server.greeting = "Serving HTTP on 0.0.0.0 port \(port) (http://0.0.0.0:\(port)/) ..."
     return server
   }
 
-  private static func fileServer(_ name: String, _ style: WebStyle, _ path: String, _ port: UInt16) -> CommandServer {
-    CommandServer(name: name, service: PersonaService(port, .site(WebSite(style, folder: WebFolder(path)))))
+  private static func makeFileServer(_ name: String, _ style: WebServerFlavor, _ path: String, _ port: UInt16) -> RecognizedServerCommand {
+    RecognizedServerCommand(name: name, service: PersonaService(port, .site(WebSite(style, folder: StaticFileDirectory(path)))))
   }
 
   // MARK: Argument parsing
 
-  private static func port(_ words: [String], _ names: [String], _ usual: UInt16) -> UInt16 {
-    value(of: names, in: words).flatMap(parsePort) ?? usual
+  private static func parsePortOption(_ words: [String], _ names: [String], _ usual: UInt16) -> UInt16 {
+    optionValue(of: names, in: words).flatMap(parsePort) ?? usual
   }
 
   /// Parses the port from `8000`, `:8000` or `0.0.0.0:8000`.
   private static func parsePort(_ text: String) -> UInt16? { UInt16(text.split(separator: ":").last ?? "") }
 
   /// Returns an option's value, given as `-p 80`, `-p80` or `--port=80`.
-  private static func value(of names: [String], in words: [String]) -> String? {
+  private static func optionValue(of names: [String], in words: [String]) -> String? {
     for (index, word) in words.enumerated() {
       guard let name = names.first(where: word.hasPrefix) else { continue }
       if word == name { return index + 1 < words.count ? words[index + 1] : nil }
@@ -81,9 +81,9 @@ public struct CommandServer: Sendable {
   }
 }
 
-extension CommandServer {
+extension RecognizedServerCommand {
   /// Returns the program and services of a server that was installed as a package, taken from its official image.
-  static func packaged(_ name: String, in image: LocalImage, on base: Persona) -> (Program, [PersonaService])? {
+  static func installedPackageServer(_ name: String, in image: LocalImage, on base: Persona) -> (SimulatedProgram, [PersonaService])? {
     guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,
       let persona = PersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
       let main = persona.binaries.first

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The page and Redis settings extracted from the Python source of a tutorial's hit counter.
-struct CounterSource {
+struct HitCounterSource {
   /// The page, as a `Template` with `{visits}`.
   let page: String
   let key: String
@@ -14,17 +14,17 @@ struct CounterSource {
     let text = source.split(whereSeparator: \.isNewline).filter { !$0.trimmed().hasPrefix("#") }.joined(separator: "\n")
     let routes = text.ranges(of: ".route(")
     guard text.includes("redis"), routes.count == 1, let count = text.firstRange(of: ".incr(") else { return nil }
-    let view = Self.literals(in: text[routes[0].upperBound...])
-    guard view.first?.text == "/", let page = view.lazy.compactMap(Self.page).first else { return nil }
+    let view = Self.parseStringLiterals(in: text[routes[0].upperBound...])
+    guard view.first?.text == "/", let page = view.lazy.compactMap(Self.makePageTemplate).first else { return nil }
     self.page = page
-    key = Self.literals(in: text[count.upperBound...].prefix { $0 != ")" }).first?.text ?? "hits"
+    key = Self.parseStringLiterals(in: text[count.upperBound...].prefix { $0 != ")" }).first?.text ?? "hits"
     let call = text.firstRange(of: "Redis(").map { text[$0.upperBound...].prefix { $0 != ")" } } ?? ""
-    let names = Self.literals(in: call).map(\.text)
+    let names = Self.parseStringLiterals(in: call).map(\.text)
     host = call.includes("os.") && names.count > 1 ? "{env:\(names[0])|\(names[1])}" : names.first ?? "redis"
   }
 
   /// Returns the string literals in `source`, with adjacent ones concatenated, each with the rest of its line.
-  private static func literals(in source: Substring) -> [(text: String, rest: Substring)] {
+  private static func parseStringLiterals(in source: Substring) -> [(text: String, rest: Substring)] {
     var found = [(text: String, rest: Substring)]()
     var rest = source
     while let start = rest.firstIndex(where: { $0 == "'" || $0 == "\"" }) {
@@ -41,7 +41,7 @@ struct CounterSource {
   }
 
   /// Converts a format string to a template with named placeholders. Returns nil unless exactly one is the visit count.
-  private static func page(_ literal: (text: String, rest: Substring)) -> String? {
+  private static func makePageTemplate(_ literal: (text: String, rest: Substring)) -> String? {
     var arguments = literal.rest.split(separator: ",")[...]
     var page = ""
     var rest = literal.text.replacing("%s", with: "{}").replacing("%d", with: "{}")[...]

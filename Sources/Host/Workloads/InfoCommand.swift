@@ -5,7 +5,7 @@ import SimBase
 ///
 /// **Differs from Docker:** a configuration test always passes, and the version comes from the image's tag, with
 /// missing components set to zero.
-struct InfoCommand {
+struct InformationalCommand {
   /// The flags or subcommands that trigger this output.
   var words: [String]
   /// The output text, in which `{version}` is replaced by the program's version.
@@ -14,7 +14,7 @@ struct InfoCommand {
   var isComplaint = false
 
   /// Returns the program that prints the output for this command line; nil if it is not an informational command.
-  static func program(_ words: [String], in persona: Persona) -> Program? {
+  static func makeProgram(_ words: [String], in persona: Persona) -> SimulatedProgram? {
     guard words.count > 1, let name = words.first.map(LocalImage.baseName), let page = knownPrograms[name] else {
       return nil
     }
@@ -23,8 +23,8 @@ struct InfoCommand {
     let version = isOwn ? persona.release ?? page.version : page.version
     let text = asked.answer.replacing("{version}", with: version)
     let check =
-      name == "nginx" && ["-t", "-s"].contains(words[1]) ? [Step.checkProxy(reloads: words.last == "reload")] : []
-    return Program(
+      name == "nginx" && ["-t", "-s"].contains(words[1]) ? [ProgramStep.checkProxy(reloads: words.last == "reload")] : []
+    return SimulatedProgram(
       prologue: check + [asked.isComplaint ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
   }
 
@@ -34,56 +34,56 @@ struct InfoCommand {
     var image: String
     /// The newest version.
     var version: String
-    var inquiries: [InfoCommand]
+    var inquiries: [InformationalCommand]
 
-    init(_ image: String, _ version: String, _ inquiries: InfoCommand...) {
+    init(_ image: String, _ version: String, _ inquiries: InformationalCommand...) {
       self.image = image
       self.version = version
       self.inquiries = inquiries
     }
   }
 
-  private static func version(_ text: String, _ words: String...) -> InfoCommand {
-    InfoCommand(words: ["--version"] + words, answer: text)
+  private static func makeVersionCommand(_ text: String, _ words: String...) -> InformationalCommand {
+    InformationalCommand(words: ["--version"] + words, answer: text)
   }
 
   private static let knownPrograms: SortedMap<String, ProgramInfo> = {
     let nginx = ProgramInfo(
-      "nginx", "1.29.3", InfoCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
-      InfoCommand(
+      "nginx", "1.29.3", InformationalCommand(words: ["-v", "-V"], answer: "nginx version: nginx/{version}", isComplaint: true),
+      InformationalCommand(
         words: ["-t"],
         answer: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
           + "nginx: configuration file /etc/nginx/nginx.conf test is successful", isComplaint: true),
-      InfoCommand(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
+      InformationalCommand(words: ["-s"], answer: "[notice] 30#30: signal process started", isComplaint: true))
     let httpd = ProgramInfo(
       "httpd", "2.4.65",
-      InfoCommand(
+      InformationalCommand(
         words: ["-v"], answer: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
-      InfoCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
-    let python = ProgramInfo("python", "3.13.7", version("Python {version}", "-V"))
+      InformationalCommand(words: ["-t", "configtest"], answer: "Syntax OK", isComplaint: true))
+    let python = ProgramInfo("python", "3.13.7", makeVersionCommand("Python {version}", "-V"))
     let postgres = "(PostgreSQL) {version}"
     var manual: SortedMap<String, ProgramInfo> = [
       "nginx": nginx, "python": python, "python3": python,
-      "node": ProgramInfo("node", "22.20.0", version("v{version}", "-v")),
-      "npm": ProgramInfo("", "10.9.3", version("{version}", "-v")),
+      "node": ProgramInfo("node", "22.20.0", makeVersionCommand("v{version}", "-v")),
+      "npm": ProgramInfo("", "10.9.3", makeVersionCommand("{version}", "-v")),
       "redis-server": ProgramInfo(
-        "redis", "8.2.1", version("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
+        "redis", "8.2.1", makeVersionCommand("Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", "-v")),
       "mysqld": ProgramInfo(
         "mysql", "9.4.0",
-        version("/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", "-V")),
+        makeVersionCommand("/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", "-V")),
       "mariadbd": ProgramInfo(
         "mariadb", "12.0.2",
-        version("mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
-      "mongod": ProgramInfo("mongo", "8.2.1", version("db version v{version}")),
-      "memcached": ProgramInfo("memcached", "1.6.39", version("memcached {version}", "-V")),
+        makeVersionCommand("mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", "-V")),
+      "mongod": ProgramInfo("mongo", "8.2.1", makeVersionCommand("db version v{version}")),
+      "memcached": ProgramInfo("memcached", "1.6.39", makeVersionCommand("memcached {version}", "-V")),
       "traefik": ProgramInfo(
-        "traefik", "3.5.3", version("Version:      {version}\nCodename:     chabichou", "version")),
+        "traefik", "3.5.3", makeVersionCommand("Version:      {version}\nCodename:     chabichou", "version")),
       "registry": ProgramInfo(
-        "registry", "3.0.0", version("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
+        "registry", "3.0.0", makeVersionCommand("/bin/registry github.com/distribution/distribution/v3 v{version}", "-v")),
     ]
     for name in ["httpd", "apachectl"] { manual[name] = httpd }
     for name in ["postgres", "psql", "pg_isready", "pg_dump"] {
-      manual[name] = ProgramInfo("postgres", "18.0", version("\(name) \(postgres)", "-V"))
+      manual[name] = ProgramInfo("postgres", "18.0", makeVersionCommand("\(name) \(postgres)", "-V"))
     }
     return manual
   }()

@@ -4,7 +4,7 @@ import SimBase
 import SimServers
 
 /// Recognizes the programs of well-known tutorials in images that users build themselves.
-enum KnownProgram {
+enum TutorialProgramMatcher {
   /// The persona that an image matches, and the reason for the match.
   struct PersonaMatch {
     var persona: Persona
@@ -26,21 +26,21 @@ enum KnownProgram {
         return PersonaMatch(persona: own, behaviour: .name(like: own.name))
       }
     }
-    for word in words + words.compactMap(module) where !word.hasPrefix("-") {
-      guard let (path, bytes) = image.file(word) else { continue }
+    for word in words + words.compactMap(impliedSourceFile) where !word.hasPrefix("-") {
+      guard let (path, bytes) = image.findFile(word) else { continue }
       // A compiled program has no settings to read, and may have many megabytes.
       let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
       let name = LocalImage.baseName(path)
       let counter = text.includes("except") && text.includes("{visits}") ? "get-started" : "stackdemo"
       if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona
-        ?? CounterSource(text).map({ _ in counter }),
+        ?? HitCounterSource(text).map({ _ in counter }),
         let persona = library.matchingPersona(named: known)
       {
-        return PersonaMatch(persona: adapt(persona, to: text, words, image), behaviour: .program(name, like: known))
+        return PersonaMatch(persona: adaptPersona(persona, to: text, words, image), behaviour: .program(name, like: known))
       }
       // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
-      for known in isScript ? [] : stems(of: name) {
+      for known in isScript ? [] : candidatePersonaNames(of: name) {
         if let persona = library.matchingPersona(named: known), !persona.services.isEmpty {
           return PersonaMatch(persona: persona, behaviour: .program(name, like: known))
         }
@@ -52,19 +52,19 @@ enum KnownProgram {
         continue
       }
       return PersonaMatch(
-        persona: adapt(persona, to: "", words, image), behaviour: .name(like: LocalImage.baseName(persona.name)))
+        persona: adaptPersona(persona, to: "", words, image), behaviour: .name(like: LocalImage.baseName(persona.name)))
     }
     return nil
   }
 
   /// Returns candidate persona names for a file, such as `accountservice` for `accountservice-linux-amd64`.
-  private static func stems(of name: String) -> [String] {
+  private static func candidatePersonaNames(of name: String) -> [String] {
     let stem = (name.split(separator: ".").first.map(String.init) ?? name).lowercased()
     return [stem] + ["-linux", "-jar"].compactMap { stem.firstRange(of: $0).map { String(stem[..<$0.lowerBound]) } }
   }
 
   /// Returns the source file that an argument implies: `app.py` for gunicorn's `app:app`, or flask's or npm's default.
-  private static func module(_ word: String) -> String? {
+  private static func impliedSourceFile(_ word: String) -> String? {
     switch word {
     case "flask": "app.py"
     case "npm": "server.js"
@@ -75,18 +75,18 @@ enum KnownProgram {
   // MARK: Ports and hosts
 
   /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
-  private static func adapt(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage) -> Persona {
+  private static func adaptPersona(_ persona: Persona, to text: String, _ words: [String], _ image: LocalImage) -> Persona {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
-    if let counter = CounterSource(text) {
+    if let counter = HitCounterSource(text) {
       let excuse = persona.name == "get-started" ? "<i>cannot connect to Redis, counter disabled</i>" : nil
-      persona.services[0].server = .visits(
+      persona.services[0].server = .visitCounter(
         in: counter.host, counting: counter.key, page: counter.page, otherwise: excuse)
-    } else if persona.name == "stackdemo", let host = value("host=", after: "Redis(", in: text) {
-      persona.services[0].server = .visits(in: host)
+    } else if persona.name == "stackdemo", let host = pythonKeywordArgument("host=", after: "Redis(", in: text) {
+      persona.services[0].server = .visitCounter(in: host)
     }
     let exposed = image.config.exposedPorts
-    let said = value("port=", after: ".run(", in: text).flatMap { UInt16($0) }
+    let said = pythonKeywordArgument("port=", after: ".run(", in: text).flatMap { UInt16($0) }
     guard
       let port = said
         ?? (exposed.count == 1 ? exposed[0].number : words.first == "flask" || text.includes(".run(") ? 5_000 : nil),
@@ -110,7 +110,7 @@ enum KnownProgram {
   }
 
   /// Returns a keyword argument of a Python call, such as `80` for `port=` after `.run(`.
-  private static func value(_ keyword: String, after call: String, in text: String) -> String? {
+  private static func pythonKeywordArgument(_ keyword: String, after call: String, in text: String) -> String? {
     guard let call = text.firstRange(of: call) else { return nil }
     let words = text[call.upperBound...].prefix { $0 != ")" }
     guard let range = words.firstRange(of: keyword) else { return nil }

@@ -34,81 +34,81 @@ struct LineEditor: Sendable {
   }
 
   /// Applies a key press to the line at a shell prompt and returns the bytes to echo.
-  mutating func edit(_ byte: UInt8) -> [UInt8] {
-    if byte == 27 || !escape.isEmpty { return continueEscape(byte) }
+  mutating func handlePromptKey(_ byte: UInt8) -> [UInt8] {
+    if byte == 27 || !escape.isEmpty { return continueEscapeSequence(byte) }
     switch byte {
-    case 1: return move(to: 0)
-    case 2: return move(to: cursor - 1)
-    case 4: return replace(cursor..<min(cursor + 1, line.count), by: [])
-    case 5: return move(to: line.count)
-    case 6: return move(to: cursor + 1)
-    case 11: return replace(cursor..<line.count, by: [])
-    case 14: return recall(recalled - 1)
-    case 16: return recall(recalled + 1)
+    case 1: return moveCursor(to: 0)
+    case 2: return moveCursor(to: cursor - 1)
+    case 4: return replaceCharacters(cursor..<min(cursor + 1, line.count), by: [])
+    case 5: return moveCursor(to: line.count)
+    case 6: return moveCursor(to: cursor + 1)
+    case 11: return replaceCharacters(cursor..<line.count, by: [])
+    case 14: return recallHistoryEntry(recalled - 1)
+    case 16: return recallHistoryEntry(recalled + 1)
     case 23:
       let rest = line[..<cursor].reversed().drop { $0 == [32] }.drop { $0 != [32] }
-      return replace(rest.count..<cursor, by: [])
+      return replaceCharacters(rest.count..<cursor, by: [])
     case 0..<32 where ![8, 9, 21].contains(byte): return []
-    default: return type(byte)
+    default: return handleCanonicalModeKey(byte)
     }
   }
 
   /// Handles a key as the kernel's line discipline does, with only Backspace and ^U for editing. Returns the bytes to
   /// echo.
-  mutating func type(_ byte: UInt8) -> [UInt8] {
+  mutating func handleCanonicalModeKey(_ byte: UInt8) -> [UInt8] {
     switch byte {
-    case 8, 127: return replace(max(0, cursor - 1)..<cursor, by: [])
-    case 21: return replace(0..<cursor, by: [])
+    case 8, 127: return replaceCharacters(max(0, cursor - 1)..<cursor, by: [])
+    case 21: return replaceCharacters(0..<cursor, by: [])
     case 0..<32 where byte != 9:
-      _ = replace(cursor..<cursor, by: [[byte]])
+      _ = replaceCharacters(cursor..<cursor, by: [[byte]])
       return [94, byte + 64]
     case 0x80..<0xC0 where cursor > 0:
       line[cursor - 1].append(byte)
-      return cursor == line.count ? [byte] : redraw(at: cursor - 1)
+      return cursor == line.count ? [byte] : redrawLine(at: cursor - 1)
     case 0xC0... where cursor < line.count:
       // A multi-byte character is echoed once it is complete.
-      _ = replace(cursor..<cursor, by: [[byte]])
+      _ = replaceCharacters(cursor..<cursor, by: [[byte]])
       return []
-    default: return replace(cursor..<cursor, by: [[byte]])
+    default: return replaceCharacters(cursor..<cursor, by: [[byte]])
     }
   }
 
-  private func redraw(at index: Int) -> [UInt8] {
+  private func redrawLine(at index: Int) -> [UInt8] {
     let character = line[index]
     if character.count < (~character[0]).leadingZeroBitCount { return [] }
-    return line[index...].joined() + back(line.count - cursor)
+    return line[index...].joined() + backspaces(line.count - cursor)
   }
 
-  private mutating func continueEscape(_ byte: UInt8) -> [UInt8] {
+  private mutating func continueEscapeSequence(_ byte: UInt8) -> [UInt8] {
     escape.append(byte)
     let isOpen = escape.count == 2 ? byte == 91 || byte == 79 : byte < 64 && escape.count < 16
     if isOpen { return [] }
     let key = Self.sequences[String(decoding: escape.dropFirst(2), as: UTF8.self)]
     escape = []
-    return key.map { edit($0) } ?? []
+    return key.map { handlePromptKey($0) } ?? []
   }
 
-  private mutating func recall(_ depth: Int) -> [UInt8] {
+  private mutating func recallHistoryEntry(_ depth: Int) -> [UInt8] {
     guard (0...history.count).contains(depth) else { return [] }
     if recalled == 0 { draft = line }
     recalled = depth
-    return replace(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
+    return replaceCharacters(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
   }
 
-  private mutating func move(to index: Int) -> [UInt8] {
+  private mutating func moveCursor(to index: Int) -> [UInt8] {
     guard (0...line.count).contains(index) else { return [] }
     defer { cursor = index }
-    return index < cursor ? back(cursor - index) : Array(line[cursor..<index].joined())
+    return index < cursor ? backspaces(cursor - index) : Array(line[cursor..<index].joined())
   }
 
   /// Replaces characters, moves the cursor after the new ones, and returns the bytes that redraw the rest of the line.
-  private mutating func replace(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
-    let movement = move(to: range.lowerBound)
+  private mutating func replaceCharacters(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
+    let movement = moveCursor(to: range.lowerBound)
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
-    return movement + line[range.lowerBound...].joined() + blanks + back(blanks.count + line.count - cursor)
+    return movement + line[range.lowerBound...].joined() + blanks + backspaces(blanks.count + line.count - cursor)
   }
 
-  private func back(_ count: Int) -> [UInt8] { Array(repeating: 8, count: count) }
+  private func backspaces(_ count: Int) -> [UInt8] { Array(repeating: 8, count: count) }
 }

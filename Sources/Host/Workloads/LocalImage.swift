@@ -60,14 +60,14 @@ public struct LocalImage: Sendable {
   static func baseName(_ path: some StringProtocol) -> String { String(path.split(separator: "/").last ?? "") }
 
   /// Resolves a command argument to an absolute path, relative to the image's working directory.
-  func path(_ word: String) -> String {
+  func absolutePath(_ word: String) -> String {
     FileTree.absolutePath(word, from: config.workingDirectory.isEmpty ? "/" : config.workingDirectory)
   }
 
   /// Returns the file that a command argument names, searching the working directory and then `PATH`.
-  func file(_ word: String) -> (path: String, bytes: [UInt8])? {
+  func findFile(_ word: String) -> (path: String, bytes: [UInt8])? {
     let search = (config.env.last { $0.hasPrefix("PATH=") } ?? Persona.usualPath).dropFirst(5)
-    let path = files.exists(path(word)) ? path(word) : files.findProgram(named: word, on: search) ?? path(word)
+    let path = files.exists(absolutePath(word)) ? absolutePath(word) : files.findProgram(named: word, on: search) ?? absolutePath(word)
     return (try? files.read(path)).map { (path, $0) }
   }
 }
@@ -78,24 +78,24 @@ extension Persona {
   ///
   /// The command is tried first, then the program's content, then the image's name. If the command is a script, the
   /// last two can still identify what the script starts.
-  public mutating func adapt(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.Behaviour? {
+  public mutating func adaptToImage(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.Behaviour? {
     let words = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
     let plain = LocalImage.unwrapCommand(words)
     guard let first = plain.first else { return nil }
     let name = LocalImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
     let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && program(for: plain) != nil)
-    if isThere, let server = CommandServer.recognize(plain, in: image.path(".")), !server.isDaemon {
-      registerProgram(Program(onStop: .none), for: words)
+    if isThere, let server = RecognizedServerCommand.recognize(plain, in: image.absolutePath(".")), !server.isDaemon {
+      registerProgram(SimulatedProgram(onStop: .none), for: words)
       addServices([server.service])
       return .command(server.name)
     }
-    if let (program, services) = CommandServer.packaged(name, in: image, on: self) {
+    if let (program, services) = RecognizedServerCommand.installedPackageServer(name, in: image, on: self) {
       registerProgram(program, for: words)
       addServices(services)
       return .command(name)
     }
-    let likeness = KnownProgram.matchPersona(plain, of: image, in: library)
+    let likeness = TutorialProgramMatcher.matchPersona(plain, of: image, in: library)
     let isKnown = canSimulate(words, plain, image)
     if let likeness { adoptBehaviour(from: likeness.persona) }
     if isKnown { return .command(name) }
@@ -114,7 +114,7 @@ extension Persona {
   private func canSimulate(_ words: [String], _ plain: [String], _ image: LocalImage) -> Bool {
     let name = LocalImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
-    if let file = image.file(plain[0]), file.bytes.starts(with: "#!".utf8) {
+    if let file = image.findFile(plain[0]), file.bytes.starts(with: "#!".utf8) {
       let line = String(decoding: file.bytes.prefix { $0 != 0x0A }, as: UTF8.self)
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }
     }
@@ -127,7 +127,7 @@ extension Persona {
   }
 
   /// Registers `program` as the simulation of exactly this command line.
-  private mutating func registerProgram(_ program: Program, for words: [String]) {
+  private mutating func registerProgram(_ program: SimulatedProgram, for words: [String]) {
     guard let first = words.first else { return }
     binaries.insert(Binary(LocalImage.baseName(first), arguments: Array(words.dropFirst()), program: program), at: 0)
   }

@@ -1,14 +1,14 @@
 import SimBase
 
 /// The administration commands available on a node, and the advice printed for commands that it lacks.
-public enum NodeTools {
+public enum NodeAdminCommands {
   /// The commands that `World` runs, because they affect more than the node's container.
   static let names: [String] = [
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]
 
   /// Returns the normalized command line to forward to `World`; nil if it is not a node administration command.
-  public static func command(_ words: [String]) -> [String]? {
+  public static func parseAdminCommand(_ words: [String]) -> [String]? {
     guard let path = words.first else { return nil }
     let name = LocalImage.baseName(path)
     let rest = words.dropFirst()
@@ -19,7 +19,7 @@ public enum NodeTools {
   }
 
   /// Returns a hint about what to use instead of a program that nodes do not have.
-  public static func advice(for name: String) -> String {
+  public static func missingCommandHint(for name: String) -> String {
     let known = equivalents.first { $0.names.split(separator: " ").contains(name[...]) }?.advice
     return "swarmlab: "
       + (known

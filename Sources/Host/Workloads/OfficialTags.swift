@@ -6,9 +6,9 @@ import SimBase
 /// **Differs from Docker:** there is no list of tags, so any version up to the newest is assumed to exist.
 ///
 /// Source: Docker Hub, 2025.
-enum OfficialTags {
+enum OfficialImageTags {
   /// Returns whether an official image plausibly has this tag. An image that is not in the table has every tag.
-  static func mayHave(_ tag: String, of name: String) -> Bool {
+  static func isPlausibleTag(_ tag: String, of name: String) -> Bool {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
     if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }

@@ -9,25 +9,25 @@ public enum PackageManager {
   public static let listPath = "/var/lib/packages"
 
   /// Returns the packages that have been installed in a container.
-  public static func installed(in files: FileTree) -> [String] {
+  public static func installedPackages(in files: FileTree) -> [String] {
     (files.readText(listPath) ?? "").split(separator: "\n").map(String.init)
   }
 
   public static func hasInstalled(_ tool: String, in files: FileTree) -> Bool {
-    installed(in: files).contains { tools(of: $0).contains(LocalImage.baseName(tool)) }
+    installedPackages(in: files).contains { tools(of: $0).contains(LocalImage.baseName(tool)) }
   }
 
   /// Returns the packages that an install command names.
-  static func packages(in words: [String]) -> [String] {
+  static func parsePackageNames(in words: [String]) -> [String] {
     words.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
       .map { String($0.prefix { $0 != "=" }) }
   }
 
   /// Runs a package manager command and returns its output.
   public static func run(_ words: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
-    let before = installed(in: files)
+    let before = installedPackages(in: files)
     let isAlpines = words.first.map(LocalImage.baseName) == "apk"
-    let new = packages(in: words).filter { !before.contains($0) }
+    let new = parsePackageNames(in: words).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
     for (index, name) in new.enumerated() {
       for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, parents: true, at: now) }

@@ -4,20 +4,20 @@ import SimBase
 
 extension Persona {
   /// Adds the tools of the packages that a build command installs.
-  public mutating func install(by command: String) {
+  public mutating func installPackages(by command: String) {
     for line in command.split(whereSeparator: { ";&|\n".contains($0) }) {
       let words = line.split(separator: " ").map(String.init)
       guard let verb = words.firstIndex(where: { $0 == "install" || $0 == "add" }), verb > 0,
         words[..<verb].contains(where: Persona.managers.contains)
       else { continue }
-      self = installing(PackageManager.packages(in: words))
+      self = installing(PackageManager.parsePackageNames(in: words))
     }
   }
 
   /// This persona as used in build steps: servers, package managers and compilers all exit immediately with success.
   public var forBuilding: Persona {
     var persona = self
-    let nothing = Program(ending: .exit(0))
+    let nothing = SimulatedProgram(ending: .exit(0))
     persona.fallbackProgram = Shared(nothing)
     persona.hasDetailedFiles = hasRealisticOwners
     persona.runsAnything = false

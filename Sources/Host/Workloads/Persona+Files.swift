@@ -3,7 +3,7 @@ import SimBase
 
 extension Persona {
   /// Returns the initial file system of this image's containers, which has only the commonly inspected files.
-  public func freshFiles() -> FileTree {
+  public func initialFiles() -> FileTree {
     var tree = FileTree()
     let directories = [
       "/bin", "/dev", "/etc", "/home", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp", "/usr/bin", "/usr/local/bin",
@@ -48,7 +48,7 @@ extension Persona {
   private var accounts: (users: String, groups: String) {
     var users = "root:x:0:0:root:/root:/bin/sh\n"
     var groups = "root:x:0:\n"
-    func add(_ name: String, _ number: Int, _ home: String) {
+    func addAccount(_ name: String, _ number: Int, _ home: String) {
       users += "\(name):x:\(number):\(number):\(name):\(home):/sbin/nologin\n"
       groups += "\(name):x:\(number):\n"
     }
@@ -56,7 +56,7 @@ extension Persona {
       ("bin", 1, "/bin"), ("daemon", 2, "/sbin"), ("adm", 3, "/var/adm"), ("mail", 8, "/var/mail"),
       ("www-data", 33, "/var/www"), ("operator", 37, "/"), ("backup", 34, "/var/backups"), ("games", 60, "/usr/games"),
     ]
-    if toolbox != .none { for (name, number, home) in base { add(name, number, home) } }
+    if toolbox != .none { for (name, number, home) in base { addAccount(name, number, home) } }
     let named = config.user.split(separator: ":").map(String.init).filter { Int($0) == nil }
     let own = String(name.split(separator: "/").last ?? "")
     let extra = (["busybox", "alpine", "debian", "ubuntu"].contains(own) ? [] : [own]) + named
@@ -64,9 +64,9 @@ extension Persona {
     for (index, name) in extra.enumerated() where !known.contains(name) && !extra[..<index].contains(name) {
       if hasDetailedFiles, name == "python" { continue }
       let known = hasDetailedFiles ? Persona.accounts[name] : nil
-      add(name, known?.number ?? 101 + index, known?.home ?? "/var/lib/\(name)")
+      addAccount(name, known?.number ?? 101 + index, known?.home ?? "/var/lib/\(name)")
     }
-    add("nobody", 65534, "/")
+    addAccount("nobody", 65534, "/")
     return (users, groups)
   }
 }

@@ -14,6 +14,6 @@ extension Persona {
   }
 }
 
-extension Step {
+extension ProgramStep {
   fileprivate var pause: Duration? { if case .pause(let duration) = self { duration } else { nil } }
 }

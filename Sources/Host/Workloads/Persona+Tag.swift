@@ -4,7 +4,7 @@ extension Persona {
   /// Returns this persona adjusted for an image tag, with the tag's version and the tools of its variant.
   ///
   /// **Differs from Docker:** a variant also has the tools of the default variant.
-  func tagged(_ tag: String?) -> Persona {
+  func adjustedForTag(_ tag: String?) -> Persona {
     guard let tag else { return self }
     var persona = self
     let version = tag.prefix { $0 != "-" }.drop { $0 == "v" }

@@ -27,9 +27,9 @@ public struct Persona: Equatable, Sendable {
     /// The exact arguments that this entry matches; nil to match any arguments.
     public var arguments: [String]?
     /// The simulated behaviour, shared by all runs.
-    public var program: Shared<Program>
+    public var program: Shared<SimulatedProgram>
 
-    public init(_ names: String..., arguments: [String]? = nil, program: Program) {
+    public init(_ names: String..., arguments: [String]? = nil, program: SimulatedProgram) {
       self.names = names
       self.arguments = arguments
       self.program = Shared(program)
@@ -95,7 +95,7 @@ public struct Persona: Equatable, Sendable {
   /// The image's servers and background workers.
   public var services: [PersonaService] = []
   /// The behaviour of an unrecognized executable that was added to the image as a file.
-  public var fallbackProgram = Shared(Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
+  public var fallbackProgram = Shared(SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
   public init(_ name: String, layers: [Layer]) {
     self.name = name
@@ -127,7 +127,7 @@ public struct PersonaService: Hashable, Sendable {
 /// The result of resolving a command line in an image.
 public enum ResolvedCommand: Equatable, Sendable {
   /// One of the persona's programs.
-  case program(Shared<Program>)
+  case program(Shared<SimulatedProgram>)
   /// A command line that the simulated shell runs, as an applet or as the shell itself.
   case command([String])
 }
@@ -177,21 +177,21 @@ extension Persona {
     if let program = program(for: words) { return .program(program) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
       if has(tool: name) {
-        if let program = Program(plainCommand: words) { return .program(Shared(program)) }
+        if let program = SimulatedProgram(plainCommand: words) { return .program(Shared(program)) }
         return .command(words)
       }
     }
     if startsServer(words) { return .command(words) }
-    if let program = unknownProgram(words, isMain: isMain) { return .program(program) }
+    if let program = programForUnknownImage(words, isMain: isMain) { return .program(program) }
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
 
   /// Returns the persona's program that a command line invokes, if any.
-  func program(for words: [String]) -> Shared<Program>? {
+  func program(for words: [String]) -> Shared<SimulatedProgram>? {
     let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(words.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = InfoCommand.program(words, in: self) { return Shared(answer) }
+    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(words, in: self) { return Shared(answer) }
     return program
   }
 

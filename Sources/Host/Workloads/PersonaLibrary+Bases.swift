@@ -4,29 +4,29 @@ import SimBase
 
 extension PersonaLibrary {
   static let bases: [Persona] = [
-    base("alpine", [.alpine], .busybox, shell: ["/bin/sh"]),
-    base("busybox", [.busybox], .busybox, shell: ["sh"]),
-    base("debian", [.debian, .init("debian extras", size: 38_400_000)], .debian, shell: ["bash"]),
-    base("ubuntu", [.init("ubuntu 24.04", size: 78_100_000)], .debian, shell: ["/bin/bash"]),
-    base("centos", [.init("centos 7", size: 204_000_000)], .debian, shell: ["/bin/bash"]),
-    base("bash", [.alpine, .init("bash 5.3", size: 6_200_000)], .busybox, shell: ["bash"], extra: ["bash"]),
-    base(
+    makeBaseImagePersona("alpine", [.alpine], .busybox, shell: ["/bin/sh"]),
+    makeBaseImagePersona("busybox", [.busybox], .busybox, shell: ["sh"]),
+    makeBaseImagePersona("debian", [.debian, .init("debian extras", size: 38_400_000)], .debian, shell: ["bash"]),
+    makeBaseImagePersona("ubuntu", [.init("ubuntu 24.04", size: 78_100_000)], .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona("centos", [.init("centos 7", size: 204_000_000)], .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona("bash", [.alpine, .init("bash 5.3", size: 6_200_000)], .busybox, shell: ["bash"], extra: ["bash"]),
+    makeBaseImagePersona(
       "nicolaka/netshoot", [.alpine, .init("netshoot", size: 480_000_000)], .busybox, shell: ["zsh"],
       extra: ["zsh", "bash", "curl", "dig"]),
-    base(
+    makeBaseImagePersona(
       "curlimages/curl", [.alpine, .init("curl 8", size: 13_700_000)], .busybox, shell: ["curl"],
       entry: ["/entrypoint.sh"],
       extra: ["curl"]),
-    base(
+    makeBaseImagePersona(
       "python", [.debian, .init("python 3.13", size: 46_100_000)], .debian, shell: ["python3"],
       extra: ["python3", "python"]),
-    base(
+    makeBaseImagePersona(
       "node", [.debian, .init("node 22", size: 147_000_000)], .debian, shell: ["node"], entry: ["docker-entrypoint.sh"],
       extra: ["node", "npm"]),
     helloWorld,
   ]
 
-  private static func base(
+  private static func makeBaseImagePersona(
     _ name: String, _ layers: [Persona.Layer], _ toolbox: Persona.Toolbox, shell: [String], entry: [String]? = nil,
     extra: [String] = []
   ) -> Persona {
@@ -58,7 +58,7 @@ extension PersonaLibrary {
     persona.toolbox = .none
     persona.config.env = [Persona.usualPath]
     persona.config.command = ["/hello"]
-    persona.binaries = [Persona.Binary("hello", program: Program(prologue: lines.map { .print($0) }, ending: .exit(0)))]
+    persona.binaries = [Persona.Binary("hello", program: SimulatedProgram(prologue: lines.map { .print($0) }, ending: .exit(0)))]
     return persona
   }
 }

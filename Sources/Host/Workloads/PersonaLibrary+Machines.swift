@@ -3,15 +3,15 @@ import SimBase
 // The `docker` image. On the laptop's engine, its containers are lab nodes with their own engines.
 
 extension PersonaLibrary {
-  static let machines: [Persona] = [docker(tags: []), docker(tags: ["cli"])]
+  static let machines: [Persona] = [makeDockerPersona(tags: []), makeDockerPersona(tags: ["cli"])]
 
   /// The programs on a node that are neither shell builtins nor applets.
-  public static let nodePrograms: [String] = Persona.Toolbox.hosted.filter(docker(tags: []).has(tool:))
+  public static let nodePrograms: [String] = Persona.Toolbox.hosted.filter(makeDockerPersona(tags: []).has(tool:))
 
   /// Creates the persona of the `docker` image: with a daemon if `tags` is empty, otherwise with only the CLI.
   ///
   /// Source: docker-library/docker `28/dind/Dockerfile`, `28/cli/Dockerfile`, `dockerd-entrypoint.sh`.
-  private static func docker(tags: [String]) -> Persona {
+  private static func makeDockerPersona(tags: [String]) -> Persona {
     let hasEngine = tags.isEmpty
     var persona = Persona("docker", layers: [.alpine, Persona.Layer("docker cli 28.5.2", size: 190_000_000)])
     persona.tags = tags
@@ -30,7 +30,7 @@ extension PersonaLibrary {
     persona.layers.append(Persona.Layer("docker engine 28.5.2", size: 210_000_000))
     // The real image lacks these tools, but a node's shell provides them.
     persona.extraTools +=
-      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss", "sudo"] + NodeTools.names
+      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss", "sudo"] + NodeAdminCommands.names
     persona.config.entrypoint = ["dockerd-entrypoint.sh"]
     persona.config.exposedPorts = [ContainerPort(2375), ContainerPort(2376)]
     persona.config.volumes = ["/var/lib/docker"]
@@ -39,7 +39,7 @@ extension PersonaLibrary {
     return persona
   }
 
-  private static let engine = Program(
+  private static let engine = SimulatedProgram(
     prologue: [
       .writeError("Certificate request self-signature ok"), .writeError("subject=CN=docker:dind server"),
       .print("/certs/server/cert.pem: OK"), .writeError("Certificate request self-signature ok"),
@@ -57,7 +57,7 @@ extension PersonaLibrary {
   ///
   /// Source: moby/moby `hack/dind`.
   public static let unprivilegedEngine = Shared(
-    Program(
+    SimulatedProgram(
       prologue: [
         .writeError("mount: permission denied (are you root?)"), .writeError("Could not mount /sys/kernel/security."),
         .writeError("AppArmor detection and --privileged mode might break."),
@@ -67,7 +67,7 @@ extension PersonaLibrary {
 
 extension Persona {
   /// Returns the `dockerd` flags if the command line starts a Docker daemon in this image; otherwise nil.
-  public func engineFlags(of commandLine: [String]) -> [String]? {
+  public func dockerdFlags(of commandLine: [String]) -> [String]? {
     guard name == "docker", !binaries.isEmpty else { return nil }
     var words = commandLine[...]
     if let first = words.first, wrappers.contains(first) { words.removeFirst() }

@@ -40,7 +40,7 @@ public struct PersonaLibrary: Sendable {
 
   /// Returns the persona of the image that a registry has under this reference.
   public func persona(for reference: ImageReference) throws(LookupError) -> Persona {
-    try untaggedPersona(reference).tagged(reference.tag)
+    try untaggedPersona(reference).adjustedForTag(reference.tag)
   }
 
   private func untaggedPersona(_ reference: ImageReference) throws(LookupError) -> Persona {
@@ -53,7 +53,7 @@ public struct PersonaLibrary: Sendable {
     if !named.isEmpty {
       if let exact = named.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
       let isOwn = own.contains { $0.name == name }
-      if let tag, !isOwn, !OfficialTags.mayHave(tag, of: name) { throw .unknownTag(reference) }
+      if let tag, !isOwn, !OfficialImageTags.isPlausibleTag(tag, of: name) { throw .unknownTag(reference) }
       if let general = named.first(where: { $0.tags.isEmpty }) { return general }
       if tag == nil, let any = named.first { return any }
       throw .unknownTag(reference)
@@ -65,11 +65,11 @@ public struct PersonaLibrary: Sendable {
     }
     if let exact = alike.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
     if let general = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return general }
-    return PersonaLibrary.generic(name)
+    return PersonaLibrary.makeGenericPersona(name)
   }
 
   /// Returns whether a persona is defined for exactly this repository, without any fallback.
-  public func has(_ reference: ImageReference) -> Bool { !personas(named: reference.familiarName).isEmpty }
+  public func hasPersona(_ reference: ImageReference) -> Bool { !personas(named: reference.familiarName).isEmpty }
 
   /// The persona of the empty `scratch` image.
   public static let scratch = {
@@ -102,10 +102,10 @@ public struct PersonaLibrary: Sendable {
     let known = personas(named: name)
     var persona =
       known.first { persona in tag.map { persona.tags.contains($0) } ?? false }
-      ?? known.first { $0.tags.isEmpty } ?? known.first ?? PersonaLibrary.generic(name)
+      ?? known.first { $0.tags.isEmpty } ?? known.first ?? PersonaLibrary.makeGenericPersona(name)
     persona.hasDetailedFiles = hasDetailedFiles
     if let startup = startups[persona.name] { persona.startup = startup }
-    return persona.tagged(tag)
+    return persona.adjustedForTag(tag)
   }
 
   private func personas(named name: String) -> [Persona] {
@@ -114,17 +114,17 @@ public struct PersonaLibrary: Sendable {
   }
 
   /// Returns the persona of an unknown image, which prints "started" and serves until it is stopped.
-  public static func generic(_ name: String) -> Persona {
+  public static func makeGenericPersona(_ name: String) -> Persona {
     // Sizes differ from name to name, but not from run to run.
     let weight = FNV.hash(name) % 90
     var persona = Persona(name, layers: [.debian, Persona.Layer("\(name) app", size: 8_000_000 + weight * 1_000_000)])
     persona.config.env = [Persona.usualPath]
     persona.config.command = ["/app"]
     persona.binaries = [
-      Persona.Binary("app", program: Program(prologue: [.pause(.milliseconds(200)), .print("started")]))
+      Persona.Binary("app", program: SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
     ]
     persona.runsAnything = true
-    persona.services = KnownServers.proxy(of: name).map { [PersonaService(80, $0)] } ?? []
+    persona.services = KnownServers.proxyServer(of: name).map { [PersonaService(80, $0)] } ?? []
     persona.usesGenericServer = persona.services.isEmpty
     persona.extraTools = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
     return persona

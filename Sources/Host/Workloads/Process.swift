@@ -103,16 +103,16 @@ public struct ProcessStartOptions: Sendable {
 /// The process is a state machine. Its owner starts it, wakes it at `nextDeadline`, delivers input and signals, and
 /// performs its actions. It does nothing after `.exit`. The owner does not wake a frozen process; on resuming, it calls
 /// `delayDeadlines(for:)` with the elapsed time, so that the process's clock continues where it stopped.
-public struct Process: Sendable {
+public struct SimulatedProcess: Sendable {
   /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
   private struct EmbeddedShell: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
-    var programs: SortedMap<ExternalProcessID, ProgramRun> = [:]
+    var programs: SortedMap<ExternalProcessID, ProgramExecution> = [:]
     let persona: Shared<Persona>
   }
 
-  private var program: ProgramRun?
+  private var program: ProgramExecution?
   /// The shell's state, as an array of at most one element.
   private var commands: [EmbeddedShell] = []
   private let isInit: Bool
@@ -131,7 +131,7 @@ public struct Process: Sendable {
     signalsSuccessor = setting.signalsSuccessor
     user = UInt32(clamping: setting.user.userID)
     switch launch {
-    case .program(let steps): program = ProgramRun(steps, at: now)
+    case .program(let steps): program = ProgramExecution(steps, at: now)
     case .command(let words):
       let persona = setting.persona.value
       var configuration = ShellProcess.Configuration(
@@ -144,7 +144,7 @@ public struct Process: Sendable {
       configuration.limits = setting.limits
       if setting.isMachine {
         configuration.isMachine = true
-        configuration.advice = { NodeTools.advice(for: $0) }
+        configuration.advice = { NodeAdminCommands.missingCommandHint(for: $0) }
       } else if persona.isForBuilding {
         configuration.advice = {
           "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
@@ -194,7 +194,7 @@ public struct Process: Sendable {
   }
 
   /// Accounts for time during which the process was frozen, by delaying all its deadlines.
-  public mutating func freeze(for duration: Duration) { frozenFor += duration }
+  public mutating func delayDeadlines(for duration: Duration) { frozenFor += duration }
 
   /// Advances the process with one input, such as a timer, a signal or stdin data, and posts its actions to `out`.
   public mutating func step(
@@ -233,7 +233,7 @@ public struct Process: Sendable {
     if case .signal(let signal) = input, signalsSuccessor,
       let id = commands[0].shell.signalRecipient(for: Int(signal.number))
     {
-      inputs = self.signal(signal, to: id, isInit: isInit, at: now) ?? inputs
+      inputs = self.signalProgram(signal, to: id, isInit: isInit, at: now) ?? inputs
     }
     if startAt != nil { inputs.insert(.start, at: 0) }
     startAt = nil
@@ -253,7 +253,7 @@ public struct Process: Sendable {
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
           let signal = Signal(number: UInt8(clamping: number))
-          inputs += self.signal(signal, to: id, isInit: false, at: now) ?? []
+          inputs += self.signalProgram(signal, to: id, isInit: false, at: now) ?? []
           if commands.first?.programs[id] == nil { out.post(.signal(id, signal)) }
         case .exit(let status):
           // Background programs exit with the shell: either the container stops, or nothing waits for them.
@@ -268,25 +268,25 @@ public struct Process: Sendable {
   private mutating func startProgram(
     _ id: ExternalProcessID, _ command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
-    let persona = commands[0].persona.value.installing(PackageManager.installed(in: files))
+    let persona = commands[0].persona.value.installing(PackageManager.installedPackages(in: files))
     let words = command.arguments
     let isMain = isMain && command.isLast
     guard
       let program = persona.program(for: words)
         ?? (persona.canStart(words)
           ? persona.program(ofScriptIn: command, files, isMain: isMain)
-          : persona.program(inFile: command, files) ?? persona.unknownProgram(words, isMain: isMain))
+          : persona.program(inFile: command, files) ?? persona.programForUnknownImage(words, isMain: isMain))
     else { return false }
-    commands[0].programs[id] = ProgramRun(program, at: now)
+    commands[0].programs[id] = ProgramExecution(program, at: now)
     return true
   }
 
-  private mutating func signal(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant) -> [ShellInput]? {
+  private mutating func signalProgram(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant) -> [ShellInput]? {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
       signal, isInit: isInit, asksToStop: isStopSignal(signal), at: now, into: &out)
-    return inputs(from: out, of: id)
+    return makeShellInputs(from: out, of: id)
   }
 
   private mutating func advancePrograms(at now: Instant, hostname: String, into outer: inout Outbox<ProcessAction>)
@@ -297,13 +297,13 @@ public struct Process: Sendable {
       var out = Outbox<ProcessAction>()
       commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.actions { outer.post(.checkProxy(reloads: reloads)) }
-      let shellInputs = inputs(from: out, of: id)
+      let shellInputs = makeShellInputs(from: out, of: id)
       if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }
 
-  private mutating func inputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID) -> [ShellInput] {
+  private mutating func makeShellInputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID) -> [ShellInput] {
     out.actions.compactMap { order in
       switch order {
       case .write(let stream, let bytes): return .wrote(id, stream == .output ? .output : .error, bytes)

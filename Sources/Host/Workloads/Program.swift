@@ -1,7 +1,7 @@
 import SimBase
 
 /// One step of a simulated program.
-public enum Step: Hashable, Sendable {
+public enum ProgramStep: Hashable, Sendable {
   /// Prints a line. `{n}` is replaced by the round number, from 1, and `{hostname}` by the container's host name.
   case print(String)
   /// Prints a line on standard error.
@@ -14,7 +14,7 @@ public enum Step: Hashable, Sendable {
 
 /// The script of a simulated program. It runs the `prologue`, and then either repeats the `rounds` forever or, if there
 /// are none, applies the `ending`.
-public struct Program: Hashable, Sendable {
+public struct SimulatedProgram: Hashable, Sendable {
   /// What a program does after its last step.
   public enum Ending: Hashable, Sendable {
     /// The program serves until it is stopped.
@@ -33,9 +33,9 @@ public struct Program: Hashable, Sendable {
   }
 
   /// The steps that run once at startup.
-  public var prologue: [Step]
+  public var prologue: [ProgramStep]
   /// The steps that repeat forever; empty for none.
-  public var rounds: [Step]
+  public var rounds: [ProgramStep]
   /// What happens after the prologue if there are no rounds.
   public var ending: Ending
   /// The response to a stop signal.
@@ -43,7 +43,7 @@ public struct Program: Hashable, Sendable {
 
   /// Creates a program. One without steps starts serving immediately.
   public init(
-    prologue: [Step] = [], rounds: [Step] = [], ending: Ending = .serve,
+    prologue: [ProgramStep] = [], rounds: [ProgramStep] = [], ending: Ending = .serve,
     onStop: StopReaction = .exits(0, after: .milliseconds(5))
   ) {
     self.prologue = prologue
@@ -53,7 +53,7 @@ public struct Program: Hashable, Sendable {
   }
 }
 
-extension Program {
+extension SimulatedProgram {
   /// Creates the program for a trivial command that needs no shell, optionally wrapped in `sh -c`: `sleep 10`,
   /// `tail -f /dev/null`, `true` or `false`. Returns nil for any other command.
   ///
@@ -92,8 +92,8 @@ extension Program {
 ///
 /// A run is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or finished.
 /// A round without a pause takes one millisecond, because simulated time could not advance otherwise.
-public struct ProgramRun: Sendable {
-  private let program: Shared<Program>
+public struct ProgramExecution: Sendable {
+  private let program: Shared<SimulatedProgram>
   /// The index of the next step in the prologue followed by the rounds.
   private var stepIndex: UInt32 = 0
   private var round: UInt32 = 1
@@ -109,7 +109,7 @@ public struct ProgramRun: Sendable {
   /// Whether the program is a server that is still starting.
   var isStarting: Bool { !hasExited && Int(stepIndex) < program.value.prologue.count && program.value.ending == .serve }
 
-  public init(_ program: Shared<Program>, at now: Instant) {
+  public init(_ program: Shared<SimulatedProgram>, at now: Instant) {
     self.program = program
     nextDeadline = now
   }
@@ -118,7 +118,7 @@ public struct ProgramRun: Sendable {
   mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     guard let due = nextDeadline, due <= now else { return }
     if isStopping {
-      end(stopCode, into: &out)
+      exitProgram(stopCode, into: &out)
       return
     }
     nextDeadline = nil
@@ -129,7 +129,7 @@ public struct ProgramRun: Sendable {
         stepIndex += 1
         performStep(program.prologue[index], at: now, hostname: hostname, into: &out)
       } else if program.rounds.isEmpty {
-        if case .exit(let code) = program.ending { end(code, into: &out) }
+        if case .exit(let code) = program.ending { exitProgram(code, into: &out) }
         return
       } else {
         let inRound = index - program.prologue.count
@@ -153,19 +153,19 @@ public struct ProgramRun: Sendable {
   ) {
     if hasExited { return }
     if signal == .kill {
-      end(signal.exitCode, into: &out)
+      exitProgram(signal.exitCode, into: &out)
     } else if asksToStop, case .exits(let code, let delay) = program.value.onStop {
       if isStopping { return }
       isStopping = true
       stopCode = code
       nextDeadline = now + delay
     } else if !isInit && signal.endsByDefault {
-      end(signal.exitCode, into: &out)
+      exitProgram(signal.exitCode, into: &out)
     }
   }
 
   private mutating func performStep(
-    _ step: Step, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
+    _ step: ProgramStep, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
   ) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname) + "\n").utf8)))
@@ -179,7 +179,7 @@ public struct ProgramRun: Sendable {
     text.includes("{") ? text.replacing("{n}", with: String(round)).replacing("{hostname}", with: hostname) : text
   }
 
-  private mutating func end(_ code: Int32, into out: inout Outbox<ProcessAction>) {
+  private mutating func exitProgram(_ code: Int32, into out: inout Outbox<ProcessAction>) {
     hasExited = true
     nextDeadline = nil
     out.post(.exit(code))

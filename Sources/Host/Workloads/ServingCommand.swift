@@ -3,17 +3,17 @@ import SimServers
 import SimSockets
 
 /// A command that runs a server, such as `python -m http.server`, in a shell or as a container's main command.
-public struct ServingCommand: NetProgram {
-  private let command: CommandServer
-  private var server: Server
+public struct ServerCommandProgram: NetProgram {
+  private let command: RecognizedServerCommand
+  private var server: SimulatedServer
   private let isTerminal: Bool
 
   /// Creates the program for a command line run in `directory`. Returns nil if it does not start a known server.
   public init?(_ words: [String], in directory: String, isTerminal: Bool) {
-    guard let command = CommandServer.recognize(words, in: directory) else { return nil }
+    guard let command = RecognizedServerCommand.recognize(words, in: directory) else { return nil }
     self.command = command
     self.isTerminal = isTerminal
-    server = Server(command.service.server)
+    server = SimulatedServer(command.service.server)
   }
 
   /// Whether the command exits immediately and leaves the server running in the background.

@@ -23,10 +23,10 @@ public struct Terminal: Sendable {
 
   /// Processes keyboard input and returns the echo, lines and signals that result. At a shell prompt, arrow and
   /// control keys edit the line.
-  public mutating func type(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
+  public mutating func processKeyboardInput(_ bytes: [UInt8], atPrompt: Bool = false) -> [Effect] {
     var effects: [Effect] = []
     var shown: [UInt8] = []
-    func show() {
+    func flushEcho() {
       if !shown.isEmpty { effects.append(.echo(shown)) }
       shown = []
     }
@@ -34,20 +34,20 @@ public struct Terminal: Sendable {
       switch byte {
       case 13, 10:
         shown += [13, 10]
-        show()
+        flushEcho()
         effects.append(.input(editor.takeLine(remembering: atPrompt) + [10]))
       case 3, 28:
         shown += byte == 3 ? Array("^C\r\n".utf8) : Array("^\\\r\n".utf8)
-        show()
+        flushEcho()
         _ = editor.takeLine()
         effects.append(.signal(byte == 3 ? .interrupt : .quit))
       case 4 where !atPrompt || editor.isEmpty:
-        show()
+        flushEcho()
         effects.append(editor.isEmpty ? .endOfInput : .input(editor.takeLine()))
-      default: shown += atPrompt ? editor.edit(byte) : editor.type(byte)
+      default: shown += atPrompt ? editor.handlePromptKey(byte) : editor.handleCanonicalModeKey(byte)
       }
     }
-    show()
+    flushEcho()
     return effects
   }
 

@@ -37,7 +37,7 @@ extension Persona.Toolbox {
       "rabbitmq-diagnostics", "rabbitmqctl", "redis-cli", "route", "ruby", "ss", "telnet", "top", "traceroute",
       "uptime",
       "wget",
-    ] + NodeTools.names
+    ] + NodeAdminCommands.names
 
   /// Tools that catch signals to restore the terminal and then exit, even as PID 1.
   /// Source: busybox `procps/top.c` (`sig_catcher`).

@@ -56,12 +56,12 @@ final class DaemonListeners: ChannelInboundHandler {
     addresses = try settings.addresses()
     self.node = node
     listeners = Listeners(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
-    policies.allowsOtherUsers = settings.has("allow-other-users")
+    policies.allowsOtherUsers = settings.isEnabled("allow-other-users")
     for case .unix(let path) in addresses
     where Files.exists(path) && (!Files.isSocket(path) || SocketProbe.isListening(path)) {
       throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")
     }
-    if !settings.has("tlsverify") { return }
+    if !settings.isEnabled("tlsverify") { return }
     func text(_ name: String) throws(LabError) -> String {
       String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
     }

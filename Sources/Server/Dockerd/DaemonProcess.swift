@@ -21,9 +21,9 @@ public enum DaemonProcess {
   public static func run(_ words: [String]) -> Int32 {
     do throws(LabError) {
       let given = try DaemonSettings(commandLine: words)
-      if given.has("help") {
+      if given.isEnabled("help") {
         printLine(DaemonOption.usage, to: 1)
-      } else if given.has("version") {
+      } else if given.isEnabled("version") {
         printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
         let folder = Files.absolute(".")
@@ -41,7 +41,7 @@ public enum DaemonProcess {
 
   private static func serve(_ readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
     let settings = try readSettings()
-    if settings.has("validate") { return printLine("configuration OK") }
+    if settings.isEnabled("validate") { return printLine("configuration OK") }
     watchSignals()
     printLine(DaemonLog.info.line("Starting up"))
     if !settings.ignoredOptions.isEmpty {

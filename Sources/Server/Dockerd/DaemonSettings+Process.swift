@@ -39,8 +39,8 @@ extension DaemonSettings {
     all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(located)
     all["offline-images"] = "\(environment("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE") == "1")"
     // As in Docker, `--tls` alone implies `--tlsverify`.
-    if all.has("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
-    if all.has("tls") && !all.has("tlsverify") {
+    if all.isEnabled("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
+    if all.isEnabled("tls") && !all.isEnabled("tlsverify") {
       throw .refused("this daemon has no TLS without client certificates: leave out --tlsverify=false, or --tls.")
     }
     _ = (try all.flags(engineID: ""), try all.addresses())
@@ -49,16 +49,16 @@ extension DaemonSettings {
 
   /// Returns the addresses on which to serve the Engine API.
   func addresses() throws(LabError) -> [DaemonAddress] {
-    try list("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: has("tlsverify")) }
+    try allValues("host").map { host throws(LabError) in try DaemonAddress(host, isSecure: isEnabled("tlsverify")) }
   }
 
   /// Converts the settings to the simulated engine's flags.
   func flags(engineID: String) throws(LabError) -> DaemonFlags {
-    var hosted = HostedDaemon()
+    var hosted = HostedDaemonSettings()
     hosted.id = engineID
     hosted.dataRoot = dataRoot
     hosted.interfaces = ThisMachine.interfaces
-    hosted.prefersOfflineImages = has("offline-images")
+    hosted.prefersOfflineImages = isEnabled("offline-images")
     if let address = self["swarm-default-advertise-addr"] { hosted.defaultAdvertiseAddress = address }
     var flags: DaemonFlags
     do { flags = try DaemonFlags(self) } catch { throw .refused(error.text) }

@@ -114,7 +114,7 @@ public final class DaemonWorld {
   private func start(_ settings: DaemonSettings, for daemon: HTTPConnection) throws(LabError) {
     staysUntil = .now() + DaemonWorld.pollInterval
     if let left = node(of: settings), left.daemon == nil {
-      if settings.has("live-restore") && !left.isOver {
+      if settings.isEnabled("live-restore") && !left.isOver {
         try left.reload(settings)
         return try left.open(for: daemon, on: server)
       }

@@ -54,7 +54,7 @@ final class HostedNode {
     self.standIns = standIns
     root = try DataRoot(settings.dataRoot)
     plugins = LegacyPlugins(in: settings["plugin-folder"], on: loop)
-    if settings.has("live-restore") && root.disk.isInSwarm {
+    if settings.isEnabled("live-restore") && root.disk.isInSwarm {
       throw .refused("failed to start cluster component: \(APIError.restoresLive.message)")
     }
     let hostname = settings["hostname"] ?? ThisMachine.hostname
@@ -114,7 +114,7 @@ final class HostedNode {
   }
 
   private var outlivesDaemon: Bool {
-    settings.has("live-restore") && node.engine.hasRunningContainers && !root.isRemoved
+    settings.isEnabled("live-restore") && node.engine.hasRunningContainers && !root.isRemoved
   }
 
   /// Whether the node has finished stopping, so that `tearDown` should be called.

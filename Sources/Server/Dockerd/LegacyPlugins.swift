@@ -69,7 +69,7 @@ final class LegacyPlugins {
   func syncVolumes(_ engine: Engine) {
     var fresh: Set<Claim> = []
     for volume in engine.volumes where volume.driver != "local" {
-      let users = engine.users(ofVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
+      let users = engine.containerIDs(ofVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
       for user in [nil] + users.map({ Optional($0.description) }) {
         let claim = Claim(driver: volume.driver, volume: volume.name, container: user)
         fresh.insert(claim)

@@ -11,7 +11,7 @@ import SimBase
   let line = SerialWorkQueue()
   unowned let runtime: RealRuntime
   private let nodeNumber: Int
-  private(set) var plan: RealPlan
+  private(set) var plan: RealContainerPlan
   private(set) var plug: NetworkSidecar?
   /// The container's ID on the real Docker engine, or nil until it has been created or looked up.
   private(set) var realID: String?
@@ -24,19 +24,19 @@ import SimBase
   var name: String { engine.name(id.short, on: node.name) }
   private var engine: RealEngine { runtime.engine }
 
-  init(_ plan: RealPlan, on node: Int, _ runtime: RealRuntime) {
+  init(_ plan: RealContainerPlan, on node: Int, _ runtime: RealRuntime) {
     id = plan.container.id
     self.plan = plan
     nodeNumber = node
     self.runtime = runtime
   }
 
-  func report(_ report: RealReport) { runtime.report(nodeNumber, report) }
+  func report(_ report: RealEngineReport) { runtime.report(nodeNumber, report) }
 
   // MARK: Desired state
 
   /// Applies a new plan: networks, pause state and resource limits.
-  func update(_ plan: RealPlan) {
+  func update(_ plan: RealContainerPlan) {
     self.plan = plan
     plug?.update(plan)
     if plan.run != nil { line.add { await self.adjust() } }

@@ -69,7 +69,7 @@ import Workloads
   }
 
   /// Reports to the nodes each image name that is new or now refers to another image.
-  func reportImages(_ nodes: [Int], _ report: @Sendable (Int, RealReport) -> Void) async throws {
+  func reportImages(_ nodes: [Int], _ report: @Sendable (Int, RealEngineReport) -> Void) async throws {
     let choice = engine.settings.choice
     for row in try await engine.allImages() where row["Labels"][RealEngine.ownerLabel].isNull {
       guard let id = row["Id"].string else { continue }

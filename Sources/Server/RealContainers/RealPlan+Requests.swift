@@ -5,7 +5,7 @@ import SimBase
 
 /// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
 /// written for a disposable node cannot gain access to the laptop.
-extension RealPlan {
+extension RealContainerPlan {
   /// The capabilities that affect only the container: Docker's defaults and three more.
   private static let allowedCapabilities = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
@@ -24,7 +24,7 @@ extension RealPlan {
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
     let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
-    let capability = added.first { !RealPlan.allowedCapabilities.contains($0) }
+    let capability = added.first { !RealContainerPlan.allowedCapabilities.contains($0) }
     let volumes = node.volumes.filter { volume in container.mounts.contains { $0.source == volume.name } }
     let options: [(isAsked: Bool, words: String)] = [
       (host.isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
@@ -35,7 +35,7 @@ extension RealPlan {
       (volumes.contains { $0.options?.isEmpty == false }, "a volume with options for its driver"),
       (host.isReadOnly && !files.isEmpty, "secrets or configs together with --read-only"),
     ]
-    return options.first(where: \.isAsked).map { RealPlan.refusal(of: $0.words) }
+    return options.first(where: \.isAsked).map { RealContainerPlan.refusal(of: $0.words) }
   }
 
   /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.

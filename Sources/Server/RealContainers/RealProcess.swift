@@ -41,7 +41,7 @@ import Workloads
       "WorkingDir": .string(exec.workingDirectory), "Tty": .bool(exec.tty), "AttachStdin": .bool(exec.attachStdin),
       "AttachStdout": true, "AttachStderr": true,
     ]
-    if exec.isPrivileged { throw RealEngineError(RealPlan.refusal(of: "--privileged")) }
+    if exec.isPrivileged { throw RealEngineError(RealContainerPlan.refusal(of: "--privileged")) }
     let made = try await engine.call("POST", "/containers/\(container.createIfNeeded())/exec", request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])

@@ -63,9 +63,9 @@ public struct RealRequest: Sendable {
       return .pass(real)
     }
     func realImage(_ name: String) -> String? {
-      (try? engine.image(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
+      (try? engine.findImage(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
     }
-    var allNames: [String] { engine.images.flatMap { engine.names(of: $0.id).tags } }
+    var allNames: [String] { engine.images.flatMap { engine.tagsAndDigests(of: $0.id).tags } }
     func real(_ key: String) -> ContainerID? {
       (try? engine.container(.typed(key)).id).flatMap { engine.isReal($0) ? $0 : nil }
     }
@@ -84,7 +84,7 @@ public struct RealRequest: Sendable {
       ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
       return real(key).map { pass(.container($0), verb) }
     case ("POST", "exec", "resize"):
-      guard let exec = try? engine.exec(key), engine.isReal(exec.container) else { return nil }
+      guard let exec = try? engine.findExec(key), engine.isReal(exec.container) else { return nil }
       return pass(.exec(exec.id), verb)
     case ("POST", "commit", _) where real(query["container"]) != nil:
       return .refuse(

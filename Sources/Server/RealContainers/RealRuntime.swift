@@ -9,7 +9,7 @@ public struct RealNode: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
-  let plans: [RealPlan]
+  let plans: [RealContainerPlan]
   let volumes: [Volume]
   /// Whether the node's processes are frozen, by a fault or because the clock is paused.
   let isHalted: Bool
@@ -35,7 +35,7 @@ public struct RealNode: Sendable {
   let engine: RealEngine
   let binds: BindPolicy
   let loop: any EventLoop
-  let report: @Sendable (_ node: Int, RealReport) -> Void
+  let report: @Sendable (_ node: Int, RealEngineReport) -> Void
   let log: @Sendable (String) -> Void
   let plugImage: SidecarImage
   private(set) lazy var images = RealImages(engine)
@@ -58,7 +58,7 @@ public struct RealNode: Sendable {
   public nonisolated init(
     _ engine: RealEngine, build: String, labSockets: [String], on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
-    report: @escaping @Sendable (_ node: Int, RealReport) -> Void
+    report: @escaping @Sendable (_ node: Int, RealEngineReport) -> Void
   ) {
     (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
     binds = BindPolicy(engine.settings, labSockets: labSockets)
@@ -73,7 +73,7 @@ public struct RealNode: Sendable {
   public nonisolated func updateNodes(_ nodes: [RealNode]) { post { self.reconcile(nodes) } }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealAction, of node: Int) { post { self.perform(action, of: node) } }
+  public nonisolated func submit(_ action: RealEngineAction, of node: Int) { post { self.perform(action, of: node) } }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func close() throws(RealEngineError) {
@@ -103,7 +103,7 @@ public struct RealNode: Sendable {
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
-  private func perform(_ action: RealAction, of node: Int) {
+  private func perform(_ action: RealEngineAction, of node: Int) {
     switch action {
     case .fetch(let call, let reference, let login): fetch(reference, login: login, call: call, for: node)
     case .start(let id, let container): begin(id, in: container, nil)
@@ -118,7 +118,7 @@ public struct RealNode: Sendable {
   private func fetch(_ reference: ImageReference, login: String, call: Int, for node: Int) {
     fetching[node, default: [:]][call] = reference
     Task {
-      let outcome: RealReport
+      let outcome: RealEngineReport
       do { outcome = .fetched(call: call, try await images.fetch(reference, login: login)) } catch {
         outcome = .notFetched(call: call, "\(error)")
       }

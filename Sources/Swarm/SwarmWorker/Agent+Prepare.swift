@@ -78,7 +78,7 @@ extension Agent {
       for attachment in task.networks where !attachment.network.value.isPredefined {
         try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       }
-      let container = try engine.create(containerSpec(for: task, spec), at: now, into: &notices)
+      let container = try engine.createContainer(containerSpec(for: task, spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       followLogs(of: id, engine: &engine, into: &out)

@@ -104,7 +104,7 @@ extension Agent {
     tasks.update(id) { $0.work = .starting }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
-      try engine.start(.id(container), at: now, into: &notices)
+      try engine.startContainer(.id(container), at: now, into: &notices)
     } catch {
       tasks.update(id) { $0.work = .idle }
       fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
@@ -200,7 +200,7 @@ extension Agent {
     tasks.update(id) { $0.work = .stopping(isUnhealthy: isUnhealthy) }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
-      try engine.stop(
+      try engine.stopContainer(
         .id(container), timeout: runner.task.value.spec.container?.stopGracePeriod, at: now, into: &notices)
     } catch {
       // The container has already exited, so no notification will follow.
@@ -250,7 +250,7 @@ extension Agent {
     if let container = runner.container {
       byContainer[container] = nil
       // A container that a user has removed is gone already.
-      try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &notices)
+      try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &notices)
     }
     dispatchNotices(&notices, at: now, engine: &engine, into: &out)
     releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)

@@ -50,7 +50,7 @@ struct LogPublisher: Sendable {
       guard let selector = subscriptions[list[index].subscription], let runner = tasks[list[index].task] else {
         continue
       }
-      let fresh = engine.log(of: container, from: list[index].next)
+      let fresh = engine.logLines(of: container, from: list[index].next)
       list[index].next = engine.logEnd(of: container)
       published.append(
         (list[index].subscription, convert(fresh, selector, runner, node, engine.logAttributes(of: container))))
@@ -81,7 +81,7 @@ struct LogPublisher: Sendable {
     selection.error = selector.error
     selection.tail = selector.tail
     selection.since = selector.since
-    guard let log = try? engine.log(of: .id(container), selection) else { return [] }
+    guard let log = try? engine.readLog(of: .id(container), selection) else { return [] }
     if selector.follow {
       engine.followLog(of: container)
       let follower = Follower(subscription: id, task: runner.task.value.id, next: log.next)

@@ -129,9 +129,9 @@ extension HostConfig {
     blockIO.writes = try rates(fields, "BlkioDeviceWriteIOps")
   }
 
-  private func rates(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [DeviceRate]? {
+  private func rates(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [DeviceRateLimit]? {
     try fields.optionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
-      DeviceRate(path: try device.text("Path"), rate: try device.uint("Rate"))
+      DeviceRateLimit(path: try device.text("Path"), rate: try device.uint("Rate"))
     }
   }
 }

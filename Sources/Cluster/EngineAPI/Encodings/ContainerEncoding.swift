@@ -45,7 +45,7 @@ struct ContainerView {
   /// The image name that the container was created with, or the image's ID if that name now refers to another image.
   var imageName: String {
     let name = container.config.value.image
-    if name.hasPrefix("sha256:") || (try? engine.image(name))?.id == container.image { return name }
+    if name.hasPrefix("sha256:") || (try? engine.findImage(name))?.id == container.image { return name }
     return "sha256:\(container.image)"
   }
 
@@ -203,7 +203,7 @@ extension JSONWriter {
     field("IPPrefixLen", endpoint.address == nil ? 0 : record?.subnet?.prefixLength ?? 0)
     let block6 = endpoint.isUp ? record?.ipv6Config : nil
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
-    field("GlobalIPv6Address", endpoint.address6(on: record)?.ipv6Text ?? "")
+    field("GlobalIPv6Address", endpoint.ipv6Address(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
     fieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: networkEndpoint))
   }

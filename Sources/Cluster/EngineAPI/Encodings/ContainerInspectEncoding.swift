@@ -30,7 +30,7 @@ extension JSONWriter {
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
       writer.field("AppArmorProfile", "")
-      writer.fieldOrNull("ExecIDs", view.engine.execs(in: container.id).map(\.description))
+      writer.fieldOrNull("ExecIDs", view.engine.runningExecIDs(in: container.id).map(\.description))
       let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
       writer.object("GraphDriver") { $0.writeGraphDriver(container.id.description, isContainer: true) }

@@ -119,7 +119,7 @@ extension JSONWriter {
     if let texts { field(key, texts) } else { null(key) }
   }
 
-  private mutating func writeDeviceRates(_ key: StaticString, _ rates: [DeviceRate]?) {
+  private mutating func writeDeviceRates(_ key: StaticString, _ rates: [DeviceRateLimit]?) {
     objectArrayFieldOrNull(key, rates) { writer, device in
       writer.field("Path", device.path)
       writer.field("Rate", device.rate)

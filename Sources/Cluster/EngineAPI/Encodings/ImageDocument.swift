@@ -57,8 +57,8 @@ extension Image {
   func withComputedID() -> Image {
     var image = self
     // An image derived from a persona's image no longer has the registry's digest.
-    image.seal(with: [])
-    image.seal(with: ImageDocument.bytes(of: image))
+    image.setConfigDocument(with: [])
+    image.setConfigDocument(with: ImageDocument.bytes(of: image))
     return image
   }
 }

@@ -19,7 +19,7 @@ struct ImageView {
 
   init(_ image: Image, _ engine: Engine) {
     self.image = image
-    (tags, digests) = engine.names(of: image.id)
+    (tags, digests) = engine.tagsAndDigests(of: image.id)
     containers = engine.containerCount(of: image.id)
     taggedAt = engine.lastTagged(image.id)
   }

@@ -40,7 +40,7 @@ public struct EngineInfo: Sendable, Equatable {
   public var volumeDrivers = ["local"]
   /// The daemon's flags. Their `hosted` is set if the daemon runs as a process on the user's machine, not in a lab.
   public var daemon: DaemonFlags = DaemonFlags()
-  public var hosted: HostedDaemon? { daemon.hosted }
+  public var hosted: HostedDaemonSettings? { daemon.hosted }
   /// The number of clients subscribed to events.
   public var eventListeners = 0
   /// The engine's clock.
@@ -213,7 +213,7 @@ extension JSONWriter {
         writer.null("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.writeKernelFeatures(version, isDebugging: info.daemon.settings.has("debug"))
+      writer.writeKernelFeatures(version, isDebugging: info.daemon.settings.isEnabled("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
@@ -236,7 +236,7 @@ extension JSONWriter {
       for key in ["HttpProxy", "HttpsProxy", "NoProxy"] as [StaticString] { writer.field(key, "") }
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
-      writer.field("ExperimentalBuild", info.daemon.settings.has("experimental"))
+      writer.field("ExperimentalBuild", info.daemon.settings.isEnabled("experimental"))
       writer.field("ServerVersion", EngineBuildInfo.version)
       writer.writeRuntimes(version)
       writer.object("Swarm") { $0.writeSwarmInfo(info.swarm) }

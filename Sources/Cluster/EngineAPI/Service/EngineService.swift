@@ -107,7 +107,7 @@ public struct EngineService: Sendable {
     for change in changes {
       // Events are recorded even without subscribers, for later `docker events --since` requests.
       guard let event = EngineEvent(change, at: now) else { continue }
-      node.updateEngine(at: now) { engine, out in engine.post(event, into: &out) }
+      node.updateEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
     }
     if operations.isEmpty { return }
     for notice in notices {

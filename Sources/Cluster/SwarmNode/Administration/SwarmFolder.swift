@@ -64,12 +64,12 @@ extension SwarmNode {
   /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a
   /// node.
   public mutating func write(_ changes: FileChanges) {
-    guard changes.overlaps(SwarmFolder.root) else { return engine.write(changes) }
+    guard changes.overlaps(SwarmFolder.root) else { return engine.applyFileChanges(changes) }
     let edited = editedPaths
     let own = engine.machineFiles
     let before = addingSwarmFolder(to: own)
     engine.machineFiles = before
-    engine.write(changes)
+    engine.applyFileChanges(changes)
     for path in SwarmFolder.files where !edited.contains(path) {
       // A file rewritten with identical bytes is not an edit, and keeps tracking the running engine's state.
       if engine.machineFiles.entry(path)?.content != before.entry(path)?.content {

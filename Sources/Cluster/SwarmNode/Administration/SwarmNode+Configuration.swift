@@ -9,7 +9,7 @@ extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
   public mutating func prepareStart(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.ConfigurationError) {
-      let configured = try flags.configured(by: engine.machineFiles)
+      let configured = try flags.mergingConfigFile(by: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardFolderEdits() }
       try adoptFolderEdits(at: now)
@@ -28,7 +28,7 @@ extension SwarmNode {
   public mutating func reload(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
-      let fresh = try flags.configured(by: engine.machineFiles)
+      let fresh = try flags.mergingConfigFile(by: engine.machineFiles)
       handleHostEvent(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
     } catch { journal.add(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }
   }

@@ -25,7 +25,7 @@ extension SwarmNode {
     discardFolderEdits()
     var path = "/var/backups/swarm"
     while engine.machineFiles.exists(path) { path += ".old" }
-    engine.machineFiles.graft(dataRoot.subtree(at: "/swarm"), at: path, at: now)
+    engine.machineFiles.replaceSubtree(dataRoot.subtree(at: "/swarm"), at: path, at: now)
     return path
   }
 }

@@ -119,7 +119,7 @@ extension StoreEventBuilder {
   private func lastLogLineSuffix(of task: SwarmTask) -> String {
     guard let host = host(of: task),
       let log = world[host].container(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
-      let line = log.elements(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
+      let line = log.retainedLines(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
     else { return "" }
     return " Its log ends with “\(line.prefix(200))”."
   }

@@ -49,7 +49,7 @@ extension World {
     case "ufw": return try ufw(command)
     case "firewall-cmd": return try firewallCmd(command)
     case "netstat", "ss":
-      return NodeCommandReply(output: OpenSocket.listing(sockets(of: command.host), [command.name] + command.arguments))
+      return NodeCommandReply(output: ListeningSocketInfo.formatListing(sockets(of: command.host), [command.name] + command.arguments))
     case "exportfs": return try exportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try shutDown(by: command)
@@ -82,16 +82,16 @@ extension World {
     return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")
   }
 
-  private mutating func sockets(of host: HostID) -> [OpenSocket] {
+  private mutating func sockets(of host: HostID) -> [ListeningSocketInfo] {
     var survey = PortSurvey(of: self)
     let published = survey.ports(of: host, in: &self).map {
-      OpenSocket($0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
+      ListeningSocketInfo($0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
     }
     let own = self[host].ownPorts.map {
-      OpenSocket($0, .tcp, at: "::", of: $0 == OutsideServer.nfsPort ? "" : "dockerd")
+      ListeningSocketInfo($0, .tcp, at: "::", of: $0 == ExternalServerAddress.nfsPort ? "" : "dockerd")
     }
     let datagrams = [
-      OpenSocket(Self.overlayPort, .udp), OpenSocket(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
+      ListeningSocketInfo(Self.overlayPort, .udp), ListeningSocketInfo(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
     ]
     let all = own + published + (self[host].localState == .inactive ? [] : datagrams)
     return all.sorted { ($0.transport, $0.port) < ($1.transport, $1.port) }

@@ -73,7 +73,7 @@ extension World {
     case .task(let fault, let host, let container, _):
       if !self[host].engine.isAlive(container) || faults.contains(order.fault) { return }
       if fault.isPersistent { activateFault(order) }
-      changeEngine(of: host) { $0.inject(fault, into: container, at: $1, into: &$2) }
+      changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:
       if !faults.contains(order.fault) { activateFault(order) }
@@ -110,7 +110,7 @@ extension World {
         thaw(host)
         updateLaptopContainer(of: host, isFrozen: false)
       case .task(let fault, let host, let container, _):
-        changeEngine(of: host) { $0.heal(fault, of: container, at: $1, into: &$2) }
+        changeEngine(of: host) { $0.healFault(fault, of: container, at: $1, into: &$2) }
       default: updateFaultEffects(for: ended.fault)
       }
     }

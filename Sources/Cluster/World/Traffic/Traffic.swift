@@ -17,10 +17,10 @@ import SwarmNode
 struct Traffic: Sendable {
   /// The network endpoints of all nodes' containers.
   var endpoints = EndpointTable()
-  var gossip: Gossip
+  var gossip: GossipModel
   /// The swarm that each node is in, or was in when it went down.
   var clusters = SortedMap<HostID, ClusterID>()
-  var balancer = Balancer()
+  var balancer = RoundRobinBalancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [MeshPort] = []
   /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
@@ -47,7 +47,7 @@ struct Traffic: Sendable {
   var cachedViews = SortedMap<NetworkViewKey, CachedNetworkView>()
 
   init(rng: SeededRNG) {
-    gossip = Gossip(rng: rng.forked("gossip"))
+    gossip = GossipModel(rng: rng.forked("gossip"))
     self.rng = rng.forked("traffic")
   }
 

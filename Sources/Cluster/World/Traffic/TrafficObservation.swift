@@ -20,10 +20,10 @@ extension World {
 
   /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
   public func shouldKnow(_ node: HostID, thatGone container: ContainerID, on owner: HostID) -> Bool {
-    guard traffic.gossip.isUndisturbed(node, owner), let gone = traffic.endpoints.departure(of: container) else {
+    guard traffic.gossip.isUndisturbed(node, owner), let gone = traffic.endpoints.departureTime(of: container) else {
       return false
     }
-    return now - gone > Gossip.longestDelay
+    return now - gone > GossipModel.longestDelay
   }
 
   /// Returns whether the address is recorded as ever having had this name. Addresses on the node's local networks are

@@ -105,7 +105,7 @@ extension World {
       let now = now
       let program = withUplink(listener.host) { slot in
         slot.node.changeEngine(at: now) { engine, out in
-          engine.server(of: container, on: listener.port, at: now, into: &out)
+          engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }
       guard let program else { return fail(id, .refused, at: now + travelTime(flow.way)) }
@@ -114,7 +114,7 @@ extension World {
       traffic.sockets[end] = id
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
-      if let run = self[listener.host].engine.realRun(of: container) {
+      if let run = self[listener.host].engine.realMainProcessID(of: container) {
         let offer = RealIncomingConnection(
           socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
         realActions.append((listener.host, .offer(run, offer)))
@@ -239,7 +239,7 @@ extension World {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
-    let isForgotten = flow.way.legs.contains { !traffic.gossip.knows($0.from, $0.to, at: now) }
+    let isForgotten = flow.way.legs.contains { !traffic.gossip.considersAlive($0.from, $0.to, at: now) }
     if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
       recordExchange(id, flow, as: .reset)

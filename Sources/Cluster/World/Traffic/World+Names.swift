@@ -12,7 +12,7 @@ extension World {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = effectiveOrigin(origin)
-    guard case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
+    guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
       if [.host, .a].contains(question.kind), let found = machineAddress(named: question.name, seenFrom: origin.host) {
@@ -25,7 +25,7 @@ extension World {
       return (.addresses([found]), quick)
     }
     let networks = namedNetworks(of: container, on: host)
-    if let answer = Resolver.answer(question, on: networks, rng: &traffic.rng) {
+    if let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) {
       if case .addresses(let found) = answer { traffic.observations.append(.named(question.name, found, by: host)) }
       return (answer, quick)
     }
@@ -41,7 +41,7 @@ extension World {
     }
     guard let host else { return nil }
     for record in sharedNetworks(of: host) {
-      let known = self[laptop].engine.localRecords(of: record.id).first { $0.names.contains(name) }
+      let known = self[laptop].engine.localDNSRecords(of: record.id).first { $0.names.contains(name) }
       if let known { return known.address }
     }
     return nil
@@ -59,7 +59,7 @@ extension World {
       if record.hasSwarmAddresses {
         overlays.append(NamedNetwork(name: record.name, view: networkView(of: record.id, at: host)))
       } else {
-        let records = self[host].engine.localRecords(of: record.id)
+        let records = self[host].engine.localDNSRecords(of: record.id)
         others.append(NamedNetwork(name: record.name, view: NetworkView(records, on: host)))
       }
     }
@@ -117,7 +117,7 @@ extension World {
   private mutating func pingPath(_ origin: Origin, to address: IPv4Address) -> (NetworkPath, extra: Duration)? {
     if address.isLoopback { return (NetworkPath(), .zero) }
     let origin = effectiveOrigin(origin)
-    if case .container(let host, let id) = origin, let container = self[host].engine.namespace(of: id),
+    if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
       if container.endpoints.contains(where: { $0.address == address }) { return (NetworkPath(), .zero) }

@@ -55,7 +55,7 @@ extension World {
     for members in clusters.values {
       let network = network
       let responsive = members.filter {
-        self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < Gossip.fatalLoss
+        self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < GossipModel.fatalLoss
       }
       func passes(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
         network.isOpen(SwarmNode.gossipPort, from: a, to: b, datagrams: datagrams)
@@ -81,7 +81,7 @@ extension World {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
       return mesh.rotation.places.allSatisfy { place in
-        self[place.owner].engine.listens(place.record.container, on: ContainerPort(mesh.port))
+        self[place.owner].engine.isListening(place.record.container, on: ContainerPort(mesh.port))
       }
     }
     return false

@@ -47,8 +47,8 @@ extension World {
       }
     }
     let container =
-      self[host].engine.publisher(of: port.port, over: transport, at: port.ip)?.container
-      ?? self[host].engine.hostListener(on: ContainerPort(port.port, transport))
+      self[host].engine.publishedPortTarget(of: port.port, over: transport, at: port.ip)?.container
+      ?? self[host].engine.hostNetworkListener(on: ContainerPort(port.port, transport))
     return container.flatMap { self[host].engine.container($0)?.publisher }
   }
 

@@ -112,7 +112,7 @@ extension World {
   private mutating func routeFromContainer(
     _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> RouteResult {
-    guard let container = self[host].engine.namespace(of: id) else { return .silence }
+    guard let container = self[host].engine.networkNamespaceOwner(of: id) else { return .silence }
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
     if target.ip.isLoopback || own.contains(target.ip) {
@@ -172,7 +172,7 @@ extension World {
     {
       return place
     }
-    guard let place = traffic.balancer.next(of: rotation, on: network, at: host) else { return nil }
+    guard let place = traffic.balancer.nextBackend(of: rotation, on: network, at: host) else { return nil }
     traffic.observations.append(.dealt(by: host, to: place.record.container, on: place.owner))
     return place
   }
@@ -208,7 +208,7 @@ extension World {
         machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, way)
     }
     let port = ContainerPort(number, transport)
-    guard self[host].engine.listens(container, on: port) else { return .refused(way) }
+    guard self[host].engine.isListening(container, on: port) else { return .refused(way) }
     return .reached(Listener(host: host, container: container, port: port, source: source), way)
   }
 
@@ -226,12 +226,12 @@ extension World {
       let source = self[host].balancerAddress(on: ingress) ?? source
       return routeToOverlayEndpoint(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
     }
-    let published = self[host].engine.publisher(of: target.port, over: transport, at: target.ip)
+    let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)
     if let published {
       // Traffic from the machine itself or from its bridges appears to come from the bridge's gateway.
       let isForwarded =
         source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
-      let seen = isForwarded ? self[host].engine.gateway(of: published.container) ?? source : source
+      let seen = isForwarded ? self[host].engine.bridgeGateway(of: published.container) ?? source : source
       return listener(on: published.container, published.port.number, over: transport, at: host, from: seen, way)
     }
     // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
@@ -243,7 +243,7 @@ extension World {
       case .prohibit: return .noRoute
       }
     }
-    if let container = self[host].engine.hostListener(on: ContainerPort(target.port, transport)) {
+    if let container = self[host].engine.hostNetworkListener(on: ContainerPort(target.port, transport)) {
       return listener(on: container, target.port, over: transport, at: host, from: source, way)
     }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {

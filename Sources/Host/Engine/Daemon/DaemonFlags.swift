@@ -39,7 +39,7 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
   /// Extra settings of a daemon that runs as a process on the user's machine; nil on a lab node.
-  public var hosted: HostedDaemon?
+  public var hosted: HostedDaemonSettings?
 
   public init() {}
 
@@ -54,37 +54,37 @@ public struct DaemonFlags: Sendable, Equatable {
 
   package init(_ settings: DaemonSettings) throws(ConfigurationError) {
     self.settings = settings
-    cpus = try size("lab-cpus", atMost: 1_024)
-    memoryBytes = try size("lab-memory", atMost: 1 << 50).map { UInt64($0) }
+    cpus = try parseMachineSize("lab-cpus", atMost: 1_024)
+    memoryBytes = try parseMachineSize("lab-memory", atMost: 1 << 50).map { UInt64($0) }
     for label in labels where label.first == "=" || !label.contains("=") {
       throw ConfigurationError(text: "bad attribute format: \(label)")
     }
     var offers: SortedMap<String, [String]> = [:]
-    for value in settings.list("node-generic-resource") {
+    for value in settings.allValues("node-generic-resource") {
       let parts = value.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
       guard parts.count == 2 else {
         throw ConfigurationError(text: "invalid node-generic-resource format `\(value)` expected `name=value`")
       }
       offers[parts[0], default: []].append(parts[1])
     }
-    for (kind, values) in offers { resources.append(try DaemonFlags.resource(kind, values)) }
+    for (kind, values) in offers { resources.append(try DaemonFlags.parseGenericResource(kind, values)) }
   }
 
   /// Labels, `key=value`, in the order given.
-  public var labels: [String] { settings.list("label") }
+  public var labels: [String] { settings.allValues("label") }
   /// Whether `--live-restore` is set. It is incompatible with swarm mode.
-  public var restoresLive: Bool { settings.has("live-restore") }
+  public var restoresLive: Bool { settings.isEnabled("live-restore") }
   /// The default log driver for containers.
   public var logDriver: String { settings["log-driver"] ?? "json-file" }
 
   /// The options of the default log driver.
   var logOptions: SortedMap<String, String> {
     SortedMap(
-      settings.list("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
+      settings.allValues("log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) })
   }
 
   /// Returns these flags merged with the `daemon.json` found in `files`.
-  public func configured(by files: FileTree) throws(ConfigurationError) -> DaemonFlags {
+  public func mergingConfigFile(by files: FileTree) throws(ConfigurationError) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
     guard let bytes = try? files.read(path) else { return self }
     var all = settings
@@ -111,7 +111,7 @@ public struct DaemonFlags: Sendable, Equatable {
     return flags
   }
 
-  private func size(_ name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
+  private func parseMachineSize(_ name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
     guard let value = settings[name] else { return nil }
     guard let size = Int(value), (1...limit).contains(size) else {
       throw ConfigurationError(
@@ -142,7 +142,7 @@ public struct DaemonFlags: Sendable, Equatable {
     return words
   }
 
-  private static func resource(_ kind: String, _ values: [String]) throws(ConfigurationError) -> Resource {
+  private static func parseGenericResource(_ kind: String, _ values: [String]) throws(ConfigurationError) -> Resource {
     if values.count == 1, let count = Int64(values[0]) {
       if count < 0 {
         throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)")

@@ -13,9 +13,9 @@ package struct DaemonSettings: Sendable, Equatable {
   package init() {}
 
   /// All values of an option.
-  package func list(_ name: String) -> [String] { values[name] ?? [] }
+  package func allValues(_ name: String) -> [String] { values[name] ?? [] }
   /// Returns whether the boolean `dockerd` flag with this name is set to true.
-  package func has(_ name: String) -> Bool { self[name] == "true" }
+  package func isEnabled(_ name: String) -> Bool { self[name] == "true" }
   /// The last value given for an option; nil if it is unset or empty.
   package subscript(name: String) -> String? {
     get { values[name]?.last.flatMap { $0.isEmpty ? nil : $0 } }
@@ -34,7 +34,7 @@ package struct DaemonSettings: Sendable, Equatable {
     var rest = words[...]
     while let word = rest.popFirst() {
       do throws(DaemonFlags.ConfigurationError) {
-        let (option, attached) = try DaemonSettings.option(in: word)
+        let (option, attached) = try DaemonSettings.parseOption(in: word)
         guard let value = attached ?? (option.kind == .flag ? "true" : rest.popFirst()) else {
           throw .init(text: "flag needs an argument: \(word)")
         }
@@ -46,7 +46,7 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func option(in word: String) throws(DaemonFlags.ConfigurationError) -> (DaemonOption, value: String?) {
+  private static func parseOption(in word: String) throws(DaemonFlags.ConfigurationError) -> (DaemonOption, value: String?) {
     guard word.first == "-", let letter = word.dropFirst().first else {
       throw .init(text: "\"dockerd\" accepts no argument(s).")
     }
@@ -63,16 +63,16 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.ConfigurationError) {
-    func refusal(by parser: String) -> DaemonFlags.ConfigurationError {
+    func syntaxError(by parser: String) -> DaemonFlags.ConfigurationError {
       .init(
         text:
           "invalid argument \(value.goQuoted) for \"--\(option.name)\" flag: strconv.\(parser): parsing \(value.goQuoted): "
           + "invalid syntax")
     }
-    if option.name == "shutdown-timeout" && Int32(value) == nil { throw refusal(by: "ParseInt") }
+    if option.name == "shutdown-timeout" && Int32(value) == nil { throw syntaxError(by: "ParseInt") }
     if option.kind != .flag { return values[option.name, default: []].append(value) }
     let isOn = ["1", "t", "true"].contains(value.lowercased())
-    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw refusal(by: "ParseBool") }
+    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw syntaxError(by: "ParseBool") }
     self[option.name] = "\(isOn)"
   }
 
@@ -87,7 +87,7 @@ package struct DaemonSettings: Sendable, Equatable {
       guard let option = DaemonOption.configured(by: field.key) else {
         throw .init(text: "the following directives don't match any configuration option: \(field.key)")
       }
-      let texts = try Self.texts(of: field, for: option)
+      let texts = try Self.parseValues(of: field, for: option)
       if let given = values[option.name] {
         let shown = [given, texts].map { $0.joined(separator: " ") }.map { field.value.array == nil ? $0 : "[\($0)]" }
         throw .init(
@@ -99,10 +99,10 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func texts(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError)
+  private static func parseValues(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError)
     -> [String]
   {
-    func mismatch(_ value: JSON, _ type: String) -> DaemonFlags.ConfigurationError {
+    func typeMismatchError(_ value: JSON, _ type: String) -> DaemonFlags.ConfigurationError {
       let kind: String =
         if value.string != nil {
           "string"
@@ -116,11 +116,11 @@ package struct DaemonSettings: Sendable, Equatable {
       return .init(text: "json: cannot unmarshal \(kind) into Go struct field Config.\(field.key) of type \(type)")
     }
     if option.name == "log-opt", let fields = field.value.fields {
-      if let other = fields.first(where: { $0.value.string == nil }) { throw mismatch(other.value, "string") }
+      if let other = fields.first(where: { $0.value.string == nil }) { throw typeMismatchError(other.value, "string") }
       return fields.map { "\($0.key)=\($0.value.string ?? "")" }
     }
-    if option.kind == .list, option.help != nil, field.value.array == nil { throw mismatch(field.value, "[]string") }
-    if option.kind == .flag, field.value.bool == nil { throw mismatch(field.value, "bool") }
+    if option.kind == .list, option.help != nil, field.value.array == nil { throw typeMismatchError(field.value, "[]string") }
+    if option.kind == .flag, field.value.bool == nil { throw typeMismatchError(field.value, "bool") }
     return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }
   }
 

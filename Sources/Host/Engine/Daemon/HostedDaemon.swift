@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 
 /// The settings of an engine that runs as a `dockerd` process on the user's machine, possibly beside other daemons.
-public struct HostedDaemon: Sendable, Equatable {
+public struct HostedDaemonSettings: Sendable, Equatable {
   /// The engine's UUID.
   public var id = ""
   /// The directory that holds the engine's persistent state.
@@ -51,16 +51,16 @@ extension Engine {
 
   /// Returns whether a container runs an init process as PID 1.
   func hasInit(_ container: Container) -> Bool {
-    container.host.value.usesInit ?? config.daemon.settings.has("init")
+    container.host.value.usesInit ?? config.daemon.settings.isEnabled("init")
   }
 
   /// Delivers a signal sent from the host to a container's process. This bypasses the engine's API, so restart
   /// policies still apply.
-  public mutating func signal(_ name: String, process pid: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func sendHostSignal(_ name: String, process pid: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
     guard let signal = Signal(name),
       let number = memory.running.keys.first(where: { disk.containers[$0]?.state.pid == pid })
     else { return }
-    deliver(signal, to: number, at: now, into: &out)
-    reschedule(number)
+    deliverSignal(signal, to: number, at: now, into: &out)
+    updateContainerDeadline(number)
   }
 }

@@ -6,7 +6,7 @@ import Workloads
 /// An engine's volatile state for the processes that run on the real Docker engine.
 struct RealProcessState: Sendable {
   var owners: SortedMap<RealProcessID, ProcessOwner> = [:]
-  var actions: [RealAction] = []
+  var actions: [RealEngineAction] = []
 
   func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
@@ -19,13 +19,13 @@ struct RealProcessState: Sendable {
 /// cannot block a node.
 extension Engine {
   /// The idle placeholder program that represents a real process.
-  static let standIn = ResolvedCommand.program(Shared(Program(onStop: .none)))
+  static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))
 
   /// Whether there are actions for the real engine that have not been drained yet.
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
   /// Removes and returns the pending actions for the real engine, oldest first.
-  public mutating func drainRealActions() -> [RealAction] {
+  public mutating func drainRealActions() -> [RealEngineAction] {
     defer { memory.real.actions = [] }
     return memory.real.actions
   }
@@ -45,26 +45,26 @@ extension Engine {
   }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
-  public func realRun(of id: ContainerID) -> RealProcessID? {
+  public func realMainProcessID(of id: ContainerID) -> RealProcessID? {
     config.real == nil ? nil : disk.numbers[id].flatMap { memory.real.process(of: .main($0)) }
   }
 
   /// The desired state of each of this engine's real containers.
-  public var realPlans: [RealPlan] { disk.containers.keys.filter(isReal).map(realPlan) }
+  public var realPlans: [RealContainerPlan] { disk.containers.keys.filter(isReal).map(makeRealContainerPlan) }
 
-  private func realPlan(of number: ContainerNumber) -> RealPlan {
+  private func makeRealContainerPlan(of number: ContainerNumber) -> RealContainerPlan {
     let container = disk.containers[existing: number]
     let endpoints = container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
-    let interfaces: [RealPlan.Interface] = endpoints.compactMap { endpoint in
+    let interfaces: [RealContainerPlan.Interface] = endpoints.compactMap { endpoint in
       guard let address = endpoint.address, let subnet = disk.networks[endpoint.network]?.subnet else { return nil }
-      return RealPlan.Interface(address: address, subnet: subnet)
+      return RealContainerPlan.Interface(address: address, subnet: subnet)
     }
     // Drop the digest: a simulated image's digest does not exist on the real engine.
     let name = String(container.config.value.image.prefix { $0 != "@" })
-    return RealPlan(
+    return RealContainerPlan(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
-      files: memory.injectedFiles[number] ?? [], namespace: namespace(of: container.id)?.id ?? container.id,
-      interfaces: interfaces, leadsOut: hasExternalConnectivity(container), hosts: hostsFile(of: container),
+      files: memory.injectedFiles[number] ?? [], namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
+      interfaces: interfaces, leadsOut: hasExternalConnectivity(container), hosts: generateHostsFile(of: container),
       run: memory.real.process(of: .main(number)))
   }
 
@@ -102,7 +102,7 @@ extension Engine {
   }
 
   /// Returns the placeholder program that represents all network activity of a real container.
-  func realProgram(of number: ContainerNumber) -> ProgramID? {
+  func realPlaceholderProgram(of number: ContainerNumber) -> ProgramID? {
     memory.real.process(of: .main(number)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
   }
 
@@ -110,26 +110,26 @@ extension Engine {
 
   /// Applies a start, output, exit or image report from the real Docker engine. Reports about ended processes are
   /// ignored.
-  public mutating func handleRealReport(_ report: RealReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func handleRealReport(_ report: RealEngineReport, at now: Instant, into out: inout Outbox<EngineNotice>) {
     switch report {
     case .image(let image, let name):
       if let name = try? ImageReference(name) {
-        add(image, as: name, at: now)
+        storePulledImage(image, as: name, at: now)
       } else if !disk.images.contains(image.id) {
         storeImage(image)
       }
-    case .fetched(let call, let image): registryReplied(.init(number: call), .found(image), at: now, into: &out)
-    case .notFetched(let call, let why): registryReplied(.init(number: call), .failed(why), at: now, into: &out)
+    case .fetched(let call, let image): handleRegistryReply(.init(number: call), .found(image), at: now, into: &out)
+    case .notFetched(let call, let why): handleRegistryReply(.init(number: call), .failed(why), at: now, into: &out)
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
-      _ = add(RunningProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
-      becomeRunning(number, at: now, into: &out)
+      _ = registerProgram(RunningProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
+      startMainProcess(number, at: now, into: &out)
     case .failed(let id, let why): handleRealFailure(id, why, at: now, into: &out)
     case .wrote(let id, let stream, let bytes): performActions(as: id, [.write(stream, bytes)], at: now, into: &out)
     case .exited(let id, let code, let isOutOfMemory):
       performActions(as: id, (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .talked(let id, let order):
-      guard case .main(let number)? = memory.real.owners[id], let program = realProgram(of: number) else { return }
+      guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else { return }
       memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
     }
   }
@@ -138,7 +138,7 @@ extension Engine {
     as id: RealProcessID, _ actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for action in actions { _ = perform(action, of: owner, at: now, into: &out) }
+    for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
     rescheduleOwner(owner)
   }
 

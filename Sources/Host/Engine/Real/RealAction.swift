@@ -8,7 +8,7 @@ public typealias RealProcessID = ExecID
 
 /// A one-time request from a simulated engine to the real Docker engine. Lasting state (pause, limits, removal) is in
 /// `RealContainerPlan`.
-public enum RealAction: Sendable {
+public enum RealEngineAction: Sendable {
   /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)
   /// Starts a container. The reply is `.started` or `.failed`.
@@ -42,7 +42,7 @@ public struct RealIncomingConnection: Sendable {
 }
 
 /// An event reported by the real Docker engine.
-public enum RealReport: Sendable, Equatable {
+public enum RealEngineReport: Sendable, Equatable {
   /// The real engine has an image with this name.
   case image(Image, name: String)
   /// The requested image was found or pulled.
@@ -63,7 +63,7 @@ public enum RealReport: Sendable, Equatable {
 }
 
 /// The desired state of a real container.
-public struct RealPlan: Sendable {
+public struct RealContainerPlan: Sendable {
   /// A network interface of a real container.
   public struct Interface: Sendable, Hashable {
     public var address: IPv4Address

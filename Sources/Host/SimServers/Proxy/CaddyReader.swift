@@ -4,10 +4,10 @@ import SimSockets
 /// Parses a Caddyfile, or the flags of `caddy reverse-proxy`, into a `ProxyConfig`.
 ///
 /// Source: caddyserver.com/docs/caddyfile/concepts.
-struct CaddyReader {
-  private struct Line {
+struct CaddyConfigParser {
+  private struct CaddyfileLine {
     let words: [String]
-    var block: [Line] = []
+    var block: [CaddyfileLine] = []
   }
 
   /// The supported handler directives, in Caddy's evaluation order.
@@ -25,7 +25,7 @@ struct CaddyReader {
   private let redirects: Bool
   private var hasTLSSite: Bool = false
 
-  static func configuration(in context: ProgramContext) -> ProxyConfig {
+  static func parseConfig(in context: ProgramContext) -> ProxyConfig {
     var context = context
     context.arguments = context.arguments(of: "caddy")
     // `RecognizedServerCommand` handles `caddy file-server`.
@@ -35,85 +35,85 @@ struct CaddyReader {
     {
       return ProxyConfig(.caddy, notModelling: "`caddy \(command)`")
     }
-    var text = context.text(context.option("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
+    var text = context.readTextFile(context.commandLineOption("config") ?? "/etc/caddy/Caddyfile") ?? ":80\nrespond \"Caddy works!\""
     if context.arguments.contains("reverse-proxy") {
-      text = "\(context.option("from") ?? "localhost")\nreverse_proxy \(context.option("to") ?? "")"
+      text = "\(context.commandLineOption("from") ?? "localhost")\nreverse_proxy \(context.commandLineOption("to") ?? "")"
     }
-    if context.option("config")?.hasSuffix(".json") == true {
+    if context.commandLineOption("config")?.hasSuffix(".json") == true {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
     text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) { context.environmentVariable(String($0.1)) ?? String($0.2 ?? "") }
-    var rest = text.split(separator: "\n").map { configurationWords($0) }.filter { !$0.isEmpty }[...]
+    var rest = text.split(separator: "\n").map { splitConfigLine($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
-    var sites = parse(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
+    var sites = parseBlock(&rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
-      sites = [Line(words: first.words, block: Array(sites.dropFirst()))]
+      sites = [CaddyfileLine(words: first.words, block: Array(sites.dropFirst()))]
     }
-    var reader = CaddyReader(redirects: redirects)
+    var reader = CaddyConfigParser(redirects: redirects)
     let addresses = sites.flatMap { site in site.words.flatMap { $0.split(separator: ",") }.map { (String($0), site) } }
     let hasHost = { (address: String) in address.replacing("http://", with: "").first.map { $0 != ":" } ?? false }
     for (address, site) in addresses.filter({ hasHost($0.0) }) + addresses.filter({ !hasHost($0.0) }) {
-      reader.read(site, at: address, hasHost: hasHost(address))
+      reader.addSiteRoutes(site, at: address, hasHost: hasHost(address))
     }
     // Caddy also redirects requests for unknown hosts.
-    if reader.hasTLSSite, redirects { reader.config.add(ProxyRoute(port: 80, action: toHTTPS)) }
+    if reader.hasTLSSite, redirects { reader.config.addRoute(ProxyRoute(port: 80, action: toHTTPS)) }
     return reader.config
   }
 
-  private static func parse(_ rest: inout ArraySlice<[String]>, depth: Int) -> [Line] {
-    var lines: [Line] = []
+  private static func parseBlock(_ rest: inout ArraySlice<[String]>, depth: Int) -> [CaddyfileLine] {
+    var lines: [CaddyfileLine] = []
     while let words = rest.popFirst(), words != ["}"] {
       let opens = words.last == "{" && depth < InputLimits.nesting
-      lines.append(opens ? Line(words: words.dropLast(), block: parse(&rest, depth: depth + 1)) : Line(words: words))
+      lines.append(opens ? CaddyfileLine(words: words.dropLast(), block: parseBlock(&rest, depth: depth + 1)) : CaddyfileLine(words: words))
     }
     return lines
   }
 
-  private mutating func read(_ site: Line, at address: String, hasHost: Bool) {
+  private mutating func addSiteRoutes(_ site: CaddyfileLine, at address: String, hasHost: Bool) {
     let isPlain = address.hasPrefix("http://")
     let server = Upstream.Server(address.replacing("https://", with: ""), defaultPort: isPlain ? 80 : 443)
-    let host: ProxyRoute.Match = hasHost ? Self.match(host: server.host) : .all([])
+    let host: ProxyRoute.Match = hasHost ? Self.makeHostMatcher(host: server.host) : .all([])
     config.logsRequests = config.logsRequests || site.block.contains { $0.words.first == "log" }
     if server.port == 443 || hasHost && !isPlain && server.port != 80 {
-      config.add(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
+      config.addRoute(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
       hasTLSSite = true
-      if redirects { config.add(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
+      if redirects { config.addRoute(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
       return
     }
-    for route in routes(site.block, outer: [], port: server.port) { config.add(ProxyRoute(route, onlyIf: host)) }
+    for route in buildRoutes(site.block, outer: [], port: server.port) { config.addRoute(ProxyRoute(route, onlyIf: host)) }
   }
 
-  private mutating func routes(_ lines: [Line], outer: [Line], port: UInt16) -> [ProxyRoute] {
+  private mutating func buildRoutes(_ lines: [CaddyfileLine], outer: [CaddyfileLine], port: UInt16) -> [ProxyRoute] {
     let scope = outer + lines
-    func name(_ line: Line) -> String { line.words.first ?? "" }
-    if let unknown = lines.map(name).first(where: {
+    func directiveName(_ line: CaddyfileLine) -> String { line.words.first ?? "" }
+    if let unknown = lines.map(directiveName).first(where: {
       !(Self.handlers + Self.harmless).contains($0) && !$0.hasPrefix("@")
     }) {
       return [ProxyRoute(port: port, action: .notModelled("\(unknown) in Caddy"))]
     }
-    func matcher(_ line: Line) -> String? {
+    func matcherToken(_ line: CaddyfileLine) -> String? {
       line.words.dropFirst().first.flatMap {
         "*/@".contains($0.prefix(1)) && !$0.isEmpty
-          && (name(line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
+          && (directiveName(line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
       }
     }
-    func rank(_ line: Line) -> [Int] {
+    func sortKey(_ line: CaddyfileLine) -> [Int] {
       [
-        Self.handlers.firstIndex(of: name(line).replacing("_path", with: "")) ?? 0,
-        matcher(line).map { $0.hasPrefix("@") ? -2 : -$0.count } ?? 0,
+        Self.handlers.firstIndex(of: directiveName(line).replacing("_path", with: "")) ?? 0,
+        matcherToken(line).map { $0.hasPrefix("@") ? -2 : -$0.count } ?? 0,
       ]
     }
     var routes: [ProxyRoute] = []
-    for line in lines.filter({ Self.handlers.contains(name($0)) }).sorted(by: {
-      rank($0).lexicographicallyPrecedes(rank($1))
+    for line in lines.filter({ Self.handlers.contains(directiveName($0)) }).sorted(by: {
+      sortKey($0).lexicographicallyPrecedes(sortKey($1))
     }) {
-      let words = line.words.dropFirst(matcher(line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
-      guard let match = Self.match(matcher(line), in: scope) else {
-        return routes + [ProxyRoute(port: port, action: .notModelled("the matcher \(matcher(line) ?? "") in Caddy"))]
+      let words = line.words.dropFirst(matcherToken(line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
+      guard let match = Self.parseMatcher(matcherToken(line), in: scope) else {
+        return routes + [ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(line) ?? "") in Caddy"))]
       }
       var route = ProxyRoute(port: port, match: match, action: .respond(200))
-      switch name(line) {
+      switch directiveName(line) {
       case "redir":
         var status = 302
         if words.count > 1 { status = words[1] == "permanent" ? 301 : Int(words[1]) ?? 302 }
@@ -122,16 +122,16 @@ struct CaddyReader {
         route.action = .respond(
           words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
       case "reverse_proxy":
-        forward(&route, to: words + line.block.filter { name($0) == "to" }.flatMap { $0.words.dropFirst() }, line.block)
+        configureForwarding(&route, to: words + line.block.filter { directiveName($0) == "to" }.flatMap { $0.words.dropFirst() }, line.block)
       case "file_server":
-        let tries = scope.last { name($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
+        let tries = scope.last { directiveName($0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
         route.action = .files(
-          root: scope.last { name($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
+          root: scope.last { directiveName($0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
           tries: tries)
       default:
         let prefix =
-          name(line) == "handle_path" ? (matcher(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
-        for var inner in self.routes(line.block, outer: scope, port: port) {
+          directiveName(line) == "handle_path" ? (matcherToken(line) ?? "").replacing("/*", with: "").replacing("*", with: "") : ""
+        for var inner in self.buildRoutes(line.block, outer: scope, port: port) {
           if !prefix.isEmpty, inner.match != .all([]) {
             inner.action = .notModelled("a matcher inside handle_path in Caddy")
           }
@@ -146,7 +146,7 @@ struct CaddyReader {
     return routes + [ProxyRoute(port: port, action: .respond(200))]
   }
 
-  private mutating func forward(_ route: inout ProxyRoute, to addresses: [String], _ options: [Line]) {
+  private mutating func configureForwarding(_ route: inout ProxyRoute, to addresses: [String], _ options: [CaddyfileLine]) {
     let servers = addresses.map { address in
       var server = Upstream.Server(address)
       server.resolvesPerRequest = true
@@ -158,7 +158,7 @@ struct CaddyReader {
       name: addresses.joined(separator: " "), servers: servers, triesNext: triesNext, connectTimeout: .seconds(3))
     let isKnown =
       !addresses.isEmpty && !addresses.contains { $0.hasPrefix("https:") || $0.hasPrefix("unix/") || $0.contains("{") }
-    route.action = isKnown ? config.forwarding(to: upstream) : .notModelled("this kind of upstream in Caddy")
+    route.action = isKnown ? config.makeForwardAction(to: upstream) : .notModelled("this kind of upstream in Caddy")
     route.requestHeaders =
       ProxyRoute.forwardedHeaders
       + options.filter { $0.words.first == "header_up" && $0.words.count == 3 }.map {
@@ -166,13 +166,13 @@ struct CaddyReader {
       }
   }
 
-  private static func match(_ token: String?, in scope: [Line]) -> ProxyRoute.Match? {
+  private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine]) -> ProxyRoute.Match? {
     guard let token, token != "*" else { return .all([]) }
     if !token.hasPrefix("@") { return .path(token) }
     guard let named = scope.last(where: { $0.words.first == token }) else { return nil }
     let tests = named.block.isEmpty ? [Array(named.words.dropFirst())] : named.block.map(\.words)
     let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
-      "host": { match(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
+      "host": { makeHostMatcher(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
     let known = tests.compactMap { words in
       kinds[words.first ?? ""].map { ProxyRoute.Match.any(words.dropFirst().map($0)) }
@@ -181,7 +181,7 @@ struct CaddyReader {
   }
 
   /// Returns the matcher for a host pattern, in which `*` matches one DNS label.
-  private static func match(host: String) -> ProxyRoute.Match {
+  private static func makeHostMatcher(host: String) -> ProxyRoute.Match {
     host.contains("*")
       ? .hostRegex("^" + host.lowercased().replacing(".", with: "\\.").replacing("*", with: "[^.]+") + "$")
       : .host(host)

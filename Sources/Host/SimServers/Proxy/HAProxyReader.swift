@@ -4,7 +4,7 @@ import SimSockets
 /// Parses `haproxy.cfg` into a `ProxyConfig`.
 ///
 /// Source: HAProxy's `doc/configuration.txt`.
-struct HAProxyReader {
+struct HAProxyConfigParser {
   private struct Section {
     let kind: String
     let name: String
@@ -24,18 +24,18 @@ struct HAProxyReader {
   private var config: ProxyConfig = ProxyConfig(.haproxy)
   private var sections: [Section] = []
 
-  static func configuration(in context: ProgramContext) -> ProxyConfig {
+  static func parseConfig(in context: ProgramContext) -> ProxyConfig {
     let path =
       context.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"
-    guard let text = context.text(path) ?? context.text("/etc/haproxy/haproxy.cfg") else {
+    guard let text = context.readTextFile(path) ?? context.readTextFile("/etc/haproxy/haproxy.cfg") else {
       return ProxyConfig(
         .haproxy, error: "[ALERT]    (1) : Cannot open configuration file/directory \(path) : No such file or directory"
       )
     }
-    var reader = HAProxyReader()
+    var reader = HAProxyConfigParser()
     let lines = context.substitutingVariables(in: text).split(separator: "\n")
-    for words in lines.map({ configurationWords($0, quotingWithinWords: true) }) where !words.isEmpty {
+    for words in lines.map({ splitConfigLine($0, quotingWithinWords: true) }) where !words.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
         words[0])
       {
@@ -48,46 +48,46 @@ struct HAProxyReader {
     reader.config.logsRequests = reader.sections.contains {
       $0.arguments("log").contains { ["stdout", "stderr"].contains($0.first) }
     }
-    for section in reader.sections where ["frontend", "listen"].contains(section.kind) { reader.read(section) }
+    for section in reader.sections where ["frontend", "listen"].contains(section.kind) { reader.addFrontendRoutes(section) }
     return reader.config
   }
 
-  private mutating func read(_ frontend: Section) {
+  private mutating func addFrontendRoutes(_ frontend: Section) {
     for bind in frontend.arguments("bind") {
       guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
       config.listen(on: port)
       if bind.contains("ssl") || frontend.arguments("mode").last != ["http"] {
-        config.add(
+        config.addRoute(
           ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
         )
         continue
       }
-      var routes = rules(of: frontend, port: port)
+      var routes = directResponseRoutes(of: frontend, port: port)
       let choices =
         frontend.arguments("use_backend") + (frontend.arguments("default_backend").suffix(1))
         + (frontend.kind == "listen" ? [[frontend.name]] : [])
       for words in choices where !words.isEmpty {
-        guard let match = condition(in: words, of: frontend),
+        guard let match = parseCondition(in: words, of: frontend),
           let backend = sections.first(where: { $0.name == words[0] && ["backend", "listen"].contains($0.kind) })
         else {
           routes.append(
             ProxyRoute(port: port, action: .notModelled("use_backend \(words.joined(separator: " ")) in HAProxy")))
           break
         }
-        var route = ProxyRoute(port: port, action: config.forwarding(to: upstream(backend)))
+        var route = ProxyRoute(port: port, action: config.makeForwardAction(to: parseUpstream(backend)))
         if !(frontend.arguments("option", "forwardfor") + backend.arguments("option", "forwardfor")).isEmpty {
           route.requestHeaders = [.init("X-Forwarded-For", "$proxy_add_x_forwarded_for")]
         }
         let set = frontend.arguments("http-request", "set-header") + backend.arguments("http-request", "set-header")
         route.requestHeaders += set.filter { $0.count == 2 && !$0[1].contains("%") }.map { .init($0[0], $0[1]) }
-        routes += (rules(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
+        routes += (directResponseRoutes(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
       }
-      for route in routes { config.add(route) }
+      for route in routes { config.addRoute(route) }
     }
   }
 
   /// Returns the routes that HAProxy answers itself, before choosing a backend server.
-  private func rules(of section: Section, port: UInt16) -> [ProxyRoute] {
+  private func directResponseRoutes(of section: Section, port: UInt16) -> [ProxyRoute] {
     var routes = section.arguments("monitor-uri").map {
       ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
     }
@@ -103,25 +103,25 @@ struct HAProxyReader {
       {
         continue
       }
-      func value(_ key: String) -> String? { words.firstIndex(of: key).flatMap { words.dropFirst($0 + 1).first } }
-      let match = condition(in: words, of: section)
+      func wordAfter(_ key: String) -> String? { words.firstIndex(of: key).flatMap { words.dropFirst($0 + 1).first } }
+      let match = parseCondition(in: words, of: section)
       let location =
-        value("scheme").map { $0 + "://$http_host$request_uri" } ?? value("location")
-        ?? value("prefix").map { $0 + "$request_uri" }
+        wordAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? wordAfter("location")
+        ?? wordAfter("prefix").map { $0 + "$request_uri" }
       var action = ProxyRoute.Action.notModelled("http-request \(words[0]) in HAProxy")
       if match != nil, words[0] == "redirect", let location {
-        action = .redirect(value("code").flatMap { Int($0) } ?? 302, to: location)
+        action = .redirect(wordAfter("code").flatMap { Int($0) } ?? 302, to: location)
       }
-      if match != nil, words[0] == "deny" { action = .respond(value("deny_status").flatMap { Int($0) } ?? 403) }
+      if match != nil, words[0] == "deny" { action = .respond(wordAfter("deny_status").flatMap { Int($0) } ?? 403) }
       if match != nil, words[0] == "return" {
-        action = .respond(value("status").flatMap { Int($0) } ?? 200, text: value("string") ?? "")
+        action = .respond(wordAfter("status").flatMap { Int($0) } ?? 200, text: wordAfter("string") ?? "")
       }
       routes.append(ProxyRoute(port: port, match: match ?? .all([]), action: action))
     }
     return routes
   }
 
-  private func upstream(_ backend: Section) -> Upstream {
+  private func parseUpstream(_ backend: Section) -> Upstream {
     let common = backend.arguments("default-server").flatMap { $0 }
     let lines =
       backend.arguments("server").map { ($0, false) }
@@ -147,7 +147,7 @@ struct HAProxyReader {
   }
 
   /// Parses the `if` or `unless` condition of a line. Returns nil if it uses a test that is not modelled.
-  private func condition(in words: [String], of section: Section) -> ProxyRoute.Match? {
+  private func parseCondition(in words: [String], of section: Section) -> ProxyRoute.Match? {
     guard let start = words.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
     var rest = words[(start + 1)...]
     var alternatives = [[ProxyRoute.Match]()]

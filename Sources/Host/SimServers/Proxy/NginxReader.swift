@@ -4,7 +4,7 @@ import SimSockets
 /// Parses nginx's configuration, including the templates that the nginx image expands at startup.
 ///
 /// Source: nginx.org/en/docs/http/request_processing.html.
-struct NginxReader {
+struct NginxConfigParser {
   private struct Directive {
     let name: String
     let arguments: [String]
@@ -29,21 +29,21 @@ struct NginxReader {
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
 
-  static func configuration(in context: ProgramContext) -> ProxyConfig? {
+  static func parseConfig(in context: ProgramContext) -> ProxyConfig? {
     let given = context.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = context.startupScriptsAndArguments
     let hasOwnEntryPoint =
-      context.text("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
+      context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") } ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
-    var reader = NginxReader(place: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
-    guard reader.text(path) != nil || given != nil else { return nil }
+    var reader = NginxConfigParser(place: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
+    guard reader.readConfigFile(path) != nil || given != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
-    where name.hasSuffix(".sh") && context.text("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
+    where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
     }
     do {
-      try reader.read(reader.parse(path, depth: 0))
+      try reader.addRoutes(reader.parseConfigFile(path, depth: 0))
     } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
     let usual = ProxyRoute.Action.files(root: "/usr/share/nginx/html", index: [], tries: [])
     let isUsual = reader.config.routes.allSatisfy { route in
@@ -58,10 +58,10 @@ struct NginxReader {
   // MARK: Syntax
 
   /// Returns a configuration file's text. Like the image's entrypoint, it expands a template into conf.d.
-  private func text(_ path: String) -> String? {
-    if !fillsTemplates { return place.text(path) }
-    let template = place.text(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
-    return template.map(place.substitutingVariables) ?? place.text(path)
+  private func readConfigFile(_ path: String) -> String? {
+    if !fillsTemplates { return place.readTextFile(path) }
+    let template = place.readTextFile(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
+    return template.map(place.substitutingVariables) ?? place.readTextFile(path)
   }
 
   private func includedFiles(_ pattern: String) -> [String] {
@@ -74,8 +74,8 @@ struct NginxReader {
     return SortedMap(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
   }
 
-  private func parse(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
-    guard let text = text(path), depth < 10 else {
+  private func parseConfigFile(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
+    guard let text = readConfigFile(path), depth < 10 else {
       // The simulated image lacks the standard include files of the real one.
       if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
@@ -101,7 +101,7 @@ struct NginxReader {
               name: outer.words[0], arguments: Array(outer.words.dropFirst()), block: body, origin: outer.origin)
           ]
       case ";" where words.first == "include":
-        for file in includedFiles(words.last ?? "") { body += try parse(file, depth: depth + 1) }
+        for file in includedFiles(words.last ?? "") { body += try parseConfigFile(file, depth: depth + 1) }
         words = []
       case ";" where !words.isEmpty:
         body.append(
@@ -125,7 +125,7 @@ struct NginxReader {
 
   // MARK: Routes
 
-  private mutating func read(_ top: [Directive]) throws(SyntaxError) {
+  private mutating func addRoutes(_ top: [Directive]) throws(SyntaxError) {
     http = top.filter { $0.name == "http" }.flatMap(\.block)
     let misplaced =
       top.first { ["server", "upstream", "location"].contains($0.name) }
@@ -135,16 +135,16 @@ struct NginxReader {
     }
     config.logsRequests = http.last { $0.name == "access_log" }?.arguments != ["off"]
     for listen in top.filter({ $0.name == "stream" }).flatMap(\.block).flatMap(\.block) where listen.name == "listen" {
-      config.add(ProxyRoute(port: Self.port(of: listen), action: .notModelled("nginx's stream module")))
+      config.addRoute(ProxyRoute(port: Self.parseListenPort(of: listen), action: .notModelled("nginx's stream module")))
     }
     var sites: [(rank: Int, routes: [ProxyRoute])] = []
     for server in http where server.name == "server" {
       let listens = server.block.filter { $0.name == "listen" }
       for listen in listens.isEmpty ? [Directive(name: "listen", arguments: ["80"], block: [], origin: "")] : listens {
-        let port = Self.port(of: listen)
+        let port = Self.parseListenPort(of: listen)
         let own =
           listen.arguments.contains("ssl")
-          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))] : routes(of: server, port: port)
+          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))] : buildServerRoutes(of: server, port: port)
         for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
           let host: ProxyRoute.Match =
             name.hasPrefix("~")
@@ -157,37 +157,37 @@ struct NginxReader {
         sites.append((listen.arguments.contains { $0.hasPrefix("default") } ? 4 : 5, own))
       }
     }
-    for rank in 0...5 { for route in sites.filter({ $0.rank == rank }).flatMap(\.routes) { config.add(route) } }
+    for rank in 0...5 { for route in sites.filter({ $0.rank == rank }).flatMap(\.routes) { config.addRoute(route) } }
   }
 
-  private static func port(of listen: Directive) -> UInt16 {
+  private static func parseListenPort(of listen: Directive) -> UInt16 {
     UInt16(listen.arguments.first?.split(separator: ":").last ?? "") ?? 80
   }
 
   /// Returns routes in nginx's order: exact locations, then prefixes, longest first. A regex beats a prefix without
   /// `^~`.
-  private mutating func routes(of server: Directive, port: UInt16) -> [ProxyRoute] {
+  private mutating func buildServerRoutes(of server: Directive, port: UInt16) -> [ProxyRoute] {
     let outer = [http, server.block]
     if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
-      return [route(outer, prefix: nil, port: port)]
+      return [buildRoute(outer, prefix: nil, port: port)]
     }
     let locations = server.block.filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
-    func path(_ location: Directive) -> String { location.arguments.last ?? "" }
+    func locationPath(_ location: Directive) -> String { location.arguments.last ?? "" }
     var exact = [ProxyRoute]()
     var regexes = [ProxyRoute]()
     var prefixes = [(path: String, isFinal: Bool, route: ProxyRoute)]()
     for location in locations {
       let mark = location.arguments.count > 1 ? location.arguments[0] : ""
-      let own = route(outer + [location.block], prefix: mark.hasPrefix("~") ? nil : path(location), port: port)
+      let own = buildRoute(outer + [location.block], prefix: mark.hasPrefix("~") ? nil : locationPath(location), port: port)
       switch mark {
-      case "=": exact.append(ProxyRoute(own, onlyIf: .path(path(location))))
-      case "~", "~*": regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + path(location))))
-      default: prefixes.append((path(location), mark == "^~", ProxyRoute(own, onlyIf: .path(path(location) + "*"))))
+      case "=": exact.append(ProxyRoute(own, onlyIf: .path(locationPath(location))))
+      case "~", "~*": regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + locationPath(location))))
+      default: prefixes.append((locationPath(location), mark == "^~", ProxyRoute(own, onlyIf: .path(locationPath(location) + "*"))))
       }
-      let bare = String(path(location).dropLast())
-      if case .forward = own.action, path(location).hasSuffix("/"), !locations.contains(where: { path($0) == bare }) {
+      let bare = String(locationPath(location).dropLast())
+      if case .forward = own.action, locationPath(location).hasSuffix("/"), !locations.contains(where: { locationPath($0) == bare }) {
         exact.append(
-          ProxyRoute(port: port, match: .path(bare), action: .redirect(301, to: path(location) + "$is_args$args")))
+          ProxyRoute(port: port, match: .path(bare), action: .redirect(301, to: locationPath(location) + "$is_args$args")))
       }
     }
     let noRegex = ProxyRoute.Match.not(.any(regexes.map(\.match)))
@@ -197,23 +197,23 @@ struct NginxReader {
         ? [prefix.route]
         : [ProxyRoute(prefix.route, onlyIf: noRegex)] + regexes.map { ProxyRoute($0, onlyIf: prefix.route.match) }
     }
-    return exact + ordered + regexes + [route(outer, prefix: nil, port: port)]
+    return exact + ordered + regexes + [buildRoute(outer, prefix: nil, port: port)]
   }
 
   /// Builds the route for the innermost of these nested blocks.
-  private mutating func route(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
+  private mutating func buildRoute(_ levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
     let own = levels.last ?? []
-    func inherited(_ name: String) -> [[String]] {
+    func inheritedArguments(_ name: String) -> [[String]] {
       levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
     }
-    func headers(_ name: String) -> [WebMessage.Header] {
-      inherited(name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
+    func inheritedHeaders(_ name: String) -> [WebMessage.Header] {
+      inheritedArguments(name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
     }
-    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: headers("add_header"))
+    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: inheritedHeaders("add_header"))
     let nested = levels.count > 2 && own.contains { $0.name == "location" } ? "a nested location" : nil
     let tries = own.last { $0.name == "try_files" }?.arguments ?? []
     let unknown =
-      Self.unmodelled.first { inherited($0).contains { $0 != ["off"] } } ?? own.first { $0.name.includes("_lua") }?.name
+      Self.unmodelled.first { inheritedArguments($0).contains { $0 != ["off"] } } ?? own.first { $0.name.includes("_lua") }?.name
     if let what = unknown ?? nested
       ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
     {
@@ -240,22 +240,22 @@ struct NginxReader {
         route.strippedPrefix = prefix ?? ""
         route.addedPrefix = path
       }
-      func timeout(_ name: String) -> Duration {
-        inherited(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
+      func parseTimeout(_ name: String) -> Duration {
+        inheritedArguments(name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") } ?? .seconds(60)
       }
-      let servers = servers(of: String(authority), at: pass.origin, followsName: followsName)
+      let servers = upstreamServers(of: String(authority), at: pass.origin, followsName: followsName)
       let upstream = Upstream(
-        name: String(authority), servers: servers, triesNext: inherited("proxy_next_upstream") != [["off"]],
-        connectTimeout: timeout("proxy_connect_timeout"), answerTimeout: timeout("proxy_read_timeout"))
+        name: String(authority), servers: servers, triesNext: inheritedArguments("proxy_next_upstream") != [["off"]],
+        connectTimeout: parseTimeout("proxy_connect_timeout"), answerTimeout: parseTimeout("proxy_read_timeout"))
       route.action =
-        servers.contains(where: \.resolvesPerRequest) && followsName && inherited("resolver").isEmpty
-        ? .respond(502) : config.forwarding(to: upstream)
-      route.requestHeaders = [.init("Host", String(authority))] + headers("proxy_set_header")
+        servers.contains(where: \.resolvesPerRequest) && followsName && inheritedArguments("resolver").isEmpty
+        ? .respond(502) : config.makeForwardAction(to: upstream)
+      route.requestHeaders = [.init("Host", String(authority))] + inheritedHeaders("proxy_set_header")
     } else {
       let alias = own.last { $0.name == "alias" }?.arguments.first
-      let root = alias ?? inherited("root").last?.first ?? "/etc/nginx/html"
+      let root = alias ?? inheritedArguments("root").last?.first ?? "/etc/nginx/html"
       if alias != nil { route.strippedPrefix = prefix ?? "" }
-      let index = inherited("index").last ?? ["index.html"]
+      let index = inheritedArguments("index").last ?? ["index.html"]
       route.action =
         index.contains { $0.hasSuffix(".php") }
         ? .notModelled("PHP behind nginx")
@@ -264,8 +264,8 @@ struct NginxReader {
     return route
   }
 
-  private func servers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
-    func server(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
+  private func upstreamServers(of authority: String, at origin: String, followsName: Bool) -> [Upstream.Server] {
+    func makeServer(_ words: [String], shownAs name: String, at origin: String, followsName: Bool) -> Upstream.Server {
       var server = Upstream.Server(words[0])
       server.resolvesPerRequest = followsName
       server.isBackup = words.contains("backup")
@@ -274,11 +274,11 @@ struct NginxReader {
     }
     guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
       return [
-        server([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, followsName: followsName)
+        makeServer([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, followsName: followsName)
       ]
     }
     return group.block.filter { $0.name == "server" && !$0.arguments.isEmpty && !$0.arguments.contains("down") }.map {
-      server($0.arguments, shownAs: $0.arguments[0], at: $0.origin, followsName: $0.arguments.contains("resolve"))
+      makeServer($0.arguments, shownAs: $0.arguments[0], at: $0.origin, followsName: $0.arguments.contains("resolve"))
     }
   }
 }

@@ -9,7 +9,7 @@ public enum ProxyKind: Hashable, Sendable {
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
-  public func configuration(in place: ProgramContext) -> ProxyConfig? {
+  public func parseConfig(in place: ProgramContext) -> ProxyConfig? {
     let named = place.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
@@ -17,10 +17,10 @@ public enum ProxyKind: Hashable, Sendable {
       return ProxyConfig(self, notModelling: "a configuration for which an experiment has only a placeholder")
     }
     return switch self {
-    case .nginx: NginxReader.configuration(in: place)
-    case .haproxy: HAProxyReader.configuration(in: place)
-    case .caddy: CaddyReader.configuration(in: place)
-    case .traefik(let major): TraefikReader.configuration(in: place, major: major)
+    case .nginx: NginxConfigParser.parseConfig(in: place)
+    case .haproxy: HAProxyConfigParser.parseConfig(in: place)
+    case .caddy: CaddyConfigParser.parseConfig(in: place)
+    case .traefik(let major): TraefikConfigParser.parseConfig(in: place, major: major)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }
@@ -44,7 +44,7 @@ public struct ProxyConfig: Hashable, Sendable {
   var routes: [ProxyRoute] = []
   var upstreams: [Upstream] = []
   /// Traefik's provider, which discovers more routes at run time.
-  var discovery: TraefikDiscovery?
+  var discovery: TraefikSwarmProvider?
   public internal(set) var logsRequests: Bool = false
   /// The error message with which the proxy refuses to start, if any.
   public internal(set) var error: String?
@@ -57,17 +57,17 @@ public struct ProxyConfig: Hashable, Sendable {
   /// Creates a configuration that is not modelled. Its ports are unknown, so it uses port 0, which matches any port.
   init(_ kind: ProxyKind, notModelling what: String) {
     self.init(kind)
-    add(ProxyRoute(port: 0, action: .notModelled(what)))
+    addRoute(ProxyRoute(port: 0, action: .notModelled(what)))
   }
 
   mutating func listen(on port: UInt16) { if !ports.contains(port) { ports.append(port) } }
 
-  mutating func add(_ route: ProxyRoute) {
+  mutating func addRoute(_ route: ProxyRoute) {
     listen(on: route.port)
     routes.append(route)
   }
 
-  mutating func forwarding(to upstream: Upstream) -> ProxyRoute.Action {
+  mutating func makeForwardAction(to upstream: Upstream) -> ProxyRoute.Action {
     if !upstreams.contains(upstream) { upstreams.append(upstream) }
     return .forward(upstream)
   }
@@ -94,7 +94,7 @@ struct ProxyRoute: Hashable, Sendable {
     case method(String)
 
     func matches(for request: WebMessage, ignoresCase: Bool) -> Bool {
-      func fits(_ pattern: String, _ text: String) -> Bool {
+      func matchesWildcard(_ pattern: String, _ text: String) -> Bool {
         if pattern.hasSuffix("*") { return text.hasPrefix(pattern.dropLast()) }
         return pattern.hasPrefix("*") ? text.hasSuffix(pattern.dropFirst()) : pattern == text
       }
@@ -102,10 +102,10 @@ struct ProxyRoute: Hashable, Sendable {
       case .all(let parts): parts.allSatisfy { $0.matches(for: request, ignoresCase: ignoresCase) }
       case .any(let parts): parts.contains { $0.matches(for: request, ignoresCase: ignoresCase) }
       case .not(let part): !part.matches(for: request, ignoresCase: ignoresCase)
-      case .path(let pattern) where ignoresCase: fits(pattern.lowercased(), request.path.lowercased())
-      case .host(let pattern): fits(pattern.lowercased(), request.hostName)
-      case .hostHeader(let pattern): fits(pattern.lowercased(), request.header("Host")?.lowercased() ?? "")
-      case .path(let pattern): fits(pattern, request.path)
+      case .path(let pattern) where ignoresCase: matchesWildcard(pattern.lowercased(), request.path.lowercased())
+      case .host(let pattern): matchesWildcard(pattern.lowercased(), request.hostName)
+      case .hostHeader(let pattern): matchesWildcard(pattern.lowercased(), request.header("Host")?.lowercased() ?? "")
+      case .path(let pattern): matchesWildcard(pattern, request.path)
       case .pathRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.path)) != nil
       case .hostRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.hostName)) != nil
       case .method(let method): request.method == method
@@ -181,7 +181,7 @@ extension WebMessage {
   /// The request as nginx matches it: the path's escapes decoded, and its slashes merged.
   var withNormalPath: WebMessage {
     if !path.contains("%"), !path.includes("//") { return self }
-    let decoded = String(decoding: FormText.decoded(path.utf8), as: UTF8.self)
+    let decoded = String(decoding: URLEncodedForm.percentDecoded(path.utf8), as: UTF8.self)
     let merged = decoded.replacing(/\/+/, with: "/").replacing(" ", with: "%20").replacing("?", with: "%3F")
     if merged.utf8.contains(where: { $0 < 32 }) { return self }
     return WebMessage(start: "\(method) \(merged)\(query) HTTP/1.1", headers: headers, body: body)
@@ -190,7 +190,7 @@ extension WebMessage {
 
 extension ProgramContext {
   /// Returns the text of a configuration file, whatever its encoding and line endings.
-  func text(_ path: String) -> String? { read(path).map { SavedText($0).text } }
+  func readTextFile(_ path: String) -> String? { read(path).map { SavedText($0).text } }
 
   /// Replaces `${NAME}` and `$NAME` with the container's environment variables. Unset names are left unchanged.
   func substitutingVariables(in text: String) -> String {
@@ -200,7 +200,7 @@ extension ProgramContext {
 
 /// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments.
 /// For HAProxy, quotes may also begin inside a word.
-func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
+func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
   let words = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
   return words.prefix { $0.4?.hasPrefix("#") != true }.map { word in
     word.4.map { $0.filter { !quotingWithinWords || !"\"'".contains($0) } } ?? String(word.1 ?? word.2 ?? word.3 ?? "")
@@ -210,13 +210,13 @@ func configurationWords(_ line: some StringProtocol, quotingWithinWords: Bool = 
 extension ProgramContext {
   /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
   var startupScriptsAndArguments: [String] {
-    arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(text) + arguments
+    arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments
   }
 
   /// Returns the arguments of the last call of a program in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {
     let words = startupScriptsAndArguments.flatMap {
-      $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { configurationWords($0) }
+      $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { splitConfigLine($0) }
     }
     guard let call = words.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {
       return arguments.contains { ["sh", "bash", "/bin/sh", "/bin/bash"].contains($0) } ? [] : arguments

@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 
 /// Traefik's swarm provider, which polls the Docker API every 15 seconds and builds routes from service labels.
-struct TraefikDiscovery: Hashable, Sendable {
+struct TraefikSwarmProvider: Hashable, Sendable {
   let kind: ProxyKind
   let settings: TraefikSettings
   let fromFiles: TraefikSettings
@@ -20,12 +20,12 @@ struct TraefikDiscovery: Hashable, Sendable {
   }
 
   private var provider: TraefikSettings {
-    settings.section(settings.has("providers.swarm") ? "providers.swarm" : "providers.docker")
+    settings.section(settings.isEnabled("providers.swarm") ? "providers.swarm" : "providers.docker")
   }
-  private var readsSwarm: Bool { settings.has("providers.swarm") || settings.has("providers.docker.swarmmode") }
+  private var readsSwarm: Bool { settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode") }
 
-  func configuration(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
-    var config = TraefikReader.configuration(kind, settings, dynamic: fromFiles + labels, upstreams: upstreams)
+  func buildConfig(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
+    var config = TraefikConfigParser.buildConfig(kind, settings, dynamic: fromFiles + labels, upstreams: upstreams)
     let others = settings.section("providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }
@@ -34,13 +34,13 @@ struct TraefikDiscovery: Hashable, Sendable {
       isRemote
       ? "a remote Docker endpoint as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
     if let gap = gap ?? templateFile.map({ "the template in Traefik's \($0)" }) {
-      for port in config.ports { config.add(ProxyRoute(port: port, action: .notModelled(gap))) }
+      for port in config.ports { config.addRoute(ProxyRoute(port: port, action: .notModelled(gap))) }
     }
     if readsSwarm, !isRemote { config.discovery = self }
     return config
   }
 
-  mutating func poll(at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
     out.post(.ask(.own(0), EngineRequest("GET", "/services"), streams: false))
@@ -74,7 +74,7 @@ struct TraefikDiscovery: Hashable, Sendable {
       addRoutes(
         service, tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, &labels, &upstreams, into: &out)
     }
-    return configuration(labels: labels, upstreams: upstreams)
+    return buildConfig(labels: labels, upstreams: upstreams)
   }
 
   private func addRoutes(
@@ -86,7 +86,7 @@ struct TraefikDiscovery: Hashable, Sendable {
     let own = all.section("traefik")
     let name = String((service["Spec"]["Name"].string ?? "").lowercased().map { $0 == "_" ? "-" : $0 })
     let constraint = provider["constraints"]?.firstMatch(of: /Label\(`([^`]*)`,\s*`([^`]*)`\)/)
-    let usesVirtual = own.has("docker.lbswarm") || own.has("swarm.lbswarm")
+    let usesVirtual = own.isEnabled("docker.lbswarm") || own.isEnabled("swarm.lbswarm")
     guard (own["enable"] ?? provider["exposedbydefault"] ?? "true").lowercased() == "true",
       !tasks.isEmpty || usesVirtual,
       constraint.map({ all[$0.1.lowercased()] == String($0.2) }) ?? true

@@ -15,14 +15,14 @@ struct TraefikSettings: Hashable, Sendable {
 
   /// Parses a YAML file, or a TOML file with one setting on each line.
   init(file text: String, named path: String) {
-    func add(_ field: YAMLField) {
-      if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { add($0.value) } }
+    func addEntries(_ field: YAMLField) {
+      if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { addEntries($0.value) } }
       let texts = try? field.texts()
-      if texts == nil { for element in (try? field.elements()) ?? [] { add(element) } }
+      if texts == nil { for element in (try? field.elements()) ?? [] { addEntries(element) } }
       entries.append(Entry(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
     }
     if !path.hasSuffix(".toml") {
-      for document in (try? YAMLField.documents(of: text, file: path)) ?? [] { add(document) }
+      for document in (try? YAMLField.documents(of: text, file: path)) ?? [] { addEntries(document) }
       return
     }
     var table = ""
@@ -38,11 +38,11 @@ struct TraefikSettings: Hashable, Sendable {
 
   subscript(key: String) -> String? { entries.last { $0.key == key }?.value }
 
-  func has(_ key: String) -> Bool {
+  func isEnabled(_ key: String) -> Bool {
     entries.contains { $0.key == key && $0.value != "false" || $0.key.hasPrefix(key + ".") }
   }
 
-  func list(_ key: String) -> [String] { self[key]?.split(separator: ",").map { String($0).trimmed() } ?? [] }
+  func commaSeparatedValues(_ key: String) -> [String] { self[key]?.split(separator: ",").map { String($0).trimmed() } ?? [] }
 
   /// Returns the settings under a key, with that prefix removed.
   func section(_ key: String) -> TraefikSettings {
@@ -62,17 +62,17 @@ struct TraefikSettings: Hashable, Sendable {
 /// the file provider.
 ///
 /// Source: doc.traefik.io/traefik/routing.
-struct TraefikReader {
+struct TraefikConfigParser {
   private let settings: TraefikSettings
   private let dynamic: TraefikSettings
   private let upstreams: [Upstream]
   private var config: ProxyConfig
 
-  static func configuration(in context: ProgramContext, major: Int) -> ProxyConfig {
+  static func parseConfig(in context: ProgramContext, major: Int) -> ProxyConfig {
     let kind = ProxyKind.traefik(major: major)
     if major < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings = staticSettings(in: context)
-    if major > 2 && settings.has("providers.docker.swarmmode") || major == 2 && settings.has("providers.swarm") {
+    if major > 2 && settings.isEnabled("providers.docker.swarmmode") || major == 2 && settings.isEnabled("providers.swarm") {
       return ProxyConfig(
         kind,
         error:
@@ -82,18 +82,18 @@ struct TraefikReader {
     let folder = settings["providers.file.directory"]
     let files =
       folder.map { folder in (context.list(folder) ?? []).map { folder + "/" + $0 } }
-      ?? settings.list("providers.file.filename")
+      ?? settings.commaSeparatedValues("providers.file.filename")
     let fromFiles = files.reduce(TraefikSettings()) {
-      $0 + TraefikSettings(file: context.text($1) ?? "", named: $1).section("http")
+      $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section("http")
     }
-    var discovery = TraefikDiscovery(kind: kind, settings: settings, fromFiles: fromFiles)
-    discovery.templateFile = files.first { context.text($0)?.includes("{{") == true }
-    return discovery.configuration(labels: TraefikSettings(), upstreams: [])
+    var discovery = TraefikSwarmProvider(kind: kind, settings: settings, fromFiles: fromFiles)
+    discovery.templateFile = files.first { context.readTextFile($0)?.includes("{{") == true }
+    return discovery.buildConfig(labels: TraefikSettings(), upstreams: [])
   }
 
   /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
   private static func staticSettings(in context: ProgramContext) -> TraefikSettings {
-    let words = context.arguments.flatMap { configurationWords($0) }
+    let words = context.arguments.flatMap { splitConfigLine($0) }
     let flags = TraefikSettings(
       words.indices.filter { words[$0].hasPrefix("--") }.map { index in
         let parts = words[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)
@@ -104,8 +104,8 @@ struct TraefikReader {
         )
       })
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
-    for path in flags.list("configfile") + usual {
-      if let text = context.text(path) { return TraefikSettings(file: text, named: path) }
+    for path in flags.commaSeparatedValues("configfile") + usual {
+      if let text = context.readTextFile(path) { return TraefikSettings(file: text, named: path) }
     }
     if !flags.entries.isEmpty { return flags }
     return TraefikSettings(
@@ -116,100 +116,100 @@ struct TraefikReader {
   }
 
   /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
-  static func configuration(
+  static func buildConfig(
     _ kind: ProxyKind, _ settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
   ) -> ProxyConfig {
-    var reader = TraefikReader(settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
-    reader.config.logsRequests = settings.has("accesslog")
+    var reader = TraefikConfigParser(settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
+    reader.config.logsRequests = settings.isEnabled("accesslog")
     let points = settings.section("entrypoints")
     for name in points.names.isEmpty ? ["http"] : points.names
     where points["\(name).address"]?.hasSuffix("/udp") != true {
-      reader.read(name, points.section(name))
+      reader.addEntryPointRoutes(name, points.section(name))
     }
-    if settings.has("api.insecure") || settings.has("ping") && settings["ping.entrypoint"] == nil,
+    if settings.isEnabled("api.insecure") || settings.isEnabled("ping") && settings["ping.entrypoint"] == nil,
       !points.names.contains("traefik")
     {
-      reader.read("traefik", TraefikSettings([("address", ":8080")]))
+      reader.addEntryPointRoutes("traefik", TraefikSettings([("address", ":8080")]))
     }
     return reader.config
   }
 
-  private static func port(of point: TraefikSettings) -> UInt16 {
+  private static func parseEntryPointPort(of point: TraefikSettings) -> UInt16 {
     UInt16(point["address"]?.split(separator: ":").last?.prefix { $0 != "/" } ?? "") ?? 80
   }
 
-  private mutating func read(_ name: String, _ point: TraefikSettings) {
-    let port = Self.port(of: point)
+  private mutating func addEntryPointRoutes(_ name: String, _ point: TraefikSettings) {
+    let port = Self.parseEntryPointPort(of: point)
     config.listen(on: port)
-    if settings.has("ping"), settings["ping.entrypoint"]?.lowercased() ?? "traefik" == name {
-      config.add(ProxyRoute(port: port, match: .path("/ping"), action: .respond(200, text: "OK")))
+    if settings.isEnabled("ping"), settings["ping.entrypoint"]?.lowercased() ?? "traefik" == name {
+      config.addRoute(ProxyRoute(port: port, match: .path("/ping"), action: .respond(200, text: "OK")))
     }
     if name == "traefik" {
-      return config.add(ProxyRoute(port: port, action: .notModelled("Traefik's API and dashboard")))
+      return config.addRoute(ProxyRoute(port: port, action: .notModelled("Traefik's API and dashboard")))
     }
     if let target = point["http.redirections.entrypoint.to"]?.lowercased() {
       let other =
         target.hasPrefix(":")
-        ? UInt16(target.dropFirst()) ?? 443 : Self.port(of: settings.section("entrypoints.\(target)"))
+        ? UInt16(target.dropFirst()) ?? 443 : Self.parseEntryPointPort(of: settings.section("entrypoints.\(target)"))
       let location =
         "\(point["http.redirections.entrypoint.scheme"] ?? "https")://$host\(other == 443 ? "" : ":\(other)")$request_uri"
-      return config.add(
+      return config.addRoute(
         ProxyRoute(
           port: port,
           action: .redirect(point["http.redirections.entrypoint.permanent"] == "false" ? 302 : 301, to: location)))
     }
     let routers = dynamic.section("routers").names.map { dynamic.section("routers.\($0)") }.filter {
-      $0.list("entrypoints").isEmpty || $0.list("entrypoints").contains { $0.lowercased() == name }
+      $0.commaSeparatedValues("entrypoints").isEmpty || $0.commaSeparatedValues("entrypoints").contains { $0.lowercased() == name }
     }
     func priority(_ router: TraefikSettings) -> Int {
       router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
     }
-    func needsTLS(_ router: TraefikSettings) -> Bool { router.has("tls") || point.has("http.tls") }
+    func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || point.isEnabled("http.tls") }
     for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
-      for route in routes(
-        of: router, middlewares: point.list("http.middlewares") + router.list("middlewares"), port: port)
-      { config.add(route) }
+      for route in buildRouterRoutes(
+        of: router, middlewares: point.commaSeparatedValues("http.middlewares") + router.commaSeparatedValues("middlewares"), port: port)
+      { config.addRoute(route) }
     }
     if port != 80, routers.contains(where: needsTLS) {
-      config.add(ProxyRoute(port: port, action: .notModelled("TLS termination")))
+      config.addRoute(ProxyRoute(port: port, action: .notModelled("TLS termination")))
     }
   }
 
   /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
-  private mutating func routes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
-    func bare(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
-    guard let match = TraefikRule.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
+  private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16) -> [ProxyRoute] {
+    func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
+    guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2)) else {
       return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
     }
     let service = router["service"] ?? ""
     var route = ProxyRoute(port: port, match: match, action: .notModelled("the service \(service) in Traefik"))
     route.requestHeaders =
       ProxyRoute.forwardedHeaders + [.init("X-Forwarded-Port", "$server_port"), .init("X-Real-Ip", "$remote_addr")]
-    var upstream = upstreams.first { $0.name == bare(service) } ?? fileProviderUpstream(bare(service))
+    var upstream = upstreams.first { $0.name == withoutProviderSuffix(service) } ?? fileProviderUpstream(withoutProviderSuffix(service))
     var prefixes = [String]()
-    if upstream == nil, !service.hasSuffix("@internal"), !dynamic.has("services.\(bare(service)).weighted") {
+    if upstream == nil, !service.hasSuffix("@internal"), !dynamic.isEnabled("services.\(withoutProviderSuffix(service)).weighted") {
       return []
     }
-    for middleware in middlewares.map({ dynamic.section("middlewares.\(bare($0))") }) {
+    for middleware in middlewares.map({ dynamic.section("middlewares.\(withoutProviderSuffix($0))") }) {
       switch middleware.names.first {
       case nil: return []
       case "compress", "headers", "buffering": break
       case "retry": upstream?.triesNext = true
-      case "stripprefix": prefixes = middleware.list("stripprefix.prefixes")
+      case "stripprefix": prefixes = middleware.commaSeparatedValues("stripprefix.prefixes")
       case "addprefix": route.addedPrefix = middleware["addprefix.prefix"] ?? ""
       case "redirectscheme":
         let location = "\(middleware["redirectscheme.scheme"] ?? "https")://$host$request_uri"
         return [
           ProxyRoute(
             port: port, match: match,
-            action: .redirect(middleware.has("redirectscheme.permanent") ? 301 : 302, to: location))
+            action: .redirect(middleware.isEnabled("redirectscheme.permanent") ? 301 : 302, to: location))
         ]
       case let other?:
         return [ProxyRoute(port: port, match: match, action: .notModelled("the middleware \(other) in Traefik"))]
       }
     }
     if let upstream, dynamic["services.\(upstream.name).loadbalancer.server.scheme"] ?? "http" == "http" {
-      route.action = config.forwarding(to: upstream)
+      route.action = config.makeForwardAction(to: upstream)
     }
     return prefixes.map { prefix in
       var stripping = ProxyRoute(route, onlyIf: .path(prefix + "*"))
@@ -232,12 +232,12 @@ struct TraefikReader {
 }
 
 /// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
-enum TraefikRule {
+enum TraefikRuleParser {
   /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
   static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
     var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
     if tokens.count > 1_000 { return nil }
-    func joined(by mark: String, _ part: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
+    func parseOperands(by mark: String, _ part: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
       var parts: [ProxyRoute.Match] = []
       repeat {
         guard let next = part() else { return nil }
@@ -245,13 +245,13 @@ enum TraefikRule {
       } while tokens.first == mark && tokens.popFirst() != nil
       return parts
     }
-    func expression() -> ProxyRoute.Match? {
-      joined(by: "||") { joined(by: "&&", term).map { .all($0) } }.map { .any($0) }
+    func parseExpression() -> ProxyRoute.Match? {
+      parseOperands(by: "||") { parseOperands(by: "&&", parseTerm).map { .all($0) } }.map { .any($0) }
     }
-    func term() -> ProxyRoute.Match? {
+    func parseTerm() -> ProxyRoute.Match? {
       guard let name = tokens.popFirst()?.lowercased() else { return nil }
-      if name == "!" { return term().map { .not($0) } }
-      if name == "(" { return expression().flatMap { tokens.popFirst() == ")" ? $0 : nil } }
+      if name == "!" { return parseTerm().map { .not($0) } }
+      if name == "(" { return parseExpression().flatMap { tokens.popFirst() == ")" ? $0 : nil } }
       let values = tokens.dropFirst().prefix { $0 != ")" }.map { String($0.dropFirst().dropLast()) }
       tokens = tokens.dropFirst(values.count + 2)
       // Version 3 refuses a list of values, and disables the router.
@@ -270,6 +270,6 @@ enum TraefikRule {
       default: return nil
       }
     }
-    return expression().flatMap { tokens.isEmpty ? $0 : nil }
+    return parseExpression().flatMap { tokens.isEmpty ? $0 : nil }
   }
 }

@@ -54,17 +54,17 @@ extension WebServer {
     case .received(.own(let number), let bytes):
       guard proxy?.forwards.contains(number) == true else { break }
       guard let answers = try? proxy?.forwards[existing: number].reader.parse(bytes) else {
-        return relay(nil, of: number, in: place, at: now, into: &out)
+        return relayUpstreamResponse(nil, of: number, in: place, at: now, into: &out)
       }
       if let answer = answers.last(where: { $0.status ?? 0 >= 200 }) {
-        return relay(answer, of: number, in: place, at: now, into: &out)
+        return relayUpstreamResponse(answer, of: number, in: place, at: now, into: &out)
       }
     case .finished(.own(let number)), .reset(.own(let number)):
       let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
-      return relay(answer, of: number, in: place, at: now, into: &out)
+      return relayUpstreamResponse(answer, of: number, in: place, at: now, into: &out)
     case .failed(.own(let number), let failure): tryNextServer(number, failure, in: place, at: now, into: &out)
     case .due:
-      proxy?.config.discovery?.poll(at: now, into: &out)
+      proxy?.config.discovery?.pollServicesIfDue(at: now, into: &out)
       while let due = proxy?.deadlines.popFirst(upTo: now) {
         tryNextServer(due.key, .timedOut, in: place, at: now, into: &out)
       }
@@ -76,7 +76,7 @@ extension WebServer {
 
   private mutating func startProxy(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let config = proxy?.config else { return }
-    if let error = config.error { return exit(saying: error, into: &out) }
+    if let error = config.error { return reportFatalError(saying: error, into: &out) }
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
@@ -85,7 +85,7 @@ extension WebServer {
     reportUnmodelledFeatures(into: &out)
   }
 
-  private func exit(saying error: String, into out: inout Outbox<NetAction>) {
+  private func reportFatalError(saying error: String, into out: inout Outbox<NetAction>) {
     out.post(.write(.error, Array((error + "\n").utf8)))
     if !site.isReloaded { out.post(.exit(1)) }
   }
@@ -105,7 +105,7 @@ extension WebServer {
     if proxy?.awaitedNames.contains(name) == true {
       proxy?.awaitedNames.removeAll { $0 == name }
       let errors = proxy?.config.upstreams.flatMap(\.servers).filter { $0.host == name }.compactMap(\.unknownNameError)
-      if found.isEmpty, let error = errors?.first { exit(saying: error, into: &out) }
+      if found.isEmpty, let error = errors?.first { reportFatalError(saying: error, into: &out) }
     }
     for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
@@ -115,7 +115,7 @@ extension WebServer {
 
   // MARK: Requests
 
-  mutating func route(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
+  mutating func routeProxyRequest(_ filling: TemplateContext, _ socket: SocketNumber, into out: inout Outbox<NetAction>) {
     guard let request = filling.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
@@ -124,9 +124,9 @@ extension WebServer {
         [0, port].contains($0.port) && $0.match.matches(for: normal, ignoresCase: kind == .caddy)
       })
     else {
-      return respond(kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
+      return sendProxyResponse(kind == .haproxy ? 503 : kind == .caddy ? 200 : 404, nil, [], filling, socket, into: &out)
     }
-    let headers = route.responseHeaders.map { WebMessage.Header($0.name, filling.expanded($0.value, port: port)) }
+    let headers = route.responseHeaders.map { WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: port)) }
     let asked = route.strippedPrefix.isEmpty ? request.target : normal.target
     let rest =
       route.addedPrefix + asked.dropFirst(asked.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
@@ -134,16 +134,16 @@ extension WebServer {
     switch route.action {
     case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
-      respond(status, text.map { filling.expanded($0, port: port) }, headers, filling, socket, into: &out)
+      sendProxyResponse(status, text.map { filling.expandNginxVariables($0, port: port) }, headers, filling, socket, into: &out)
     case .redirect(let status, let location):
       let absolute =
         kind == .nginx && location.hasPrefix("/")
         ? "http://$host" + (port == 80 ? "" : ":\(port)") + location : location
-      respond(
-        status, nil, headers + [.init("Location", filling.expanded(absolute, port: port))], filling, socket, into: &out)
-    case .notModelled(let what): respond(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
+      sendProxyResponse(
+        status, nil, headers + [.init("Location", filling.expandNginxVariables(absolute, port: port))], filling, socket, into: &out)
+    case .notModelled(let what): sendProxyResponse(501, "swarmlab: not modelled: \(what)\n", [], filling, socket, into: &out)
     case .files(let root, let index, let tries):
-      answerFile(String(target.prefix { $0 != "?" }), root, index: index, tries: tries, filling, socket, into: &out)
+      serveProxyFile(String(target.prefix { $0 != "?" }), root, index: index, tries: tries, filling, socket, into: &out)
     case .forward(let upstream):
       var passed = WebMessage(
         start: "\(request.method) \(target) HTTP/1.1", headers: request.headers, body: request.body)
@@ -151,7 +151,7 @@ extension WebServer {
         route.requestHeaders + [.init("Connection", "close"), .init("Transfer-Encoding", ""), .init("Expect", "")]
       for header in own + (request.body.isEmpty ? [] : [.init("Content-Length", String(request.body.count))]) {
         passed.headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
-        let value = filling.expanded(header.value, port: port)
+        let value = filling.expandNginxVariables(header.value, port: port)
         if !value.isEmpty { passed.headers.append(.init(header.name, value)) }
       }
       let names = upstream.servers.filter { $0.resolvesPerRequest && IPv4Address($0.host) == nil }.map(\.host)
@@ -160,13 +160,13 @@ extension WebServer {
       proxy?.forwards[number] = ProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
-      exchanges[socket] = Exchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
+      exchanges[socket] = PendingHTTPExchange(request: request, route: WebRoute(nil, "/*", ""), results: [], number: served)
       for name in names { out.post(.resolve(DNSLookup(name))) }
       if names.isEmpty { chooseServers(for: number, in: filling.place, at: filling.now, into: &out) }
     }
   }
 
-  private mutating func answerFile(
+  private mutating func serveProxyFile(
     _ path: String, _ root: String, index: [String], tries: [String], _ filling: TemplateContext,
     _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
@@ -176,25 +176,25 @@ extension WebServer {
     }
     let names = tries.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
     let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
-    if chosen.hasPrefix("=") { return respond(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out) }
+    if chosen.hasPrefix("=") { return sendProxyResponse(Int(chosen.dropFirst()) ?? 404, nil, [], filling, socket, into: &out) }
     let name = chosen == path + "/" ? path : chosen
     let found = index.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
     if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {
       let location = WebMessage.Header("Location", "http://\(filling.request?.hostName ?? "")\(name)/")
-      return respond(
+      return sendProxyResponse(
         name.hasSuffix("/") ? 403 : 301, nil, name.hasSuffix("/") ? [] : [location], filling, socket, into: &out)
     }
-    var folder = WebFolder(root)
+    var folder = StaticFileDirectory(root)
     folder.index = found ?? index.first ?? "index.html"
     lastFile = nil
-    serveFile(FormText.decoded(name.utf8), folder, filling, socket, into: &out)
+    serveFile(URLEncodedForm.percentDecoded(name.utf8), folder, filling, socket, into: &out)
   }
 
-  private mutating func respond(
+  private mutating func sendProxyResponse(
     _ status: Int, _ text: String?, _ headers: [WebMessage.Header], _ filling: TemplateContext, _ socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
-    let reason = WebStyle.reasons[status] ?? ""
+    let reason = WebServerFlavor.reasons[status] ?? ""
     var page = (type: "text/plain; charset=utf-8", body: Array((text ?? "").utf8))
     switch proxy?.config.kind {
     case _ where text != nil || status < 300: break
@@ -211,7 +211,7 @@ extension WebServer {
     var head = WebResponseHead(
       status: status, type: headers.last { $0.name.lowercased() == "content-type" }?.value ?? page.type)
     head.own = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
-    send(head, page.body, filling, socket, into: &out)
+    sendResponse(head, page.body, filling, socket, into: &out)
   }
 
   // MARK: Upstreams
@@ -256,7 +256,7 @@ extension WebServer {
       let isUnavailable = kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty
       let gatewayStatus = isLate ? 504 : 502
       let status = isUnavailable ? 503 : gatewayStatus
-      _ = relay(nil, failingWith: status, of: number, in: place, at: now, into: &out)
+      _ = relayUpstreamResponse(nil, failingWith: status, of: number, in: place, at: now, into: &out)
       return
     }
     closeUpstream(number, into: &out)
@@ -275,7 +275,7 @@ extension WebServer {
   }
 
   /// Sends the upstream's response to the client, or the proxy's error page if `answer` is nil.
-  private mutating func relay(
+  private mutating func relayUpstreamResponse(
     _ answer: WebMessage?, failingWith status: Int = 502, of number: Int, in place: ProgramContext, at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> Bool {
@@ -291,28 +291,28 @@ extension WebServer {
         ["connection", "content-length", "transfer-encoding", "keep-alive", "date"]
         + (site.style == .nginx ? ["server"] : [])
       let added = forward.route.responseHeaders.map {
-        WebMessage.Header($0.name, filling.expanded($0.value, port: connection.port))
+        WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: connection.port))
       }
       var head = WebResponseHead(status: status, type: answer.header("Content-Type") ?? "")
       head.own = (answer.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
         ($0.name, Array($0.value.utf8))
       }
-      send(head, answer.body, filling, forward.client, into: &out)
+      sendResponse(head, answer.body, filling, forward.client, into: &out)
     } else {
-      respond(status, nil, [], filling, forward.client, into: &out)
+      sendProxyResponse(status, nil, [], filling, forward.client, into: &out)
     }
     connections.update(forward.client) { $0.isIdleSince = now }
-    serve(forward.client, in: place, at: now, into: &out)
+    serveQueuedRequests(forward.client, in: place, at: now, into: &out)
     return true
   }
 }
 
 extension TemplateContext {
   /// Expands the nginx variables in a text.
-  fileprivate func expanded(_ text: String, port: UInt16) -> String {
+  fileprivate func expandNginxVariables(_ text: String, port: UInt16) -> String {
     guard text.utf8.contains(UInt8(ascii: "$")), let request else { return text }
     let client = remote?.ip.description ?? ""
-    func value(_ name: Substring) -> String {
+    func variableValue(_ name: Substring) -> String {
       switch name {
       case "host", "server_name": request.hostName
       case "hostname": place.hostname
@@ -335,7 +335,7 @@ extension TemplateContext {
       + parts.dropFirst().map { part in
         let isBraced = part.hasPrefix("{")
         let name = part.dropFirst(isBraced ? 1 : 0).prefix { $0.isLetter || $0.isNumber || $0 == "_" }
-        return name.isEmpty ? "$" + part : value(name) + part.dropFirst(name.count + (isBraced ? 2 : 0))
+        return name.isEmpty ? "$" + part : variableValue(name) + part.dropFirst(name.count + (isBraced ? 2 : 0))
       }.joined()
   }
 }

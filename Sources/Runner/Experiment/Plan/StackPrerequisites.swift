@@ -50,7 +50,7 @@ struct StackPrerequisites: Sendable {
     let services = stacks.flatMap(\.services.values)
     let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
     let collectors = services.compactMap {
-      OutsideServer(logDriver: $0["logging"]["driver"].string ?? "", options: options($0["logging"]["options"]))
+      ExternalServerAddress(logDriver: $0["logging"]["driver"].string ?? "", options: options($0["logging"]["options"]))
     }
     let shares = stacks.flatMap(\.volumes.values).compactMap { NetworkShare(volumeOptions: options($0["driver_opts"])) }
     // A collector on each node is the stack's own if the stack publishes its port.

@@ -79,7 +79,7 @@ final class Program {
 
   /// Returns whether the program is an init script on the node, or was installed there by a package.
   private func isOnNode(_ name: String) -> Bool {
-    NodeTools.command(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
+    NodeAdminCommands.parseAdminCommand(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
   }
 
   private func docker(_ words: [String]) -> Int {

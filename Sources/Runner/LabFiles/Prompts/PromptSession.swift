@@ -140,7 +140,7 @@ extension LabLocation {
       zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
     settings.isMachine = true
     // Only interactive terminals get hints. A transcript must show what a real machine prints.
-    if self != .laptop, console.size != nil { settings.advice = { NodeTools.advice(for: $0) } }
+    if self != .laptop, console.size != nil { settings.advice = { NodeAdminCommands.missingCommandHint(for: $0) } }
     return settings
   }
 }

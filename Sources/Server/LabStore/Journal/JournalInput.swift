@@ -21,7 +21,7 @@ package enum JournalInput: Sendable, Equatable {
   /// Runs a network command on a node or, if `node` is nil, on an outside machine.
   case run(RequestID, node: Int?, [String])
   /// An event from the real engine that runs a node's containers.
-  case real(node: Int, RealReport)
+  case real(node: Int, RealEngineReport)
   /// A lab file or dashboard terminal has changed a node's files.
   case files(node: Int, FileChanges)
 

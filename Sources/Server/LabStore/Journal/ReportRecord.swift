@@ -15,7 +15,7 @@ public struct ReportRecord: Archivable {
 
   public init() {}
 
-  public init(_ report: RealReport) {
+  public init(_ report: RealEngineReport) {
     switch report {
     case .image(let image, let name):
       kind = 1
@@ -81,7 +81,7 @@ public struct ReportRecord: Archivable {
   }
 
   /// The decoded report, or nil if the record is invalid.
-  public var report: RealReport? {
+  public var report: RealEngineReport? {
     let numbers = numbers + [0, 0, 0, 0]
     let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .own(numbers[0])
     let target = SocketAddress(IPv4Address(raw: UInt32(clamping: numbers[1])), UInt16(clamping: numbers[2]))

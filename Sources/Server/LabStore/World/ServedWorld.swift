@@ -57,7 +57,7 @@ package class ServedWorld {
     whole.authority = plan.authority
     whole.engine = plan.catalog.engine
     whole.engine.behavesAsInFormat1 = isFormat1
-    if plan.firstFormat < 4 { whole.engine.keepImagesSparse() }
+    if plan.firstFormat < 4 { whole.engine.useMinimalImageFiles() }
     if plan.isConfined { StudentLimits.limit(&whole.engine) }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
@@ -100,7 +100,7 @@ package class ServedWorld {
   }
 
   /// Removes and returns the actions that nodes want the real Docker engine to perform.
-  package func drainRealActions() -> [(node: Int, order: RealAction)] {
+  package func drainRealActions() -> [(node: Int, order: RealEngineAction)] {
     simulation.world.drainRealActions().map { ($0.host.index, $0.order) }
   }
 

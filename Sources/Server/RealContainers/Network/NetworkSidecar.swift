@@ -28,7 +28,7 @@ import SimSockets
   }
 
   /// Sends the container's network configuration, and waits until it has been applied.
-  func setUp(_ plan: RealPlan) async throws {
+  func setUp(_ plan: RealContainerPlan) async throws {
     update(plan)
     while let frames = await read() {
       guard let answer = frames.first(where: { $0.kind == SidecarFrame.setUp.rawValue }) else { continue }
@@ -40,7 +40,7 @@ import SimSockets
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
-  func update(_ plan: RealPlan) {
+  func update(_ plan: RealContainerPlan) {
     let host = plan.container.host.value
     var resolver = "nameserver 127.0.0.11\n"
     if let domains = host.dnsSearch, !domains.isEmpty { resolver += "search \(domains.joined(separator: " "))\n" }

@@ -34,7 +34,7 @@ public enum AllocationError: Error, Sendable, Equatable {
   /// No VXLAN ID could be allocated for a subnet.
   case vxlan(VXLANError, subnet: String)
   /// A published port could not be allocated.
-  case port(IDSpace.ReservationError)
+  case port(IntegerAllocator.ReservationError)
 }
 
 extension AllocationError: CustomStringConvertible {

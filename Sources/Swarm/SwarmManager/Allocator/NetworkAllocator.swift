@@ -23,7 +23,7 @@ struct NetworkAllocator: Sendable {
   }
 
   private var space: AddressSpace
-  private var vxlans = VXLANSpace()
+  private var vxlans = VXLANIDAllocator()
   private var entries = SortedMap<NetworkID, Entry>()
   private var services = SortedMap<ServiceID, SetMarker>()
   private var tasks = SortedMap<TaskID, SetMarker>()
@@ -50,7 +50,7 @@ struct NetworkAllocator: Sendable {
     if !driver.isEmpty && driver != "overlay" { throw .driverNotFound(driver) }
     let (ipam, pools) = try allocatePools(network)
     do {
-      let text = network.driverState?.options?[VXLANSpace.option] ?? network.spec.driver?.options?[VXLANSpace.option]
+      let text = network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
       entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
     } catch {
       free(pools, ipam.configs)
@@ -59,7 +59,7 @@ struct NetworkAllocator: Sendable {
     }
     var options = network.spec.driver?.options ?? Labels()
     for (key, value) in network.driverState?.options ?? Labels() { options[key] = value }
-    options[VXLANSpace.option] = entry.vxlans.map(String.init).joined(separator: ",")
+    options[VXLANIDAllocator.option] = entry.vxlans.map(String.init).joined(separator: ",")
     network.driverState = Driver(name: "overlay", options: options)
     network.ipam = ipam
     // Swarmkit fills in what the user's own list leaves open, and shows it.

@@ -8,7 +8,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/allocator/portallocator.go`.
 struct PortAllocator: Sendable {
-  private var spaces: [PortSpace] = Array(repeating: PortSpace(), count: 3)
+  private var spaces: [PublishedPortAllocator] = Array(repeating: PublishedPortAllocator(), count: 3)
 
   /// Whether a service holds the ports that its spec asks for.
   ///

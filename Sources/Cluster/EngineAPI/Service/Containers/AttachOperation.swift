@@ -64,7 +64,7 @@ struct AttachOperation: EngineOperation {
       if options.logs { replay(known.id, &context, node) }
       if !options.stream { return end(&context) }
       container = try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.attach(.id(known.id), at: now, into: &out)
+        try engine.attachClient(.id(known.id), at: now, into: &out)
       }
     } catch {
       if socket != nil { return context.respond(.refusal(error)) }
@@ -123,7 +123,7 @@ struct AttachOperation: EngineOperation {
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
     guard let container else { return }
-    node.updateEngine(at: now) { engine, out in engine.detach(container, at: now, into: &out) }
+    node.updateEngine(at: now) { engine, out in engine.detachClient(container, at: now, into: &out) }
     self.container = nil
   }
 
@@ -157,7 +157,7 @@ struct AttachOperation: EngineOperation {
     selection.output = options.stdout
     selection.error = options.stderr
     // A log that cannot be read is not replayed.
-    for line in (try? node.engine.log(of: .id(id), selection).lines) ?? [] {
+    for line in (try? node.engine.readLog(of: .id(id), selection).lines) ?? [] {
       send(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &context)
     }
   }

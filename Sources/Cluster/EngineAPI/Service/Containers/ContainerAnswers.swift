@@ -16,7 +16,7 @@ extension EngineAnswer {
     do { creation = try ContainerCreation(name: name, json, for: version) } catch { throw APIError(error) }
     try creation.check(on: node.engine)
     let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
-      try engine.create(creation.spec, at: now, into: &out)
+      try engine.createContainer(creation.spec, at: now, into: &out)
     }
     return .json(201) { writer in
       writer.object { writer in
@@ -76,7 +76,7 @@ extension EngineAnswer {
     _ name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
     let changes = try node.callEngine(at: now) { engine, _ throws(EngineError) in
-      try engine.changes(of: .typed(name), at: now)
+      try engine.fileChanges(of: .typed(name), at: now)
     }
     return .json { writer in
       if changes.isEmpty { return writer.raw("null") }
@@ -109,7 +109,7 @@ extension EngineAnswer {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
-      try engine.update(.typed(name), at: now, into: &out) { host in
+      try engine.updateHostConfig(.typed(name), at: now, into: &out) { host in
         host.mergeLimits(of: wanted)
         if liftsProcessLimit { host.pidsLimit = nil }
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
@@ -130,10 +130,10 @@ extension EngineAnswer {
     var removed: [String] = []
     var reclaimed: UInt64 = 0
     for container in admitted {
-      let size = node.engine.ownSize(of: container)
+      let size = node.engine.writableLayerSize(of: container)
       // A container that is starting cannot be removed without force.
       let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.remove(.id(container.id), at: now, into: &out)
+        try engine.removeContainer(.id(container.id), at: now, into: &out)
       }
       if isGone == nil { continue }
       removed.append(container.id.description)
@@ -161,8 +161,8 @@ extension APIError {
 extension Engine {
   /// Returns the size in bytes of a container's writable layer, and the total including its image.
   func sizes(of container: Container) -> (own: UInt64, all: UInt64) {
-    let own = ownSize(of: container)
-    let image = (try? image("sha256:\(container.image)"))?.size ?? 0
+    let own = writableLayerSize(of: container)
+    let image = (try? findImage("sha256:\(container.image)"))?.size ?? 0
     return (own, own + image)
   }
 }

@@ -40,17 +40,17 @@ extension ContainerCall {
       return .operation(ContainerLifecycleOperation(.remove(force: force, volumes: volumes), name))
     case .pause(let name):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.pause(.typed(name), at: now, into: &out)
+        try engine.pauseContainer(.typed(name), at: now, into: &out)
       }
       return .answer(.empty(204))
     case .unpause(let name):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.unpause(.typed(name), at: now, into: &out)
+        try engine.unpauseContainer(.typed(name), at: now, into: &out)
       }
       return .answer(.empty(204))
     case .rename(let name, let newName):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.rename(.typed(name), to: newName, at: now, into: &out)
+        try engine.renameContainer(.typed(name), to: newName, at: now, into: &out)
       }
       return .answer(.empty(204))
     case .resize(let name, let height, let width):
@@ -83,7 +83,7 @@ extension ExecCall {
     case .start(let id, let detach, let tty, let upgrades):
       return .operation(ExecStartOperation(id, detach: detach, tty: tty, upgrades: upgrades, for: version))
     case .inspect(let id):
-      let exec = try withAPIError { () throws(EngineError) in try node.engine.exec(id) }
+      let exec = try withAPIError { () throws(EngineError) in try node.engine.findExec(id) }
       return .answer(.json { $0.writeExec(exec) })
     case .resize(let id, _, _):
       try withAPIError { () throws(EngineError) in try node.engine.resizeExec(id) }

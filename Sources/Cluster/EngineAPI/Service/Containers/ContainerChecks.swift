@@ -55,7 +55,7 @@ extension ContainerCreation {
   /// Source: moby/moby `daemon/create.go` (`generateSecurityOpt`), `daemon/daemon_unix.go` (`parseSecurityOpt`),
   /// `daemon/logger/factory.go` (`ValidateLogOpts`), `daemon/graphdriver/overlay2/overlay.go` (`CreateReadWrite`).
   func check(on engine: Engine) throws(APIError) {
-    guard (try? engine.image(spec.config.value.image)) != nil else { return }
+    guard (try? engine.findImage(spec.config.value.image)) != nil else { return }
     let host = spec.host.value
     for mode in [host.ipcMode, host.pidMode] where mode.hasPrefix("container:") {
       let name = String(mode.dropFirst("container:".count))

@@ -48,25 +48,25 @@ struct ContainerLifecycleOperation: EngineOperation {
       case .start: try startOrAttach(&context, on: &node)
       case .stop(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.stop(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
+          try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds) where try needsReattachment(node):
         isRestartingInTwoSteps = true
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.stop(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
+          try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.restart(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
+          try engine.restartContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .kill(let signal):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.kill(key, signal: signal, at: now, into: &out)
+          try engine.killContainer(key, signal: signal, at: now, into: &out)
         }
         if !signal.isEmpty && Signal(signal) != .kill { context.respond(.empty(204)) }
       case .remove(let force, let volumes):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.remove(key, force: force, withVolumes: volumes, at: now, into: &out)
+          try engine.removeContainer(key, force: force, withVolumes: volumes, at: now, into: &out)
         }
       }
     } catch {
@@ -122,7 +122,7 @@ extension ContainerLifecycleOperation {
       return
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
-      try engine.start(.id(container), asRestart: isRestart, at: now, into: &out)
+      try engine.startContainer(.id(container), asRestart: isRestart, at: now, into: &out)
     }
   }
 
@@ -134,7 +134,7 @@ extension ContainerLifecycleOperation {
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {
         try? node.callEngine(at: context.now) { engine, out throws(EngineError) in
-          try engine.remove(.id(container), force: true, withVolumes: true, at: context.now, into: &out)
+          try engine.removeContainer(.id(container), force: true, withVolumes: true, at: context.now, into: &out)
         }
       }
       if let container { node.releaseAttachments(of: container, at: context.now) }

@@ -30,7 +30,7 @@ struct ContainerListing {
       }
     }
     exitCodes = codes
-    ancestors = filters["ancestor"].compactMap { try? engine.image($0).id }
+    ancestors = filters["ancestor"].compactMap { try? engine.findImage($0).id }
     before = try ContainerListing.find(filters["before"].last, engine)
     since = try ContainerListing.find(filters["since"].last, engine)
     for name in ["expose", "publish"] { try ContainerListing.checkPorts(filters[name], name) }

@@ -33,7 +33,7 @@ struct ExecStartOperation: EngineOperation {
     let now = context.now
     let detach = isDetached
     do throws(EngineError) {
-      let known = try node.engine.exec(text)
+      let known = try node.engine.findExec(text)
       try node.changeEngine(at: now) { engine, out throws(EngineError) in
         try engine.startExec(text, detach: detach, at: now, into: &out)
       }

@@ -100,7 +100,7 @@ struct LogsOperation: EngineOperation {
     guard let container else { return }
     let piece = unsentLines.prefix(LogsOperation.batchSize)
     unsentLines = piece.upperBound..<unsentLines.upperBound
-    send(node.engine.log(of: container, in: piece).filter { selection.includes($0) }, &context)
+    send(node.engine.logLines(of: container, in: piece).filter { selection.includes($0) }, &context)
   }
 
   private func send(_ lines: [LogLine], _ context: inout OperationContext) {

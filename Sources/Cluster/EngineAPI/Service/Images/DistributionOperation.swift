@@ -37,7 +37,7 @@ struct DistributionOperation: EngineOperation {
       call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(reference, login: login) }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
-        let image = try node.engine.image(reply, of: reference)
+        let image = try node.engine.imageFromReply(reply, of: reference)
         context.respond(.json { $0.writeDistribution(of: image) })
       } catch {
         context.respond(.refusal(DistributionOperation.refusal(error)))

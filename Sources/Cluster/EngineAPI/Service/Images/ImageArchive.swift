@@ -52,7 +52,7 @@ struct ImageArchive {
 
   /// Looks up an image. The error message depends on whether the name has a tag.
   private static func image(_ name: String, _ engine: Engine) throws(APIError) -> Image {
-    if let image = try? engine.image(name) { return image }
+    if let image = try? engine.findImage(name) { return image }
     let hasTag = (try? ImageReference(name))?.tag != nil
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
@@ -61,7 +61,7 @@ struct ImageArchive {
   private static func references(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }
-    let known = engine.names(of: image.id).tags
+    let known = engine.tagsAndDigests(of: image.id).tags
     if !known.contains(reference.withDefaultTag.familiar), image.id.description.hasPrefix(bare) { return [] }
     return [reference.withDefaultTag]
   }

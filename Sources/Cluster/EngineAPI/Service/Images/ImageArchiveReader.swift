@@ -69,12 +69,12 @@ struct ImageArchiveReader {
     }
     if config.labels.isEmpty { config.labels = [] }
     var persona = (name: mark?.persona ?? "", tag: mark?.tag)
-    if mark == nil { persona = engine.persona(ofNames: names, files: FileTree(layers)) }
+    if mark == nil { persona = engine.inferPersona(ofNames: names, files: FileTree(layers)) }
     var image = Image(
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
       history: ImageDocument.history(document), author: document["author"].string ?? "",
       dockerVersion: document["docker_version"].string ?? "", created: ImageDocument.instant(document["created"]))
-    image.seal(with: bytes)
+    image.setConfigDocument(with: bytes)
     return (image, names)
   }
 

@@ -14,7 +14,7 @@ extension ImageCall {
       return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
     case .inspect(let name, let platform):
       if let error = ImagePlatform.validationError(inJSON: platform) { throw error }
-      let image = try withAPIError { () throws(EngineError) in try node.engine.image(name) }
+      let image = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
       let view = ImageView(image, node.engine)
       return .answer(.json { $0.writeImage(view, version) })
     case .history(let name): return .answer(try .imageHistory(name, node.engine))
@@ -31,12 +31,12 @@ extension ImageCall {
       return .operation(DistributionOperation(try ImageReference(name, tag: ""), login: login))
     case .tag(let name, let repository, let tag):
       if repository.isEmpty {
-        _ = try withAPIError { () throws(EngineError) in try node.engine.image(name) }
+        _ = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
         return .answer(.empty())
       }
       let reference = try ImageReference(repository, tag: tag)
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.tag(name, as: reference, at: now, into: &out)
+        try engine.tagImage(name, as: reference, at: now, into: &out)
       }
       return .answer(.empty(201))
     case .remove(let name, let force, let keepsParents):
@@ -83,7 +83,7 @@ extension EngineAnswer {
   }
 
   static func imageHistory(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
-    let entries = try withAPIError { () throws(EngineError) in try engine.history(of: name) }
+    let entries = try withAPIError { () throws(EngineError) in try engine.imageHistory(of: name) }
     return .json { writer in
       writer.array(entries) { writer, entry in
         writer.object { writer in
@@ -92,7 +92,7 @@ extension EngineAnswer {
           writer.field("CreatedBy", entry.createdBy)
           writer.field("Id", entry.image.map { "sha256:\($0)" } ?? "<missing>")
           writer.field("Size", entry.size)
-          let tags = entry.image.map { engine.names(of: $0).tags } ?? []
+          let tags = entry.image.map { engine.tagsAndDigests(of: $0).tags } ?? []
           writer.fieldOrNull("Tags", tags.isEmpty ? nil : tags)
         }
       }
@@ -125,7 +125,7 @@ extension EngineAnswer {
       let isNamed = !view.tags.isEmpty || !view.digests.isEmpty
       let isOld = until.map { view.image.created < $0 } ?? true
       if view.containers > 0 || isDanglingOnly && isNamed || !isOld { continue }
-      if !isNamed && !node.engine.children(of: view.image.id).isEmpty { continue }
+      if !isNamed && !node.engine.childImages(of: view.image.id).isEmpty { continue }
       if !filters.hasLabels("label", view.labels) || !filters.lacksLabels(view.labels) { continue }
       let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)

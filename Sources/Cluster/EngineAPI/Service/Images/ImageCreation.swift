@@ -60,18 +60,18 @@ public struct ImageCommit: Sendable {
     let settings = change.config.filled(from: own)
     let isRunning = known.state.status == .running && pauses
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.pause(key, at: now, into: &out) }
+      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.pauseContainer(key, at: now, into: &out) }
     }
     let made = try node.callEngine(at: now) { engine, out throws(EngineError) in
-      let layer = try engine.layer(of: key, at: now)
-      let parent = (try? engine.image(known.image.description)) ?? Image.scratch(at: now)
-      let image = engine.withLayerContents(parent).child(
+      let layer = try engine.makeLayer(of: key, at: now)
+      let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
+      let image = engine.withLayerContents(parent).makeChildImage(
         layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
         by: EngineBuildInfo.version, at: now
       ).withComputedID()
       engine.storeImage(image)
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
-      if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
+      if let reference { try engine.tagImage(image.id.description, as: reference, at: now, into: &out) }
       let attributes = [
         ("comment", comment), ("imageID", "sha256:\(image.id)"),
         ("imageRef", reference?.withDefaultTag.familiar ?? ""),
@@ -80,7 +80,7 @@ public struct ImageCommit: Sendable {
       return image.id
     }
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.unpause(key, at: now, into: &out)
+      try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.unpauseContainer(key, at: now, into: &out)
       }
     }
     return .json(201) { $0.object { $0.field("Id", "sha256:\(made)") } }
@@ -130,7 +130,7 @@ public struct ImageImport: Sendable {
     do { (files, plain) = try TarArchive.unpack(archive) } catch { throw APIError(.system, error.message) }
     let content = plain.isEmpty ? LayerContent(files.bytes) : LayerContent(plain)
     let layer = Image.Layer(content, unpacked: files)
-    let persona = node.engine.persona(ofNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
+    let persona = node.engine.inferPersona(ofNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
@@ -138,7 +138,7 @@ public struct ImageImport: Sendable {
     ).withComputedID()
     try node.callEngine(at: now) { engine, out throws(EngineError) in
       engine.storeImage(image)
-      if let reference { try engine.tag(image.id.description, as: reference, at: now, into: &out) }
+      if let reference { try engine.tagImage(image.id.description, as: reference, at: now, into: &out) }
       engine.emitEvent("import", ofImage: image.id, at: now, into: &out)
     }
     return EngineAnswer(

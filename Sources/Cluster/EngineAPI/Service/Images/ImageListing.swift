@@ -33,7 +33,7 @@ struct ImageListing {
 
   private static func created(_ name: String?, _ engine: Engine) throws(APIError) -> Instant? {
     guard let name else { return nil }
-    return try withAPIError { () throws(EngineError) in try engine.image(name).created }
+    return try withAPIError { () throws(EngineError) in try engine.findImage(name).created }
   }
 
   /// The matching images. A `reference` filter also hides the names that it does not match.
@@ -47,7 +47,7 @@ struct ImageListing {
     if let before, view.image.created >= before { return false }
     if let since, view.image.created <= since { return false }
     let isNameless = view.tags.isEmpty && view.digests.isEmpty
-    if isNameless && !showsAll && !engine.children(of: view.image.id).isEmpty { return false }
+    if isNameless && !showsAll && !engine.childImages(of: view.image.id).isEmpty { return false }
     if let isDangling, isDangling != isNameless { return false }
     return filters.hasLabels("label", view.labels)
       && (!filters.contains("reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))

@@ -33,7 +33,7 @@ enum ImagePlatform {
   /// Throws if the named image is present but does not have the requested platform.
   static func check(_ text: String, of name: String, on engine: Engine) throws(APIError) {
     guard let wanted = try parse(text), !isNative(wanted), let reference = try? ImageReference(name).withDefaultTag,
-      (try? engine.image(name)) != nil
+      (try? engine.findImage(name)) != nil
     else { return }
     throw APIError(
       .notFound,

@@ -44,7 +44,7 @@ struct PullOperation: EngineOperation {
     let now = context.now
     let reference = waiting.removeFirst()
     let login = login
-    reporter = PullProgressReporter(reference, known: (try? node.engine.image(reference.familiar))?.id)
+    reporter = PullProgressReporter(reference, known: (try? node.engine.findImage(reference.familiar))?.id)
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
 
@@ -59,12 +59,12 @@ struct PullOperation: EngineOperation {
       }
       pullNext(&context, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:
-      guard let state = node.engine.pull(id), state.image != nil else { return }
+      guard let state = node.engine.activePull(id), state.image != nil else { return }
       sendProgress(reporter.progress(state, at: context.now), &context)
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
       if let error { return fail(APIError(error), &context) }
-      guard let image = try? node.engine.image(reporter.reference.familiar) else {
+      guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
         return fail(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
       if reporter.isNew(image) { hasPulledNewImage = true }

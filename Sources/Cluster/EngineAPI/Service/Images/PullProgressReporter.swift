@@ -18,7 +18,7 @@ struct PullProgressReporter: Sendable {
   }
 
   /// Returns the progress lines for what has changed since the last call.
-  mutating func progress(_ state: Pull, at now: Instant) -> [DatedBytes] {
+  mutating func progress(_ state: ActiveImagePull, at now: Instant) -> [DatedBytes] {
     var lines = headerLines()
     for (layer, state) in state.progress(at: now) { lines += layerLines(layer, state) }
     return lines
@@ -55,7 +55,7 @@ struct PullProgressReporter: Sendable {
     return [ProgressLine(status: "Pulling from \(reference.path)", id: tag).bytes]
   }
 
-  private mutating func layerLines(_ layer: Image.Layer, _ state: Pull.LayerState) -> [DatedBytes] {
+  private mutating func layerLines(_ layer: Image.Layer, _ state: ActiveImagePull.LayerState) -> [DatedBytes] {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
     let lines = story.progressLines(state).map(\.bytes)
     layers[layer.digest] = story
@@ -80,7 +80,7 @@ private struct LayerProgressReporter: Sendable {
   init(_ layer: Image.Layer) { self.layer = layer }
 
   /// Returns the lines for a layer's new state: those of all skipped phases, then the current one.
-  mutating func progressLines(_ state: Pull.LayerState) -> [ProgressLine] {
+  mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ProgressLine] {
     let id = String(layer.digest.prefix(12))
     func line(_ status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }
     if phase == .complete { return [] }

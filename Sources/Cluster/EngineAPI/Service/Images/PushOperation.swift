@@ -44,13 +44,13 @@ struct PushOperation: EngineOperation {
     reference = next
     let now = context.now
     let login = login
-    let digest = (try? node.engine.image(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
+    let digest = (try? node.engine.findImage(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
     do throws(EngineError) {
       let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
         try engine.beginPush(next, digest: digest ?? "", login: login, at: now)
       }
       push = begun
-      image = node.engine.push(begun)?.image
+      image = node.engine.activePush(begun)?.image
     } catch {
       fail(error.message, &context)
     }
@@ -65,7 +65,7 @@ struct PushOperation: EngineOperation {
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = event else { return }
-    let known = node.engine.push(push)?.known ?? []
+    let known = node.engine.activePush(push)?.known ?? []
     node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
     if let error { return fail(error.message, &context) }
     for layer in layers { context.send(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
@@ -94,7 +94,7 @@ struct PushOperation: EngineOperation {
 extension Engine {
   /// Returns all local tags of a repository, sorted.
   fileprivate func tagged(_ repository: ImageReference) -> [ImageReference] {
-    let known = images.flatMap { names(of: $0.id).tags }.sorted()
+    let known = images.flatMap { tagsAndDigests(of: $0.id).tags }.sorted()
     return known.compactMap { try? ImageReference($0) }.filter { $0.familiarName == repository.familiarName }
   }
 }

@@ -28,7 +28,7 @@ struct NetworkConnectOperation: EngineOperation {
       let key = ContainerKey.typed(name)
       let term = term
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
-      let record = try? node.engine.network(term)
+      let record = try? node.engine.findNetwork(term)
       let isBridge = record?.name == "bridge"
       do { settings = try EndpointSettings(sent, of: nil, isDefaultBridge: isBridge) } catch { throw APIError(error) }
       let isSwarms = record?.isSwarm ?? (node.nodeID != nil)
@@ -80,7 +80,7 @@ struct NetworkConnectOperation: EngineOperation {
   ) throws(APIError) {
     let settings = settings
     try node.callEngine(at: now) { engine, out throws(EngineError) in
-      try engine.connect(key, to: term, settings: settings, at: now, into: &out)
+      try engine.connectContainer(key, to: term, settings: settings, at: now, into: &out)
     }
   }
 }

@@ -23,9 +23,9 @@ struct NetworkDisconnectOperation: EngineOperation {
     let now = context.now
     do throws(APIError) {
       if container.isEmpty { throw APIError(.emptyIdentifier) }
-      let record = try? node.engine.network(term)
+      let record = try? node.engine.findNetwork(term)
       if force && (try? node.engine.container(.typed(container))) == nil {
-        let record = try withAPIError { () throws(EngineError) in try node.engine.network(term) }
+        let record = try withAPIError { () throws(EngineError) in try node.engine.findNetwork(term) }
         // With force, an endpoint without a container can be removed too: the routing mesh's or a load balancer's.
         guard node.sandbox(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
@@ -34,7 +34,7 @@ struct NetworkDisconnectOperation: EngineOperation {
         return context.respond(.empty())
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        try engine.disconnect(.typed(container), from: term, isForced: force, at: now, into: &out)
+        try engine.disconnectContainer(.typed(container), from: term, isForced: force, at: now, into: &out)
       }
       if let record, let known = try? node.engine.container(.typed(container)) {
         node.releaseAttachments(of: known.id, on: record.id, at: now)

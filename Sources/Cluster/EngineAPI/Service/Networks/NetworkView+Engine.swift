@@ -38,7 +38,7 @@ extension NetworkView {
   init(_ record: NetworkRecord, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0
-    let members = node.engine.members(of: record.id)
+    let members = node.engine.networkMembers(of: record.id)
     var endpoints = members.map { member in
       Endpoint(
         key: member.key, name: member.name, id: member.endpoint.description, macAddress: member.macAddress,
@@ -97,7 +97,7 @@ extension SwarmNode {
   /// Returns the node's own ingress or load balancer endpoint on a network.
   func sandbox(on id: EngineNetworkID) -> NetworkView.Endpoint? {
     guard let record = engine.network(id) else { return nil }
-    return NetworkView.sandbox(on: record, isUsed: !engine.members(of: id).isEmpty, self)
+    return NetworkView.sandbox(on: record, isUsed: !engine.networkMembers(of: id).isEmpty, self)
   }
 
   /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.

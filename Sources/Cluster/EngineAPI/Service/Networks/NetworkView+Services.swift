@@ -36,7 +36,7 @@ extension NetworkView {
   /// **Differs from Docker:** firewall marks number the current services by age, whereas Docker counts every service it
   /// has seen. The names of standalone containers on other nodes are invented.
   mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeReport], on node: SwarmNode) {
-    let own = EngineNetworkID(id).map { node.engine.members(of: $0) } ?? []
+    let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
     var found = SortedMap<String, NetworkService>()
     let here = tasks.map(\.value).filter { $0.status.state == .running && address(of: $0) != nil }
     for task in here.sorted(by: { ($0.meta.createdAt, $0.id) < ($1.meta.createdAt, $1.id) }) {

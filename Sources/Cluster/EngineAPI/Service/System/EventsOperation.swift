@@ -21,7 +21,7 @@ struct EventsOperation: EngineOperation {
     if query.since == nil && query.until == nil {
       next = node.engine.eventEnd
     } else {
-      next = query.since.map { node.engine.firstEvent(since: $0) } ?? 0
+      next = query.since.map { node.engine.firstEventNumber(since: $0) } ?? 0
     }
     sendNew(&context, node)
     if let until = query.until, until <= context.now { return context.finish() }

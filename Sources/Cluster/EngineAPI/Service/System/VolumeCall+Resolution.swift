@@ -19,7 +19,7 @@ extension VolumeCall {
       if knowsSwarm && node.swarmStatus == .manager && !node.engine.has(volume: name) {
         return .operation(VolumeOperation(.inspect(name)))
       }
-      let volume = try withAPIError { () throws(EngineError) in try node.engine.volume(name) }
+      let volume = try withAPIError { () throws(EngineError) in try node.engine.findVolume(name) }
       return .answer(.json { writer in writer.object { $0.writeVolume(volume) } })
     case .create(let request):
       if let spec = request.cluster { return .operation(VolumeOperation(.create(spec))) }
@@ -55,7 +55,7 @@ extension VolumeCall {
     try filters.validate("dangling", "name", "driver", "label")
     let isDangling = try filters.flag("dangling")
     return engine.volumes.filter { volume in
-      if let isDangling, isDangling != engine.users(ofVolume: volume.name).isEmpty { return false }
+      if let isDangling, isDangling != engine.containerIDs(ofVolume: volume.name).isEmpty { return false }
       return filters.matches("name", volume.name) && filters.matchesExactly("driver", volume.driver)
         && filters.hasLabels("label", volume.labels ?? [:])
     }

@@ -86,13 +86,13 @@ struct BuildOperation: EngineOperation {
     var story = known
     switch notice {
     case .pullProgressed(pull):
-      guard let state = node.engine.pull(pull), state.image != nil else { return }
+      guard let state = node.engine.activePull(pull), state.image != nil else { return }
       for line in story.progress(state, at: context.now) { send(line, &context) }
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
       if let error { return fail(BuildError(pulling: step, APIError(error).message), &context, on: &node) }
-      if let image = try? node.engine.image(story.reference.familiar) {
+      if let image = try? node.engine.findImage(story.reference.familiar) {
         for line in story.successLines(image) { send(line, &context) }
       }
       // The missing image is now present, so the step is run again.
@@ -107,7 +107,7 @@ struct BuildOperation: EngineOperation {
     case .pull(let pull, _, _): node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
     case .run(let container, _, _):
       node.updateEngine(at: now) { engine, out in
-        try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out)
+        try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
       }
     case nil: break
     }
@@ -148,7 +148,7 @@ struct BuildOperation: EngineOperation {
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = request.tags.compactMap { try? ImageReference($0) }
-      if let behaviour = node.engine.behaviour(of: image, named: names) {
+      if let behaviour = node.engine.simulatedBehaviour(of: image, named: names) {
         sendText(" ---> \(behaviour.message)\n", &context)
       }
     }
@@ -241,14 +241,14 @@ struct BuildOperation: EngineOperation {
   ) throws(BuildError) -> Image? {
     let reference: ImageReference?
     do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
-      if let image = try? node.engine.image(name) { return image }
+      if let image = try? node.engine.findImage(name) { return image }
       throw BuildError(error.message)
     }
     let wasPulled = pulled.contains(name)
-    if !request.pulls || wasPulled, let image = try? node.engine.image(name) { return image }
+    if !request.pulls || wasPulled, let image = try? node.engine.findImage(name) { return image }
     guard let reference, !wasPulled else { throw BuildError("No such image: \(name)") }
     pulled.append(name)
-    let known = (try? node.engine.image(name))?.id
+    let known = (try? node.engine.findImage(name))?.id
     let pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
     wait = .pull(pull, PullProgressReporter(reference, known: known), step)
     return nil
@@ -282,7 +282,7 @@ struct BuildOperation: EngineOperation {
     -> Bool
   {
     if request.ignoresCache || missesCache { return false }
-    let known = node.engine.children(of: image?.id).first { child in
+    let known = node.engine.childImages(of: image?.id).first { child in
       child.step == words && child.config == change.config && request.allowsCachedImage(child, node.engine)
     }
     guard let known else {
@@ -304,7 +304,7 @@ struct BuildOperation: EngineOperation {
     let now = context.now
     var layer: Image.Layer?
     if let directory {
-      let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
+      let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
       var after = before
       do throws(FileError) {
         if !after.isDirectory(directory) { try after.makeDirectory(directory, parents: true, at: now) }
@@ -324,7 +324,7 @@ struct BuildOperation: EngineOperation {
     let config = change.config
     let author = change.author
     let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
-    let made = base.child(layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
+    let made = base.makeChildImage(layer, config: config, step: words, author: author, by: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
     node.updateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
@@ -359,7 +359,7 @@ struct BuildOperation: EngineOperation {
   ) {
     let now = context.now
     node.updateEngine(at: now) { engine, out in
-      try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out)
+      try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
     }
     sendText(" ---> Removed intermediate container \(container.short)\n", &context)
   }
@@ -383,8 +383,8 @@ struct BuildOperation: EngineOperation {
     let now = context.now
     do throws(APIError) {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        _ = try engine.attach(.id(container), at: now, into: &out)
-        try engine.start(.id(container), at: now, into: &out)
+        _ = try engine.attachClient(.id(container), at: now, into: &out)
+        try engine.startContainer(.id(container), at: now, into: &out)
       }
     } catch {
       let isNothing = image == nil
@@ -404,7 +404,7 @@ struct BuildOperation: EngineOperation {
     }
     let now = context.now
     let layer = node.changeEngine(at: now) { engine, _ in
-      try? engine.layer(of: .id(container), at: now)
+      try? engine.makeLayer(of: .id(container), at: now)
     }
     commit(layer, words, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
@@ -423,7 +423,7 @@ struct BuildOperation: EngineOperation {
       }
       source = tree
     }
-    let before = image.map { node.engine.freshFiles(of: $0) } ?? FileTree()
+    let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
     var after = before
     let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: context.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
@@ -442,14 +442,14 @@ struct BuildOperation: EngineOperation {
       }
       if stages.indices.contains(number) {
         guard let image = stages[number].image else { return FileTree() }
-        var files = node.engine.freshFiles(of: image)
+        var files = node.engine.initialFiles(of: image)
         BuildProducts(of: image)?.add(sources, to: &files, at: now)
         return files
       }
       throw BuildError("invalid from flag value \(name): index out of bounds")
     }
     guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
-    var files = node.engine.freshFiles(of: image)
+    var files = node.engine.initialFiles(of: image)
     BuildProducts(of: image)?.add(sources, to: &files, at: now)
     return files
   }
@@ -470,7 +470,7 @@ struct BuildOperation: EngineOperation {
       guard let reference = try? ImageReference(tag) else { continue }
       do throws(APIError) {
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.tag(image.id.description, as: reference, at: now, into: &out)
+          try engine.tagImage(image.id.description, as: reference, at: now, into: &out)
         }
       } catch {
         throw BuildError(error.message)

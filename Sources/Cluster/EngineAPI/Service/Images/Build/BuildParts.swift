@@ -186,10 +186,10 @@ extension ImageBuild {
   func allowsCachedImage(_ image: Image, _ engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in
-      var ancestor = try? engine.image(name)
+      var ancestor = try? engine.findImage(name)
       while let known = ancestor {
         if known.id == image.id { return true }
-        ancestor = known.parent.flatMap { try? engine.image($0.description) }
+        ancestor = known.parent.flatMap { try? engine.findImage($0.description) }
       }
       return false
     }

@@ -100,8 +100,8 @@ struct BuildKitRunStep: Sendable {
       }
       self.container = container
       try node.callEngine(at: now) { engine, out throws(EngineError) in
-        _ = try engine.attach(.id(container), at: now, into: &out)
-        try engine.start(.id(container), at: now, into: &out)
+        _ = try engine.attachClient(.id(container), at: now, into: &out)
+        try engine.startContainer(.id(container), at: now, into: &out)
       }
     } catch {
       throw failure(error.message)
@@ -128,7 +128,7 @@ struct BuildKitRunStep: Sendable {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw failure("exit code: \(exitCode)") }
     let left = node.changeEngine(at: now) { engine, _ in
-      try? (layer: engine.layer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
+      try? (layer: engine.makeLayer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
     }
     guard let left else { throw failure("its container was removed") }
     for (path, mount) in mounts where mount.kind == .cache {
@@ -153,7 +153,7 @@ struct BuildKitRunStep: Sendable {
   /// Removes the step's container and temporary image.
   func cleanUp(at now: Instant, on node: inout SwarmNode) {
     node.updateEngine(at: now) { engine, out in
-      if let container { try? engine.remove(.id(container), force: true, withVolumes: true, at: now, into: &out) }
+      if let container { try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out) }
       if let image { _ = try? engine.removeImage(image.description, at: now, into: &out) }
     }
   }

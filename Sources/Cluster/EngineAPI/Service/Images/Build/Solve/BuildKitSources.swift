@@ -21,7 +21,7 @@ struct BuildKitSources: Sendable {
 
   /// Starts pulling an image, unless it is present and `anew` is false.
   mutating func requestImage(for reference: ImageReference, anew: Bool, at now: Instant, on node: inout SwarmNode) {
-    if !anew, (try? node.engine.image(reference.familiar)) != nil { return }
+    if !anew, (try? node.engine.findImage(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
 
@@ -43,7 +43,7 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns the state of an image's pull, if one is in progress.
-  func pull(of reference: ImageReference, _ engine: Engine) -> Pull? { pulls[reference.familiar].flatMap(engine.pull) }
+  func pull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? { pulls[reference.familiar].flatMap(engine.activePull) }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
     for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
@@ -58,11 +58,11 @@ struct BuildKitSources: Sendable {
       throw SolveError(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
-      if let image = try? engine.image(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
+      if let image = try? engine.findImage(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
       throw SolveError("No such image: \(reference.familiar)")
     case .result(let id):
       if case .image(let image)? = engine.buildCache.records[id]?.content { return BuildKitStage(on: image) }
-      if let image = try? engine.image(id) { return BuildKitStage(on: image) }
+      if let image = try? engine.findImage(id) { return BuildKitStage(on: image) }
       throw SolveError("No such image: \(id)")
     case .folder(let name):
       var stage = BuildKitStage(on: .scratch(at: .zero))

@@ -103,7 +103,7 @@ extension SolveOperation {
     _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
-    guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.use(key, at: now) }),
+    guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
     stage.add(layer, key: key, history, madeAt: record.created)

@@ -213,7 +213,7 @@ struct SolveOperation: EngineOperation {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
       sources.pull(of: reference, engine)?.progress(at: context.now)
-      ?? ((try? engine.image(reference.familiar))?.layers ?? []).map { ($0, .complete) }
+      ?? ((try? engine.findImage(reference.familiar))?.layers ?? []).map { ($0, .complete) }
     var told = told
     for (layer, state) in layers.dropFirst(told) {
       let name = "sha256:" + layer.digest
@@ -247,14 +247,14 @@ struct SolveOperation: EngineOperation {
     context.sendBuildEvents(
       .step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
     node.updateEngine(at: now) { engine, out in
-      if (try? engine.image(id)) == nil { engine.storeImage(image) }
+      if (try? engine.findImage(id)) == nil { engine.storeImage(image) }
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
     }
     for name in written {
       do throws(APIError) {
         let reference = try ImageReference(name, tag: "")
         try node.callEngine(at: now) { engine, out throws(EngineError) in
-          try engine.tag(id, as: reference, at: now, into: &out)
+          try engine.tagImage(id, as: reference, at: now, into: &out)
         }
         context.sendBuildEvents(.progress("naming to \(reference.canonical)"))
       } catch {
@@ -266,7 +266,7 @@ struct SolveOperation: EngineOperation {
       context.sendBuildEvents(
         .progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviour(of: image, named: []) {
+    if let behaviour = node.engine.simulatedBehaviour(of: image, named: []) {
       context.sendBuildEvents(.progress(behaviour.message))
     }
     context.sendBuildEvents(.done())
