@@ -86,7 +86,7 @@ import Testing
   @Test("a build error points to all lines of the failing instruction") func lines() {
     var order = BuildKitRequest(options: [:], names: nil)
     order.dockerfile = "FROM busybox\nCOPY --from=7 \\\n a b\n"
-    #expect(throws: SolveError("invalid stage index 7", lines: [2, 3])) { try StageGraph(order) }
+    #expect(throws: BuildKitError("invalid stage index 7", lines: [2, 3])) { try BuildStageGraph(order) }
   }
 
   @Test("a bake target can use another target as its base without that being an image") func linkedTargets() throws {

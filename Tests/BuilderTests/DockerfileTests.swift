@@ -73,17 +73,17 @@ import Testing
 
   @Test("an invalid Dockerfile is rejected with Docker's error message", arguments: refused)
   func refusals(_ one: (file: String, message: String)) {
-    #expect(throws: BuildPlan.PlanError(message: one.message)) {
-      try BuildPlan(one.file, named: "DX", target: "", labels: [])
+    #expect(throws: ClassicBuildPlan.PlanError(message: one.message)) {
+      try ClassicBuildPlan(one.file, named: "DX", target: "", labels: [])
     }
   }
 
   @Test("a build target drops the later stages, and labels become steps of the last stage") func target() throws {
     let file = "ARG v=1\nFROM b:$v AS one\nRUN a\nFROM one\nRUN b\n"
-    let plan = try BuildPlan(file, named: "D", target: "ONE", labels: [("z", "1"), ("a", "2")])
+    let plan = try ClassicBuildPlan(file, named: "D", target: "ONE", labels: [("z", "1"), ("a", "2")])
     #expect(plan.steps.map(\.text) == ["ARG v=1", "FROM b:$v AS one", "RUN a", "LABEL a=2", "LABEL z=1"])
-    #expect(throws: BuildPlan.PlanError(message: "target stage \"foo\" could not be found")) {
-      try BuildPlan(file, named: "D", target: "foo", labels: [])
+    #expect(throws: ClassicBuildPlan.PlanError(message: "target stage \"foo\" could not be found")) {
+      try ClassicBuildPlan(file, named: "D", target: "foo", labels: [])
     }
   }
 
@@ -138,7 +138,7 @@ import Testing
     ])
   func expansion(_ word: String, _ meaning: String) throws {
     let variables: SortedMap = ["a": "1", "empty": "", "tag": "v1.20.3-rc.1", "path": "/a/b"]
-    #expect(try WordExpansion.text(word, variables, escape: "\\") == meaning)
+    #expect(try DockerfileWordExpander.expandToString(word, variables, escape: "\\") == meaning)
   }
 
   @Test(
@@ -152,8 +152,8 @@ import Testing
       ("'a", "unexpected end of statement while looking for matching single-quote"),
     ])
   func meaningless(_ word: String, _ reason: String) {
-    let fault = #expect(throws: WordExpansion.ExpansionError.self) {
-      try WordExpansion.text(word, ["a": "1", "empty": ""], escape: "\\")
+    let fault = #expect(throws: DockerfileWordExpander.ExpansionError.self) {
+      try DockerfileWordExpander.expandToString(word, ["a": "1", "empty": ""], escape: "\\")
     }
     #expect(fault?.message == "failed to process \(word.goQuoted): \(reason)")
   }
@@ -161,6 +161,6 @@ import Testing
   @Test("a glob pattern with many wildcards is matched quickly") func stars() throws {
     let value = String(repeating: "a", count: 1_000)
     let word = "${a//" + String(repeating: "*a", count: 50) + "*b/}"
-    #expect(try WordExpansion.text(word, ["a": value], escape: "\\") == value)
+    #expect(try DockerfileWordExpander.expandToString(word, ["a": value], escape: "\\") == value)
   }
 }

@@ -17,8 +17,8 @@ import Testing
   private static func copied(_ patterns: [String], to target: String) throws -> [String] {
     var tree = FileTree()
     try tree.makeDirectory("/there", at: .zero)
-    let copy = FileCopy(from: try context(), isFromContext: true, isAddition: false, owner: nil)
-    _ = try copy.copy(patterns, to: target, in: "/w", into: &tree, at: .zero)
+    let copy = BuildFileCopier(from: try context(), isFromContext: true, isAddition: false, owner: nil)
+    _ = try copy.copyMatchingFiles(patterns, to: target, in: "/w", into: &tree, at: .zero)
     return try ["/", "/w", "/there", "/new"].flatMap { folder in
       try tree.isDirectory(folder) ? tree.listDirectory(folder).map { FileTree.normalizedPath(folder + "/" + $0) } : []
     }
@@ -42,12 +42,12 @@ import Testing
       (["no*"], "/x", "no source files were specified"),
     ])
   func refusals(_ patterns: [String], _ target: String, _ reason: String) {
-    let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(patterns, to: target) }
+    let fault = #expect(throws: BuildFileCopier.CopyError.self) { try Self.copied(patterns, to: target) }
     #expect(fault?.message == "COPY failed: \(reason)")
   }
 
   @Test("copying several files requires a directory as the destination") func several() {
-    let fault = #expect(throws: FileCopy.CopyError.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
+    let fault = #expect(throws: BuildFileCopier.CopyError.self) { try Self.copied(["a.txt", "b.txt"], to: "/x") }
     #expect(fault?.message.hasSuffix("the destination must be a directory and end with a /") == true)
   }
 
@@ -56,8 +56,8 @@ import Testing
     try two.touch("/a.txt", at: .zero + .seconds(5))
     func digest(_ tree: FileTree) throws -> String {
       var target = FileTree()
-      let copy = FileCopy(from: tree, isFromContext: true, isAddition: false, owner: nil)
-      return try copy.copy(["a.txt"], to: "/x", in: "/", into: &target, at: .zero)
+      let copy = BuildFileCopier(from: tree, isFromContext: true, isAddition: false, owner: nil)
+      return try copy.copyMatchingFiles(["a.txt"], to: "/x", in: "/", into: &target, at: .zero)
     }
     #expect(try digest(one) == digest(two))
     try one.write("/a.txt", [1], at: .zero)

@@ -34,7 +34,7 @@ import Testing
       return
     }
     #expect(bytes.last == UInt8(ascii: "\n"))
-    #expect(answer.header("Content-Type") == "application/json")
+    #expect(answer.headerValue("Content-Type") == "application/json")
     #expect(try JSON.parse(bytes).text == row.answer.text)
   }
 
@@ -42,13 +42,13 @@ import Testing
     let standing: NodeSwarmStatus = row.node == 2 ? .worker : .manager
     switch EngineRouter.route(row.request).call {
     case .answered(let answer): return answer
-    case .ping: return .ping(swarm: "active/manager", isHead: false)
+    case .ping: return .pingResponse(swarm: "active/manager", isHead: false)
     case .control(let request, let shape):
-      if let refusal = standing.notManagerError { return .refusal(refusal) }
+      if let refusal = standing.notManagerError { return .errorResponse(refusal) }
       return EngineAnswer(ask(request), as: shape)
-    case .managerRefusal(let error): return .refusal(standing.notManagerError ?? error)
-    case .swarm(.unlock): return .refusal(standing.unlockError ?? .malformedUnlockKey)
-    case .swarm: return .refusal(.alreadyInSwarm)
+    case .managerRefusal(let error): return .errorResponse(standing.notManagerError ?? error)
+    case .swarm(.unlock): return .errorResponse(standing.unlockError ?? .malformedUnlockKey)
+    case .swarm: return .errorResponse(.alreadyInSwarm)
     case .network(let call): return answer(to: call)
     default: preconditionFailure("\(row) is not for the swarm")
     }
@@ -72,28 +72,28 @@ import Testing
     do throws(APIError) {
       switch call {
       case .list(let filter):
-        guard case .success(.networks(let networks)) = ask(filter.control) else { return .empty(500) }
+        guard case .success(.networks(let networks)) = ask(filter.control) else { return .emptyResponse(500) }
         let mine = swarm.local.filter { $0.scope == "local" }.map { view in
           var listed = view
           listed.containers = []
           return listed
         }
-        return .networks(
+        return .networkListResponse(
           (networks.map { NetworkView($0.value) } + mine).filter { filter.matches($0) })
-      case .inspect(let term, let scope, _): return .network(try resolution.inspect(term, scope: scope))
+      case .inspect(let term, let scope, _): return .networkResponse(try resolution.findForInspect(term, scope: scope))
       case .remove(let term):
-        let network = try resolution.unique(term)
+        let network = try resolution.findUniqueNetwork(term)
         return EngineAnswer(ask(.removeNetwork(network.id)), as: .noContent)
       case .create(let creation): return EngineAnswer(ask(creation.control), as: .networkCreated)
       case .connect, .disconnect, .prune: preconditionFailure("not recorded")
       }
     } catch {
-      return .refusal(error)
+      return .errorResponse(error)
     }
   }
 
   @Test("version and info have the recorded fields in the recorded order") func systemFields() throws {
-    let version = try JSON.parse(EngineAnswer.version().rendered(with: .fixed).body)
+    let version = try JSON.parse(EngineAnswer.versionResponse().rendered(with: .fixed).body)
     #expect(keys(version) == keys(RecordedSwarm.answer("/version")))
     #expect(version["Components"].array?.map(keys) == RecordedSwarm.answer("/version")["Components"].array?.map(keys))
     #expect(
@@ -106,11 +106,11 @@ import Testing
     info.swarm.remoteManagers = swarm.raft.members.map { .init(node: $0.node, address: $0.address) }
     info.swarm.summary = SwarmSummary(
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
-    let ours = try JSON.parse(EngineAnswer.info(info).rendered(with: .fixed).body)
+    let ours = try JSON.parse(EngineAnswer.infoResponse(info).rendered(with: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")
     #expect(keys(ours) == keys(theirs))
     // Versions before 1.50 get more, and all of it by name.
-    let older = try JSON.parse(EngineAnswer.info(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
+    let older = try JSON.parse(EngineAnswer.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
     #expect(keys(older) == keys(older).sorted() && keys(older).contains("BridgeNfIptables"))
     #expect(older["FirewallBackend"].isNull && older["Containerd"].isNull)
     #expect(keys(older["RegistryConfig"]).contains("AllowNondistributableArtifactsCIDRs"))

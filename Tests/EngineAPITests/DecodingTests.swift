@@ -174,12 +174,12 @@ import Testing
 }
 
 @Suite struct SwarmRequestTests {
-  private func initialized(_ body: String) -> Result<SwarmInit, APIError>? {
+  private func initialized(_ body: String) -> Result<SwarmInitParameters, APIError>? {
     guard case .swarm(.initialize(let result)) = EngineRouter.route(post("/swarm/init", body)).call else { return nil }
     return result
   }
 
-  private func joined(_ body: String) -> Result<SwarmJoin, APIError>? {
+  private func joined(_ body: String) -> Result<SwarmJoinParameters, APIError>? {
     guard case .swarm(.join(let result)) = EngineRouter.route(post("/swarm/join", body)).call else { return nil }
     return result
   }
@@ -280,7 +280,7 @@ import Testing
 }
 
 @Suite struct NetworkCreationTests {
-  private func creation(_ body: String) throws -> NetworkCreation {
+  private func creation(_ body: String) throws -> NetworkCreateRequest {
     guard case .network(.create(let creation)) = EngineRouter.route(post("/networks/create", body)).call else {
       throw APIError(.system, "no creation")
     }

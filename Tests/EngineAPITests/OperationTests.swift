@@ -19,7 +19,7 @@ import Testing
 
   @Test("a manager that tries to leave is warned of the consequences") func leave() {
     func text(_ isActive: Bool, _ counts: (Int, Int)?) -> String {
-      APIError.leaveAsManager(
+      APIError.managerLeaveError(
         isActive: isActive, isReachable: true, counts: counts.map { (reachable: $0.0, unreachable: $0.1) }
       ).message
     }
@@ -65,7 +65,7 @@ import Testing
     #expect(body(reply, .networkCreated) == "{\"Id\":\"abc\",\"Warning\":\"\"}\n")
     #expect(EngineAnswer(.success(reply), as: .created).status == 201)
     #expect(body(.serviceUpdated(warnings: ["w"]), .serviceUpdated) == "{\"Warnings\":[\"w\"]}\n")
-    #expect(EngineAnswer(.success(.done), as: .empty) == .empty())
+    #expect(EngineAnswer(.success(.done), as: .empty) == .emptyResponse())
     #expect(EngineAnswer(.success(.done), as: .noContent).status == 204)
     #expect(body(.services([]), .object) == "[]\n")
     #expect(body(.unlockKey("k"), .object) == "{\"UnlockKey\":\"k\"}\n")
@@ -125,9 +125,9 @@ import Testing
     let there = swarm("net", 5)
     let here = local("net", there.value.id.description, scope: "swarm")
     let both = NetworkLookup(local: [here], swarm: [there])
-    #expect(try both.inspect("net", scope: "").containers == [])
-    #expect(try both.inspect("net", scope: "swarm").containers == [])
-    #expect(try NetworkLookup(local: [], swarm: [there]).inspect("net", scope: "").containers == nil)
+    #expect(try both.findForInspect("net", scope: "").containers == [])
+    #expect(try both.findForInspect("net", scope: "swarm").containers == [])
+    #expect(try NetworkLookup(local: [], swarm: [there]).findForInspect("net", scope: "").containers == nil)
   }
 
   @Test("a network name in both the local and swarm scopes is ambiguous unless a scope is given") func ambiguous()
@@ -135,21 +135,21 @@ import Testing
   {
     let both = NetworkLookup(local: [local("net", "abc")], swarm: [swarm("net", 5)])
     #expect(throws: APIError(.invalidParameter, "2 matches found based on name: network net is ambiguous")) {
-      try both.inspect("net", scope: "")
+      try both.findForInspect("net", scope: "")
     }
-    #expect(try both.inspect("net", scope: "swarm").scope == "swarm")
-    #expect(try both.inspect("net", scope: "local").id == "abc")
-    #expect(throws: APIError.self) { try both.unique("net") }
-    #expect(try both.unique("ab").id == "abc")
-    #expect(throws: APIError(.notFound, "network nope not found")) { try both.inspect("nope", scope: "") }
+    #expect(try both.findForInspect("net", scope: "swarm").scope == "swarm")
+    #expect(try both.findForInspect("net", scope: "local").id == "abc")
+    #expect(throws: APIError.self) { try both.findUniqueNetwork("net") }
+    #expect(try both.findUniqueNetwork("ab").id == "abc")
+    #expect(throws: APIError(.notFound, "network nope not found")) { try both.findForInspect("nope", scope: "") }
   }
 
   @Test("the swarm's copy of a predefined network is shown only in the swarm scope") func predefined() throws {
     let networks = NetworkLookup(
       local: [local("bridge", "abc")], swarm: [swarm("bridge", 5, isPredefined: true)])
-    #expect(try networks.inspect("bridge", scope: "").id == "abc")
-    #expect(try networks.unique("bridge").id == "abc")
-    #expect(try networks.inspect("bridge", scope: "swarm").scope == "swarm")
+    #expect(try networks.findForInspect("bridge", scope: "").id == "abc")
+    #expect(try networks.findUniqueNetwork("bridge").id == "abc")
+    #expect(try networks.findForInspect("bridge", scope: "swarm").scope == "swarm")
   }
 }
 

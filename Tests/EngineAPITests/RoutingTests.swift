@@ -81,7 +81,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       return
     }
     if target.contains("//") {
-      #expect(answer.status == 301 && answer.header("Location") == "/images/json")
+      #expect(answer.status == 301 && answer.headerValue("Location") == "/images/json")
     } else {
       #expect(answer.status == 404)
       #expect(answer.headers == [HTTPHeader("Content-Type", "application/json")])
@@ -107,7 +107,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       return
     }
     // Clients that old read plain text.
-    #expect(old.status == 400 && old.header("Content-Type") == "text/plain; charset=utf-8")
+    #expect(old.status == 400 && old.headerValue("Content-Type") == "text/plain; charset=utf-8")
     #expect(
       String(decoding: old.rendered(with: .fixed).body, as: UTF8.self)
         == "client version 1.10 is too old. Minimum supported API version is 1.24, "
@@ -123,7 +123,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   }
 
   @Test("every response has a real engine's headers in order, and a ping has extra ones") func headers() {
-    let plain = EngineAnswer.refusal(.notInSwarm)
+    let plain = EngineAnswer.errorResponse(.notInSwarm)
     #expect(
       plain.headers == [
         HTTPHeader("Api-Version", "1.51"), HTTPHeader("Content-Type", "application/json"),
@@ -135,12 +135,12 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     info.state = .active
     #expect(info.pingHeaderValue == "active/worker")
     info.isManager = true
-    let ping = EngineAnswer.ping(swarm: info.pingHeaderValue, isHead: true)
-    #expect(ping.header("Swarm") == "active/manager" && ping.body.isEmpty)
-    #expect(ping.header("Cache-Control") == "no-cache, no-store, must-revalidate")
+    let ping = EngineAnswer.pingResponse(swarm: info.pingHeaderValue, isHead: true)
+    #expect(ping.headerValue("Swarm") == "active/manager" && ping.body.isEmpty)
+    #expect(ping.headerValue("Cache-Control") == "no-cache, no-store, must-revalidate")
     #expect(ping.headers.map(\.name) == ping.headers.map(\.name).sorted())
-    #expect(EngineAnswer.empty(204).header("Content-Type") == nil)
-    #expect(EngineAnswer.refusal(APIError(.notModified, "")).body.isEmpty)
+    #expect(EngineAnswer.emptyResponse(204).headerValue("Content-Type") == nil)
+    #expect(EngineAnswer.errorResponse(APIError(.notModified, "")).body.isEmpty)
   }
 
   @Test(
@@ -283,7 +283,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     ])
   func encodings(text: String) throws {
     let arguments = try FilterArguments(text)
-    #expect(arguments.labels("label") == ["a": "b", "c": ""])
+    #expect(arguments.parseLabels("label") == ["a": "b", "c": ""])
     #expect(arguments["name"] == ["x"] && arguments.names == ["label", "name"])
   }
 

@@ -19,7 +19,7 @@ import Testing
     /// Commits one transaction and returns the invariants that it violated.
     mutating func commit(_ changes: [StoreChange], at now: Instant = .zero) -> [Invariant] {
       index += 1
-      let payload = Shared(ManagerEntry(changes: changes))
+      let payload = Shared(ManagerLogEntry(changes: changes))
       let entry = RaftEntry(term: 1, index: index, kind: .normal, size: 1, payload: payload)
       return record.commit(entry, at: now).broken.map(\.0)
     }
@@ -242,8 +242,8 @@ import Testing
 
   @Test("a Raft entry whose content or term differs from the committed one is detected") func entries() {
     let changes: [StoreChange] = [.putNode(Shared(here))]
-    func entry(_ term: UInt64, _ changes: [StoreChange]) -> RaftEntry<ManagerEntry> {
-      RaftEntry(term: term, index: 1, kind: .normal, size: 1, payload: Shared(ManagerEntry(changes: changes)))
+    func entry(_ term: UInt64, _ changes: [StoreChange]) -> RaftEntry<ManagerLogEntry> {
+      RaftEntry(term: term, index: 1, kind: .normal, size: 1, payload: Shared(ManagerLogEntry(changes: changes)))
     }
     let known = CommittedEntry(entry(1, changes))
     #expect(known.isSame(as: entry(1, changes)))

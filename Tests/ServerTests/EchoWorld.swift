@@ -11,12 +11,12 @@ import World
 struct EchoWorld: Sendable {
   private struct Event: Sendable {
     var at: Instant
-    var output: EngineOutput
+    var output: EngineResponsePart
   }
 
   private(set) var now = Instant.zero
   private var queue: [Event] = []
-  private var outputs: [EngineOutput] = []
+  private var outputs: [EngineResponsePart] = []
   private var hasher = TraceHasher()
   private var joined = 0
   /// What it claims to have done wrong.
@@ -73,7 +73,7 @@ struct EchoWorld: Sendable {
     return handled
   }
 
-  mutating func drainOutputs() -> [EngineOutput] {
+  mutating func drainOutputs() -> [EngineResponsePart] {
     defer { outputs = [] }
     return outputs
   }
@@ -87,7 +87,7 @@ struct EchoWorld: Sendable {
     return found
   }
 
-  private mutating func post(_ output: EngineOutput, after delay: Duration = .zero) {
+  private mutating func post(_ output: EngineResponsePart, after delay: Duration = .zero) {
     queue.append(Event(at: now + delay, output: output))
   }
 
@@ -176,7 +176,7 @@ final class ServedEchoWorld: ServedWorld {
   override func nextEventAt() -> Instant? { echo.nextEventAt }
   override func accept(_ input: JournalInput) { echo.accept(input) }
   override func run(until limit: Instant, atMost count: Int) -> Int { echo.run(until: limit, atMost: count) }
-  override func drainOutputs() -> [EngineOutput] { echo.drainOutputs() }
+  override func drainOutputs() -> [EngineResponsePart] { echo.drainOutputs() }
   override func shutDown() {}
   override func traceHash() -> UInt64 { echo.traceHash }
   override func replayHash() -> UInt64 { echo.traceHash }

@@ -23,25 +23,25 @@ public struct BuildArguments: Sendable {
   public mutating func beginStage() { local = [:] }
 
   /// Declares an `ARG` variable, globally or in the current stage. `value` is its default value, if any.
-  public mutating func declare(_ name: String, _ value: String?, isGlobal: Bool) {
+  public mutating func declareArgument(_ name: String, _ value: String?, isGlobal: Bool) {
     used.insert(name)
     if isGlobal { global[name] = .some(value) } else { local[name] = .some(value ?? global[name] ?? nil) }
   }
 
   /// The values of the arguments declared before the first stage.
-  public var globals: [Instruction.Pair] { pairs(global) }
+  public var globals: [DockerfileInstruction.NameValuePair] { resolveValues(global) }
 
   /// The values of the arguments that the current stage can use.
-  public var locals: [Instruction.Pair] {
+  public var locals: [DockerfileInstruction.NameValuePair] {
     var table = local
     for (name, _) in given where BuildArguments.predeclared.contains(name) && table[name] == nil {
       table[name] = .some(nil)
     }
-    return pairs(table)
+    return resolveValues(table)
   }
 
   /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
-  public func affectingCache(_ pairs: [Instruction.Pair]) -> [Instruction.Pair] {
+  public func argumentsAffectingCache(_ pairs: [DockerfileInstruction.NameValuePair]) -> [DockerfileInstruction.NameValuePair] {
     pairs.filter { !BuildArguments.predeclared.contains($0.name) || used.contains($0.name) }
   }
 
@@ -50,10 +50,10 @@ public struct BuildArguments: Sendable {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }
 
-  private func pairs(_ table: SortedMap<String, String?>) -> [Instruction.Pair] {
+  private func resolveValues(_ table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair] {
     table.compactMap { name, value in
       guard let value = given[name] ?? value else { return nil }
-      return Instruction.Pair(name: name, value: value)
+      return DockerfileInstruction.NameValuePair(name: name, value: value)
     }
   }
 }

@@ -4,17 +4,17 @@ import SimBase
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/builder.go` (`build`); moby/buildkit
 /// `frontend/dockerfile/instructions/parse.go` (`Parse`).
-public struct BuildPlan: Sendable {
+public struct ClassicBuildPlan: Sendable {
   /// One step of a classic build: a Dockerfile instruction and its text in the build output.
   public struct Step: Sendable, Hashable {
     /// The instruction to execute.
-    public var instruction: Instruction
+    public var instruction: DockerfileInstruction
     /// The step's text in the build output.
     public var text: String
     /// Whether the instruction's arguments are used without variable expansion.
     public var isLiteral = false
 
-    public init(instruction: Instruction, text: String, isLiteral: Bool = false) {
+    public init(instruction: DockerfileInstruction, text: String, isLiteral: Bool = false) {
       self.instruction = instruction
       self.text = text
       self.isLiteral = isLiteral
@@ -39,12 +39,12 @@ public struct BuildPlan: Sendable {
     if text.isEmpty { throw PlanError(message: "the Dockerfile (\(file)) cannot be empty") }
     let dockerfile: Dockerfile
     do throws(DockerfileError) { dockerfile = try Dockerfile(text) } catch {
-      throw PlanError(message: error.message(of: file))
+      throw PlanError(message: error.fullMessage(of: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
-    if let place = dockerfile.instructions.firstIndex(where: { !$0.values(of: "parents").isEmpty }) {
+    if let place = dockerfile.instructions.firstIndex(where: { !$0.flagValues(of: "parents").isEmpty }) {
       let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[place].number)
-      throw PlanError(message: parseError.message(of: file))
+      throw PlanError(message: parseError.fullMessage(of: file))
     }
     warnings = dockerfile.warnings
     var steps = zip(dockerfile.instructions, dockerfile.lines).map { Step(instruction: $0, text: $1.text) }
@@ -60,13 +60,13 @@ public struct BuildPlan: Sendable {
     }
     for (key, value) in labels.sorted(by: { $0.key < $1.key }) {
       let text = "LABEL \(key)=\(value)"
-      steps.append(Step(instruction: Instruction(label: key, value, text), text: text, isLiteral: true))
+      steps.append(Step(instruction: DockerfileInstruction(label: key, value, text), text: text, isLiteral: true))
     }
     self.steps = steps
   }
 }
 
-extension BuildPlan.Step {
+extension ClassicBuildPlan.Step {
   /// Whether this step is a `FROM`, which begins a stage.
   public var isStage: Bool { if case .from = instruction.kind { true } else { false } }
   fileprivate var isArgument: Bool { if case .arg = instruction.kind { true } else { false } }

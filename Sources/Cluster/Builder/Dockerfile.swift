@@ -23,7 +23,7 @@ public struct Dockerfile: Sendable {
   /// The instructions as written.
   public private(set) var lines: [Line] = []
   /// The parsed instructions, in the same order as `lines`.
-  public private(set) var instructions: [Instruction] = []
+  public private(set) var instructions: [DockerfileInstruction] = []
   /// The frontend requested with `# syntax=`.
   private(set) var syntax: String?
   /// Warnings about the file's syntax.
@@ -33,7 +33,7 @@ public struct Dockerfile: Sendable {
   private static let lineLimit = 65_536
 
   /// Decodes a Dockerfile's bytes. UTF-16 is not converted, so that it is rejected, as a real engine would reject it.
-  public static func text(of bytes: [UInt8]) -> String {
+  public static func decodeText(of bytes: [UInt8]) -> String {
     let saved = SavedText(bytes)
     return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)
   }
@@ -47,7 +47,7 @@ public struct Dockerfile: Sendable {
     let words = try tokenize(text, &directives)
     syntax = directives.syntax
     for (line, words) in zip(lines, words) {
-      do throws(DockerfileError) { instructions.append(try Instruction(words)) } catch {
+      do throws(DockerfileError) { instructions.append(try DockerfileInstruction(words)) } catch {
         throw DockerfileError(error.reason, line: line.number)
       }
     }
@@ -61,20 +61,20 @@ public struct Dockerfile: Sendable {
     var rest = SavedText.lines(of: text)[...]
     let count = rest.count
     var isTooLong = false
-    func next() -> String? {
+    func nextLine() -> String? {
       guard let line = rest.popFirst() else { return nil }
       isTooLong = line.utf8.count >= Dockerfile.lineLimit
       if isTooLong { rest = [] }
       return isTooLong ? nil : line
     }
-    while let first = next() {
+    while let first = nextLine() {
       let number = count - rest.count
       let bare = String(first.drop(while: \.isWhitespace))
-      try directives.read(bare)
+      try directives.parseLine(bare)
       if bare.isEmpty || bare.hasPrefix("#") { continue }
       var (whole, isContinued) = directives.splitContinuation(bare)
       var hasEmptyContinuation = false
-      while isContinued, let line = next() {
+      while isContinued, let line = nextLine() {
         let bare = line.drop(while: \.isWhitespace)
         if bare.hasPrefix("#") { continue }
         if bare.isEmpty {
@@ -91,7 +91,7 @@ public struct Dockerfile: Sendable {
       var words = try TokenizedInstruction(whole, escape: directives.escape)
       for var document in words.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = next() { isOpen = document.appendLine(line) }
+        while isOpen, let line = nextLine() { isOpen = document.appendLine(line) }
         if isOpen { throw DockerfileError("unterminated heredoc") }
         words.documents.append(document)
       }

@@ -12,9 +12,9 @@ struct DockerfileDirectives {
   private var isOver = false
 
   /// Parses one Dockerfile line, given without leading whitespace. The first non-directive line ends the directives.
-  mutating func read(_ line: String) throws(DockerfileError) {
+  mutating func parseLine(_ line: String) throws(DockerfileError) {
     if isOver { return }
-    guard let (name, value) = DockerfileDirectives.parse(line), ["syntax", "check", "escape"].contains(name) else {
+    guard let (name, value) = DockerfileDirectives.parseDirective(line), ["syntax", "check", "escape"].contains(name) else {
       isOver = true
       return
     }
@@ -29,7 +29,7 @@ struct DockerfileDirectives {
     escape = Character(value)
   }
 
-  private static func parse(_ line: String) -> (name: String, value: String)? {
+  private static func parseDirective(_ line: String) -> (name: String, value: String)? {
     guard line.hasPrefix("#"), let equals = line.firstIndex(of: "=") else { return nil }
     let name = line[..<equals].dropFirst().trimmed().lowercased()
     let value = line[line.index(after: equals)...].trimmed()

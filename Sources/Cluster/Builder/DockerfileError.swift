@@ -14,7 +14,7 @@ public struct DockerfileError: Error, Hashable, Sendable {
   }
 
   /// Returns the full error message for a Dockerfile with this name.
-  public func message(of file: String) -> String {
+  public func fullMessage(of file: String) -> String {
     if let line { return "dockerfile parse error on line \(line): \(reason)" }
     return "failed to parse \(file): \(reason)"
   }
@@ -22,7 +22,7 @@ public struct DockerfileError: Error, Hashable, Sendable {
   /// Returns a hint such as ` (did you mean FROM?)` if a known word is at most two edits away.
   ///
   /// Source: moby/buildkit `util/suggest/error.go`.
-  static func suggestion(for word: String, among known: [String]) -> String {
+  static func spellingHint(for word: String, among known: [String]) -> String {
     nearest(to: word, among: known).map { " (did you mean \($0)?)" } ?? ""
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 /// Implements `COPY` and `ADD`: copies files from a build context or another image into an image's file tree.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile/copy.go`.
-public struct FileCopy: Sendable {
+public struct BuildFileCopier: Sendable {
   /// A failed `COPY` or `ADD` in the classic builder.
   public struct CopyError: Error, Hashable, Sendable {
     /// The error message.
@@ -41,7 +41,7 @@ public struct FileCopy: Sendable {
   private var name: String { isAddition ? "ADD" : "COPY" }
 
   /// Copies the files that match `patterns` to `target`. Returns a digest for the build cache: `file:…`, `dir:…`.
-  public func copy(
+  public func copyMatchingFiles(
     _ patterns: [String], to target: String, in directory: String, into tree: inout FileTree, at now: Instant
   ) throws(CopyError) -> String {
     let paths = try resolveSources(patterns)
@@ -54,9 +54,9 @@ public struct FileCopy: Sendable {
     let place = FileTree.absolutePath(target, from: directory)
     var digests: [String] = []
     for path in paths {
-      digests.append(digest(of: path))
+      digests.append(contentDigest(of: path))
       let archive: TarArchive?
-      do { archive = try self.archive(at: path) } catch {
+      do { archive = try self.archiveToUnpack(at: path) } catch {
         throw CopyError("ADD failed: \(path.dropFirst()): \(error.message)")
       }
       do throws(FileError) {
@@ -70,27 +70,27 @@ public struct FileCopy: Sendable {
   }
 
   /// Copies one path to an absolute target, with BuildKit's error messages. Returns a digest of the copied content.
-  public func copy(
+  public func copyPath(
     _ path: String, to target: String, into tree: inout FileTree, at now: Instant
-  ) throws(SolveError) -> String {
+  ) throws(BuildKitError) -> String {
     guard source.exists(path) else {
-      throw SolveError("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
+      throw BuildKitError("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
     let place = FileTree.normalizedPath(target)
     let archive: TarArchive?
-    do { archive = try self.archive(at: path) } catch { throw SolveError("cannot unpack \(path): \(error.message)") }
+    do { archive = try self.archiveToUnpack(at: path) } catch { throw BuildKitError("cannot unpack \(path): \(error.message)") }
     do throws(FileError) {
       try copyEntry(
         path, unpacking: archive, at: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
         now)
     } catch {
-      throw SolveError("cannot write \(place): \(error.message.lowercased())")
+      throw BuildKitError("cannot write \(place): \(error.message.lowercased())")
     }
-    return digest(of: path)
+    return contentDigest(of: path)
   }
 
   /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
-  public func matches(of pattern: String) -> [String] {
+  public func matchingPaths(of pattern: String) -> [String] {
     let path = FileTree.normalizedPath("/" + pattern)
     return PathPattern.isPattern(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
   }
@@ -98,12 +98,12 @@ public struct FileCopy: Sendable {
   private func resolveSources(_ patterns: [String]) throws(CopyError) -> [String] {
     var paths: [String] = []
     for pattern in patterns {
-      if FileCopy.escapesRoot(pattern), isFromContext {
+      if BuildFileCopier.escapesRoot(pattern), isFromContext {
         throw CopyError("\(name) failed: forbidden path outside the build context: \(pattern) ()")
       }
       let path = FileTree.normalizedPath("/" + pattern)
       if PathPattern.isPattern(pattern) {
-        paths += matches(of: pattern)
+        paths += matchingPaths(of: pattern)
       } else if source.exists(path) {
         paths.append(path)
       } else {
@@ -137,7 +137,7 @@ public struct FileCopy: Sendable {
       for below in source.allPaths where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
-        try write(source.entryWithoutFollowingLink(below), at: FileTree.normalizedPath(place + rest), &tree, now)
+        try writeEntry(source.entryWithoutFollowingLink(below), at: FileTree.normalizedPath(place + rest), &tree, now)
       }
     case .file:
       if let archive {
@@ -146,20 +146,20 @@ public struct FileCopy: Sendable {
         unpacking.keepsOwners = true
         for item in archive.items {
           let target = FileTree.normalizedPath(place + item.path)
-          if target != "/" { try unpacking.write(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
+          if target != "/" { try unpacking.writeEntry(FileEntry(item, under: place, in: tree), at: target, &tree, now) }
         }
         return
       }
       let last = path.split(separator: "/").last.map(String.init) ?? ""
       if excluded.excludes(last) { return }
       let target = isDirectory ? FileTree.normalizedPath(place + "/" + last) : place
-      try write(entry, at: target, &tree, now)
+      try writeEntry(entry, at: target, &tree, now)
     case .link: break
     }
   }
 
   /// Returns the archive at a source path, if this is an `ADD` that should unpack it.
-  private func archive(at path: String) throws(TarArchive.ReadError) -> TarArchive? {
+  private func archiveToUnpack(at path: String) throws(TarArchive.ReadError) -> TarArchive? {
     guard isAddition, let bytes = try? source.read(path), try TarArchive.isArchive(bytes) else { return nil }
     return try TarArchive.unpack(bytes).archive
   }
@@ -175,7 +175,7 @@ public struct FileCopy: Sendable {
     }
   }
 
-  private func write(
+  private func writeEntry(
     _ entry: FileEntry?, at path: String, _ tree: inout FileTree, _ now: Instant
   ) throws(FileError) {
     guard var entry else { return }
@@ -204,7 +204,7 @@ public struct FileCopy: Sendable {
   }
 
   /// Returns a digest of a path's content. Timestamps are excluded, because copying a context changes them.
-  private func digest(of path: String) -> String {
+  private func contentDigest(of path: String) -> String {
     let real = source.realPath(path) ?? path
     let isDirectory = source.isDirectory(real)
     var sha = SHA256()
@@ -229,14 +229,14 @@ extension FileTree {
   /// All paths in the tree except the root, depth first.
   fileprivate var allPaths: [String] {
     var found: [String] = []
-    func walk(_ directory: String) {
+    func collectPaths(_ directory: String) {
       for name in (try? listDirectory(directory)) ?? [] {
         let path = directory == "/" ? "/" + name : directory + "/" + name
         found.append(path)
-        if entryWithoutFollowingLink(path)?.isDirectory ?? false { walk(path) }
+        if entryWithoutFollowingLink(path)?.isDirectory ?? false { collectPaths(path) }
       }
     }
-    walk("/")
+    collectPaths("/")
     return found
   }
 }

@@ -24,7 +24,7 @@ public struct HereDocument: Sendable, Hashable {
     if isIndented { rest = rest.dropFirst() }
     let name = rest.trimmed()
     guard !name.isEmpty, !name.contains("<"),
-      let words = try? WordExpansion.words(name, [:], escape: "\\", behavior: .init(keepsUnset: true)), words.count == 1
+      let words = try? DockerfileWordExpander.expandToWords(name, [:], escape: "\\", behavior: .init(keepsUnset: true)), words.count == 1
     else { return nil }
     self.name = words[0]
     isLiteral = name != words[0]
@@ -43,8 +43,8 @@ extension TokenizedInstruction {
   var announcedDocuments: [HereDocument] {
     if name == "ONBUILD" { return (try? TokenizedInstruction(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }
-    let behavior = WordExpansion.Options(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
-    let words = (try? WordExpansion.words(text, [:], escape: "\\", behavior: behavior)) ?? []
+    let behavior = DockerfileWordExpander.Options(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
+    let words = (try? DockerfileWordExpander.expandToWords(text, [:], escape: "\\", behavior: behavior)) ?? []
     return words.compactMap(HereDocument.init)
   }
 }

@@ -21,7 +21,7 @@ public struct ImageConfigEditor: Sendable {
   /// Whether `CMD` has been set since the base image. If so, `ENTRYPOINT` does not clear it.
   public var hasCommand = false
   /// The declared build arguments, with their values.
-  public var arguments: [Instruction.Pair] = []
+  public var arguments: [DockerfileInstruction.NameValuePair] = []
 
   /// Creates an editor that starts from `config`.
   public init(_ config: ImageConfig) { self.config = config }
@@ -42,13 +42,13 @@ public struct ImageConfigEditor: Sendable {
 
   /// Applies an instruction to the config and returns its history text. Returns nil for `FROM`, `RUN`, `COPY`, `ADD`
   /// and `ARG`, which are handled elsewhere.
-  public mutating func apply(_ instruction: Instruction) throws(InstructionError) -> String? {
-    do throws(WordExpansion.ExpansionError) {
+  public mutating func applyInstruction(_ instruction: DockerfileInstruction) throws(InstructionError) -> String? {
+    do throws(DockerfileWordExpander.ExpansionError) {
       switch instruction.kind {
       case .from, .run, .copy, .arg: return nil
-      case .env(let pairs): return "ENV " + list(try setEnvironment(pairs, instruction))
-      case .label(let pairs): return "LABEL " + list(try setLabels(pairs, instruction))
-      case .expose(let words): return try expose(words, instruction)
+      case .env(let pairs): return "ENV " + joinWithSpaces(try setEnvironment(pairs, instruction))
+      case .label(let pairs): return "LABEL " + joinWithSpaces(try setLabels(pairs, instruction))
+      case .expose(let words): return try exposePorts(words, instruction)
       case .workdir(let path):
         config.workingDirectory = absolutePath(try expandWord(path, instruction))
         return "WORKDIR \(config.workingDirectory)"
@@ -67,12 +67,12 @@ public struct ImageConfigEditor: Sendable {
       case .cmd(let command):
         config.command = command.map { commandArguments(of: $0) } ?? []
         hasCommand = true
-        return "CMD \(quoted(config.command ?? []))"
+        return "CMD \(formatQuotedList(config.command ?? []))"
       case .entrypoint(let command):
         config.entrypoint = command.map { commandArguments(of: $0) } ?? []
         // The base image's command was meant for its own entrypoint, so it is cleared.
         if !hasCommand { config.command = nil }
-        return "ENTRYPOINT \(quoted(config.entrypoint ?? []))"
+        return "ENTRYPOINT \(formatQuotedList(config.entrypoint ?? []))"
       case .healthcheck(let check): return setHealthCheck(check)
       case .shell(let words):
         config.shell = words
@@ -90,18 +90,18 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Returns the argument list that runs a command, with the shell prepended for the shell form.
-  public func commandArguments(of command: Instruction.Command) -> [String] {
+  public func commandArguments(of command: DockerfileInstruction.Command) -> [String] {
     command.isForShell ? shell + [command.words.joined(separator: " ")] : command.words
   }
 
   /// Resolves a path against the working directory.
   public func absolutePath(_ path: String) -> String {
-    if path.hasPrefix("/") { return ImageConfigEditor.clean(path) }
-    return ImageConfigEditor.clean((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
+    if path.hasPrefix("/") { return ImageConfigEditor.normalizePath(path) }
+    return ImageConfigEditor.normalizePath((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
   }
 
   /// Normalises a path by removing repeated slashes, `.` and `..`.
-  static func clean(_ path: String) -> String {
+  static func normalizePath(_ path: String) -> String {
     var parts: [Substring] = []
     for part in path.split(separator: "/") where part != "." {
       if part == ".." { _ = parts.popLast() } else { parts.append(part) }
@@ -110,37 +110,37 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Applies a `LABEL` instruction without variable expansion, for labels that the client passes with `--label`.
-  public mutating func applyWithoutExpansion(_ instruction: Instruction) -> String? {
+  public mutating func applyWithoutExpansion(_ instruction: DockerfileInstruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
-    return "LABEL " + list(pairs.map { setLabel($0.name, $0.value ?? "") })
+    return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, $0.value ?? "") })
   }
 
   /// Expands the variables in a word of an instruction.
-  public func expansion(of word: String, _ instruction: Instruction) throws(InstructionError) -> String {
-    do throws(WordExpansion.ExpansionError) { return try expandWord(word, instruction) } catch {
+  public func expandVariables(of word: String, _ instruction: DockerfileInstruction) throws(InstructionError) -> String {
+    do throws(DockerfileWordExpander.ExpansionError) { return try expandWord(word, instruction) } catch {
       throw InstructionError(message: error.message)
     }
   }
 
   /// Expands the variables in a word, throwing the underlying expansion error.
-  func expandWord(_ word: String, _ instruction: Instruction) throws(WordExpansion.ExpansionError) -> String {
-    try WordExpansion.text(word, variables, escape: instruction.escape)
+  func expandWord(_ word: String, _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError) -> String {
+    try DockerfileWordExpander.expandToString(word, variables, escape: instruction.escape)
   }
 
   /// Expands the variables in each of several words.
-  func expandWords(_ words: [String], _ instruction: Instruction) throws(WordExpansion.ExpansionError) -> [String] {
+  func expandWords(_ words: [String], _ instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var texts: [String] = []
     for word in words { texts.append(try expandWord(word, instruction)) }
     return texts
   }
 
-  private func expansionError(_ reason: String) -> WordExpansion.ExpansionError {
-    WordExpansion.ExpansionError(reason: reason)
+  private func expansionError(_ reason: String) -> DockerfileWordExpander.ExpansionError {
+    DockerfileWordExpander.ExpansionError(reason: reason)
   }
 
   private mutating func setEnvironment(
-    _ pairs: [Instruction.Pair], _ instruction: Instruction
-  ) throws(WordExpansion.ExpansionError) -> [String] {
+    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction
+  ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     // All values of one instruction see the variables as they were before it.
     for pair in pairs {
@@ -158,8 +158,8 @@ public struct ImageConfigEditor: Sendable {
   }
 
   private mutating func setLabels(
-    _ pairs: [Instruction.Pair], _ instruction: Instruction
-  ) throws(WordExpansion.ExpansionError) -> [String] {
+    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction
+  ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     for pair in pairs {
       set.append(setLabel(try expandWord(pair.name, instruction), try expandWord(pair.value ?? "", instruction)))
@@ -175,11 +175,11 @@ public struct ImageConfigEditor: Sendable {
     return "\(key)=\(value)"
   }
 
-  private mutating func expose(
-    _ words: [String], _ instruction: Instruction
-  ) throws(WordExpansion.ExpansionError) -> String {
+  private mutating func exposePorts(
+    _ words: [String], _ instruction: DockerfileInstruction
+  ) throws(DockerfileWordExpander.ExpansionError) -> String {
     var named: [String] = []
-    for word in words { named += try WordExpansion.words(word, variables, escape: instruction.escape) }
+    for word in words { named += try DockerfileWordExpander.expandToWords(word, variables, escape: instruction.escape) }
     var exposed = Set(config.exposedPorts)
     for text in Set(named).sorted() {
       let numbers = text.prefix { $0 != "/" }.split(separator: "-", omittingEmptySubsequences: false)
@@ -203,7 +203,7 @@ public struct ImageConfigEditor: Sendable {
     return "HEALTHCHECK &{[\(check.test.joined(separator: " "))] \(figures) \(check.retries)}"
   }
 
-  private func list(_ words: [String]) -> String { words.joined(separator: " ") }
+  private func joinWithSpaces(_ words: [String]) -> String { words.joined(separator: " ") }
 
-  private func quoted(_ words: [String]) -> String { "[" + words.map(\.goQuoted).joined(separator: " ") + "]" }
+  private func formatQuotedList(_ words: [String]) -> String { "[" + words.map(\.goQuoted).joined(separator: " ") + "]" }
 }

@@ -5,9 +5,9 @@ import Workloads
 /// A parsed Dockerfile instruction. Its arguments are validated, but variables are not yet expanded.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/instructions/parse.go`.
-public struct Instruction: Sendable, Hashable {
+public struct DockerfileInstruction: Sendable, Hashable {
   /// A name with an optional value, as in `ENV`, `ARG`, `LABEL` and flags.
-  public struct Pair: Sendable, Hashable {
+  public struct NameValuePair: Sendable, Hashable {
     /// The name of the variable, label or flag.
     public var name: String
     /// The value after the `=`; nil if only a name is given.
@@ -31,11 +31,11 @@ public struct Instruction: Sendable, Hashable {
     /// `COPY`, or `ADD` if `isAddition` is set, which also downloads and unpacks.
     case copy(sources: [String], target: String, from: String?, owner: String?, isAddition: Bool)
     /// `ENV`: sets environment variables.
-    case env([Pair])
+    case env([NameValuePair])
     /// `ARG`: declares build arguments.
-    case arg([Pair])
+    case arg([NameValuePair])
     /// `LABEL`: sets labels.
-    case label([Pair])
+    case label([NameValuePair])
     /// `WORKDIR`: sets the working directory.
     case workdir(String)
     /// `USER`: sets the user for later steps and for containers.
@@ -70,13 +70,13 @@ public struct Instruction: Sendable, Hashable {
   let escape: Character
   /// The here-documents that follow the instruction.
   public private(set) var documents: [HereDocument] = []
-  private var flags: [Pair] = []
+  private var flags: [NameValuePair] = []
 
   /// Returns the value of each occurrence of a flag.
-  public func values(of flag: String) -> [String] { flags.filter { $0.name == flag }.compactMap(\.value) }
+  public func flagValues(of flag: String) -> [String] { flags.filter { $0.name == flag }.compactMap(\.value) }
 
   /// Returns whether an upper-case name is a Dockerfile instruction.
-  public static func isKnown(_ name: String) -> Bool { names.contains(name) }
+  public static func isInstructionName(_ name: String) -> Bool { names.contains(name) }
 
   static let names = [
     "ADD", "ARG", "CMD", "COPY", "ENTRYPOINT", "ENV", "EXPOSE", "FROM", "HEALTHCHECK", "LABEL", "MAINTAINER",
@@ -90,24 +90,24 @@ public struct Instruction: Sendable, Hashable {
   init(label name: String, _ value: String, _ text: String) {
     self.text = text
     escape = "\\"
-    kind = .label([Pair(name: name, value: value)])
+    kind = .label([NameValuePair(name: name, value: value)])
   }
 
   init(_ words: TokenizedInstruction) throws(DockerfileError) {
     text = words.text
     escape = words.escape
-    guard Instruction.names.contains(words.name) else {
-      let hint = DockerfileError.suggestion(for: words.writtenName, among: ["FROM"] + Instruction.names)
+    guard DockerfileInstruction.names.contains(words.name) else {
+      let hint = DockerfileError.spellingHint(for: words.writtenName, among: ["FROM"] + DockerfileInstruction.names)
       throw DockerfileError("unknown instruction: \(words.writtenName)\(hint)")
     }
     let flags = try InstructionFlags(words)
     buildKitOnlyFlag = flags.buildKitOnly
     self.flags = flags.all
     documents = words.documents
-    kind = try Instruction.kind(words, flags)
+    kind = try DockerfileInstruction.parseKind(words, flags)
   }
 
-  private static func kind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind {
+  private static func parseKind(_ line: TokenizedInstruction, _ flags: InstructionFlags) throws(DockerfileError) -> Kind {
     let name = line.name
     let words = line.words
     switch name {
@@ -126,18 +126,18 @@ public struct Instruction: Sendable, Hashable {
       return .copy(
         sources: sources, target: words[words.count - 1], from: flags.from, owner: flags.owner,
         isAddition: name == "ADD")
-    case "RUN": return .run(command(line) ?? Command(words: [], isForShell: true))
-    case "CMD": return .cmd(command(line))
-    case "ENTRYPOINT": return .entrypoint(command(line))
-    case "ENV": return .env(try pairs(line))
-    case "LABEL": return .label(try pairs(line))
+    case "RUN": return .run(parseCommand(line) ?? Command(words: [], isForShell: true))
+    case "CMD": return .cmd(parseCommand(line))
+    case "ENTRYPOINT": return .entrypoint(parseCommand(line))
+    case "ENV": return .env(try parseNameValuePairs(line))
+    case "LABEL": return .label(try parseNameValuePairs(line))
     case "ARG":
       try requireArguments(words, name)
       let pairs = words.map { word in
         let key = String(word.prefix { $0 != "=" })
-        return Pair(name: key, value: key.count == word.count ? nil : String(word.dropFirst(key.count + 1)))
+        return NameValuePair(name: key, value: key.count == word.count ? nil : String(word.dropFirst(key.count + 1)))
       }
-      return .arg(try requireNames(pairs, name))
+      return .arg(try requireNonEmptyNames(pairs, name))
     case "EXPOSE":
       try requireArguments(words, name)
       return .expose(words)
@@ -171,18 +171,18 @@ public struct Instruction: Sendable, Hashable {
     return word
   }
 
-  private static func pairs(_ line: TokenizedInstruction) throws(DockerfileError) -> [Pair] {
+  private static func parseNameValuePairs(_ line: TokenizedInstruction) throws(DockerfileError) -> [NameValuePair] {
     try requireArguments(line.words, line.name)
     let places = stride(from: 0, to: line.words.count, by: 2)
-    return try requireNames(places.map { Pair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
+    return try requireNonEmptyNames(places.map { NameValuePair(name: line.words[$0], value: line.words[$0 + 1]) }, line.name)
   }
 
-  private static func requireNames(_ pairs: [Pair], _ name: String) throws(DockerfileError) -> [Pair] {
+  private static func requireNonEmptyNames(_ pairs: [NameValuePair], _ name: String) throws(DockerfileError) -> [NameValuePair] {
     if pairs.contains(where: \.name.isEmpty) { throw DockerfileError("\(name) names can not be blank") }
     return pairs
   }
 
-  private static func command(_ line: TokenizedInstruction) -> Command? {
+  private static func parseCommand(_ line: TokenizedInstruction) -> Command? {
     line.words.isEmpty ? nil : Command(words: line.words, isForShell: !line.isList)
   }
 

@@ -7,7 +7,7 @@ import Workloads
 /// Source: moby/buildkit `frontend/dockerfile/instructions/bflag.go`, `parse.go`.
 struct InstructionFlags {
   /// All flags, in order.
-  private(set) var all: [Instruction.Pair] = []
+  private(set) var all: [DockerfileInstruction.NameValuePair] = []
   private(set) var from: String?
   private(set) var owner: String?
   private(set) var platform: String?
@@ -31,7 +31,7 @@ struct InstructionFlags {
       let name = String(written.dropFirst(2))
       let value = written.count == flag.count ? nil : String(flag.dropFirst(written.count + 1))
       guard let form = known[name] else {
-        let hint = DockerfileError.suggestion(for: name, among: known.keys)
+        let hint = DockerfileError.spellingHint(for: name, among: known.keys)
         throw DockerfileError("unknown flag: \(written)\(hint)")
       }
       if !used.insert(name).inserted, form != .list {
@@ -43,7 +43,7 @@ struct InstructionFlags {
       if form == .flag, let value, !["true", "false"].contains(value.lowercased()) {
         throw DockerfileError("expecting boolean value for flag \(written), not: \(value)")
       }
-      all.append(Instruction.Pair(name: name, value: value ?? "true"))
+      all.append(DockerfileInstruction.NameValuePair(name: name, value: value ?? "true"))
       try applyFlag(name, value ?? "true", of: line)
     }
   }

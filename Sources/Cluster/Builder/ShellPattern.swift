@@ -6,20 +6,20 @@ import SimBase
 /// time is at most the pattern's length times the value's.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go` (`convertShellPatternToRegex`).
-struct ShellPattern {
+struct SubstitutionPattern {
   /// An invalid glob pattern in a `${…}` substitution.
   struct PatternError: Error, Hashable {
     /// The error message.
     let reason: String
   }
 
-  private enum Piece {
+  private enum PatternToken {
     case exactly(Unicode.Scalar)
     case any
     case many
   }
 
-  private var pieces: [Piece] = []
+  private var pieces: [PatternToken] = []
 
   init(_ text: String) throws(PatternError) {
     var rest = Array(text.unicodeScalars)[...]
@@ -63,14 +63,14 @@ struct ShellPattern {
   }
 
   /// Removes the matching prefix, for `${value#pattern}`.
-  func cutPrefix(of value: String, isLongest: Bool) -> String {
+  func removeMatchingPrefix(of value: String, isLongest: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
     guard let end = matchEnds(in: scalars, isLongest: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...]))
   }
 
   /// Removes the matching suffix, for `${value%pattern}`.
-  func cutSuffix(of value: String, isLongest: Bool) -> String {
+  func removeMatchingSuffix(of value: String, isLongest: Bool) -> String {
     // Matching a suffix is the same as matching a prefix with the pattern and the value reversed.
     var mirror = self
     mirror.pieces.reverse()
@@ -80,7 +80,7 @@ struct ShellPattern {
   }
 
   /// Replaces the first match or all matches, for `${value/pattern/other}`.
-  func replace(in value: String, with other: String, everywhere: Bool) -> String {
+  func replaceMatches(in value: String, with other: String, everywhere: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
     let ends = matchEnds(in: scalars, isLongest: true)
     var result = String.UnicodeScalarView()

@@ -32,8 +32,8 @@ struct TokenizedInstruction: Hashable {
     rest = text.dropFirst(writtenName.count).trimmed()
     parseFlags()
     switch name {
-    case "ENV", "LABEL": words = try pairs()
-    case "ARG": words = split(rest)
+    case "ENV", "LABEL": words = try parseNameValuePairs()
+    case "ARG": words = splitIntoWords(rest)
     case "USER", "WORKDIR", "STOPSIGNAL", "MAINTAINER": words = rest.isEmpty ? [] : [rest]
     case "RUN", "CMD", "ENTRYPOINT", "SHELL":
       if try !parseJSONArray() { words = rest.isEmpty ? [] : [rest] }
@@ -96,8 +96,8 @@ struct TokenizedInstruction: Hashable {
   }
 
   /// Parses `a=b c="d e"` or the legacy form `a b c`. Returns alternating names and values.
-  private func pairs() throws(DockerfileError) -> [String] {
-    let written = split(rest)
+  private func parseNameValuePairs() throws(DockerfileError) -> [String] {
+    let written = splitIntoWords(rest)
     guard let first = written.first else { return [] }
     if !first.contains("=") {
       let name = rest.prefix { !$0.isDockerfileBlank }
@@ -117,7 +117,7 @@ struct TokenizedInstruction: Hashable {
   }
 
   /// Splits text at unquoted, unescaped whitespace. Quotes and escapes are kept in the words.
-  private func split(_ text: String) -> [String] {
+  private func splitIntoWords(_ text: String) -> [String] {
     var words: [String] = []
     var word = ""
     var quote: Character?

@@ -3,7 +3,7 @@ import SimBase
 /// Expands variables (`$name`, `${name:-default}`), quotes and escapes in the words of a Dockerfile.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go`.
-struct WordExpansion {
+struct DockerfileWordExpander {
   /// A word that cannot be expanded.
   struct ExpansionError: Error, Hashable {
     /// The cause of the error.
@@ -33,14 +33,14 @@ struct WordExpansion {
     private(set) var words: [String] = []
     private var word = String.UnicodeScalarView()
 
-    mutating func add(_ scalar: Unicode.Scalar, isLiteral: Bool) {
+    mutating func append(_ scalar: Unicode.Scalar, isLiteral: Bool) {
       text.append(scalar)
       if isLiteral || !scalar.properties.isWhitespace { return word.append(scalar) }
       endWord()
     }
 
-    mutating func add(_ more: String, isLiteral: Bool) {
-      for scalar in more.unicodeScalars { add(scalar, isLiteral: isLiteral) }
+    mutating func append(_ more: String, isLiteral: Bool) {
+      for scalar in more.unicodeScalars { append(scalar, isLiteral: isLiteral) }
     }
 
     mutating func endWord() {
@@ -65,14 +65,14 @@ struct WordExpansion {
   }
 
   /// Expands a word to a single string.
-  static func text(
+  static func expandToString(
     _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> String {
     String(try expand(word, variables, escape, behavior).text)
   }
 
   /// Expands a word and splits the result at whitespace, including whitespace from variable values.
-  static func words(
+  static func expandToWords(
     _ word: String, _ variables: SortedMap<String, String>, escape: Character, behavior: Options = Options()
   ) throws(ExpansionError) -> [String] {
     try expand(word, variables, escape, behavior).words
@@ -81,13 +81,13 @@ struct WordExpansion {
   private static func expand(
     _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options
   ) throws(ExpansionError) -> ExpandedText {
-    var expansion = WordExpansion(word, variables, escape, behavior)
-    do throws(ExpansionError) { return try expansion.read(until: nil, keepsEscapes: behavior.keepsEscapes) } catch {
+    var expansion = DockerfileWordExpander(word, variables, escape, behavior)
+    do throws(ExpansionError) { return try expansion.readAndExpand(until: nil, keepsEscapes: behavior.keepsEscapes) } catch {
       throw ExpansionError(reason: error.reason, word: word)
     }
   }
 
-  private mutating func read(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(ExpansionError) -> ExpandedText {
+  private mutating func readAndExpand(until end: Unicode.Scalar?, keepsEscapes: Bool) throws(ExpansionError) -> ExpandedText {
     var reading = ExpandedText()
     while let next = rest.popFirst() {
       if next == end {
@@ -95,19 +95,19 @@ struct WordExpansion {
         return reading
       }
       switch next {
-      case "'" where !behavior.ignoresQuotes: reading.add(try readSingleQuoted(), isLiteral: true)
-      case "\"" where !behavior.ignoresQuotes: reading.add(try readDoubleQuoted(keepsEscapes), isLiteral: true)
-      case "$": reading.add(try readVariable(), isLiteral: false)
+      case "'" where !behavior.ignoresQuotes: reading.append(try readSingleQuoted(), isLiteral: true)
+      case "\"" where !behavior.ignoresQuotes: reading.append(try readDoubleQuoted(keepsEscapes), isLiteral: true)
+      case "$": reading.append(try readVariable(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
         rest = rest.dropFirst()
         let blanks = rest.prefix { $0 == " " || $0 == "\t" || $0 == "\r" }
         rest = rest.dropFirst(blanks.count)
-        reading.add("<<" + String(String.UnicodeScalarView(blanks)), isLiteral: true)
+        reading.append("<<" + String(String.UnicodeScalarView(blanks)), isLiteral: true)
       case escape:
-        if keepsEscapes { reading.add(next, isLiteral: true) }
-        if let following = rest.popFirst() { reading.add(following, isLiteral: true) }
-      default: reading.add(next, isLiteral: false)
+        if keepsEscapes { reading.append(next, isLiteral: true) }
+        if let following = rest.popFirst() { reading.append(following, isLiteral: true) }
+      default: reading.append(next, isLiteral: false)
       }
     }
     if let end { throw ExpansionError(reason: "unexpected end of statement while looking for matching \(end)") }
@@ -176,7 +176,7 @@ struct WordExpansion {
       if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
       return try expandConditional(name, second, emptyIsUnset: true)
     case "-", "+", "?": return try expandConditional(name, modifier, emptyIsUnset: false)
-    case "#", "%": return try expandTrim(name, modifier)
+    case "#", "%": return try expandTrimModifier(name, modifier)
     case "/": return try expandReplacement(name)
     default: throw ExpansionError(modifier: "\(modifier)")
     }
@@ -186,7 +186,7 @@ struct WordExpansion {
   private mutating func readUntilDelimiter(
     until end: Unicode.Scalar, keepsEscapes: Bool, _ missing: String = "missing '}'"
   ) throws(ExpansionError) -> String {
-    do throws(ExpansionError) { return String(try read(until: end, keepsEscapes: keepsEscapes).text) } catch {
+    do throws(ExpansionError) { return String(try readAndExpand(until: end, keepsEscapes: keepsEscapes).text) } catch {
       throw rest.isEmpty ? ExpansionError(reason: "syntax error: \(missing)") : error
     }
   }
@@ -211,15 +211,15 @@ struct WordExpansion {
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func expandTrim(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String {
+  private mutating func expandTrimModifier(_ name: String, _ modifier: Unicode.Scalar) throws(ExpansionError) -> String {
     var pattern = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }
     let isLongest = pattern.unicodeScalars.first == modifier
     if isLongest { pattern.unicodeScalars.removeFirst() }
-    let matcher = try self.pattern(pattern)
+    let matcher = try self.compilePattern(pattern)
     let value = variables[name] ?? ""
     return modifier == "#"
-      ? matcher.cutPrefix(of: value, isLongest: isLongest) : matcher.cutSuffix(of: value, isLongest: isLongest)
+      ? matcher.removeMatchingPrefix(of: value, isLongest: isLongest) : matcher.removeMatchingSuffix(of: value, isLongest: isLongest)
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
@@ -229,11 +229,11 @@ struct WordExpansion {
     let pattern = try readUntilDelimiter(until: "/", keepsEscapes: true, "missing '/' in ${}")
     let other = try readUntilDelimiter(until: "}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
-    return try self.pattern(pattern).replace(in: variables[name] ?? "", with: other, everywhere: everywhere)
+    return try self.compilePattern(pattern).replaceMatches(in: variables[name] ?? "", with: other, everywhere: everywhere)
   }
 
-  private func pattern(_ text: String) throws(ExpansionError) -> ShellPattern {
-    do throws(ShellPattern.PatternError) { return try ShellPattern(text) } catch {
+  private func compilePattern(_ text: String) throws(ExpansionError) -> SubstitutionPattern {
+    do throws(SubstitutionPattern.PatternError) { return try SubstitutionPattern(text) } catch {
       throw ExpansionError(reason: "invalid pattern (\(text)) in substitution: \(error.reason)")
     }
   }
@@ -255,7 +255,7 @@ struct WordExpansion {
   }
 }
 
-extension WordExpansion.ExpansionError {
+extension DockerfileWordExpander.ExpansionError {
   fileprivate init(modifier: String) {
     self.init(reason: "unsupported modifier (\(modifier)) in substitution")
   }

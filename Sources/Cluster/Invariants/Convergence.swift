@@ -145,7 +145,7 @@ public enum Convergence {
       guard let host = task.nodeID.flatMap({ hosts[$0] }) else {
         return "task \(task.name) runs on a node that is gone"
       }
-      let id = world[host].container(of: task.id)
+      let id = world[host].containerID(of: task.id)
       let runs = world[host].engine.containers.contains { $0.id == id && $0.state.isRunning }
       return runs ? nil : "task \(task.name) has no running container on \(world[host].hostname)"
     }
@@ -159,7 +159,7 @@ public enum Convergence {
       guard let id = container.task.flatMap({ TaskID($0.value.taskID) }) else { continue }
       let task = store.tasks[id]?.value
       if task?.nodeID != world[host].nodeID || task?.desiredState != .running {
-        let known = world[host].summary(of: id) ?? "unknown"
+        let known = world[host].agentTaskSummary(of: id) ?? "unknown"
         missing.append(
           "\(name) runs task \(id), which is desired \(task?.desiredState.word ?? "gone"); its agent: \(known)")
       }

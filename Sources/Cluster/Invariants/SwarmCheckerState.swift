@@ -9,16 +9,16 @@ import SwarmStore
 struct CommittedEntry: Sendable {
   let term: UInt64
   let kind: RaftEntryKind
-  let payload: Shared<ManagerEntry>?
+  let payload: Shared<ManagerLogEntry>?
 
-  init(_ entry: RaftEntry<ManagerEntry>) {
+  init(_ entry: RaftEntry<ManagerLogEntry>) {
     term = entry.term
     kind = entry.kind
     payload = entry.payload
   }
 
   /// Returns whether another manager's log entry has the same term, kind and payload.
-  func isSame(as other: RaftEntry<ManagerEntry>) -> Bool {
+  func isSame(as other: RaftEntry<ManagerLogEntry>) -> Bool {
     if term != other.term || kind != other.kind { return false }
     guard let mine = payload, let theirs = other.payload else { return (payload == nil) == (other.payload == nil) }
     return mine === theirs || mine.value.archived() == theirs.value.archived()
@@ -108,7 +108,7 @@ struct SwarmCheckerState: Sendable {
   func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
 
   /// Applies a committed Raft entry to the checker's store, and checks the invariants on the changed objects.
-  mutating func commit(_ entry: RaftEntry<ManagerEntry>, at now: Instant) -> Findings {
+  mutating func commit(_ entry: RaftEntry<ManagerLogEntry>, at now: Instant) -> Findings {
     committed = entry.index
     commits += 1
     log[entry.index] = CommittedEntry(entry)

@@ -12,7 +12,7 @@ public struct ResponseBuffer: Sendable {
   /// The output and exit code, if the request ran a command.
   public var report = CommandReport()
 
-  mutating func append(_ output: EngineOutput) {
+  mutating func append(_ output: EngineResponsePart) {
     switch output {
     case .answer(_, let response, let bytes):
       head = response

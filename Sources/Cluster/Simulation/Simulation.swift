@@ -260,7 +260,7 @@ public struct Simulation: Sendable {
   }
 
   /// Passes a write that a successful response acknowledges to the invariant checker.
-  private mutating func verifyAcknowledgement(_ output: EngineOutput) {
+  private mutating func verifyAcknowledgement(_ output: EngineResponsePart) {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
     guard let promise = pending.acknowledgedWrite(answeredBy: bytes.rendered(with: .fixed)) else { return }
@@ -268,7 +268,7 @@ public struct Simulation: Sendable {
   }
 
   /// Removes and returns the world's outputs, for a server that forwards them itself.
-  public mutating func drainOutputs() -> [EngineOutput] {
+  public mutating func drainOutputs() -> [EngineResponsePart] {
     let outputs = world.drainOutputs()
     for output in outputs where !pendingWrites.isEmpty { verifyAcknowledgement(output) }
     return outputs

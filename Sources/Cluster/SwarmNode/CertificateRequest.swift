@@ -11,7 +11,7 @@ import SwarmModel
 /// attempts in all. Status polling backs off and continues until the certificate is issued.
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`GetRemoteSignedCertificate`, `DownloadRootCA`), `ca/config.go`.
-struct CertificateRequest: Sendable {
+struct CertificateRequester: Sendable {
   /// The reason for requesting a certificate: joining a swarm, or renewal.
   enum Purpose: Sendable {
     /// Joining a swarm. Without a token, the root CA is accepted unverified and the CA then rejects the request.
@@ -70,47 +70,47 @@ struct CertificateRequest: Sendable {
 
   mutating func start(at now: Instant, into out: inout Outbox<Action>) {
     phase = .connecting
-    nextDeadline = now + CertificateRequest.callTimeout
+    nextDeadline = now + CertificateRequester.callTimeout
     out.post(.connect)
   }
 
-  mutating func connected(at now: Instant, into out: inout Outbox<Action>) {
+  mutating func handleConnected(at now: Instant, into out: inout Outbox<Action>) {
     guard case .connecting = phase else { return }
-    nextDeadline = now + CertificateRequest.callTimeout
+    nextDeadline = now + CertificateRequester.callTimeout
     if isJoin && !hasRoot {
       phase = .root
       out.post(.call(.root))
     } else {
-      issue(at: now, into: &out)
+      requestIssuance(at: now, into: &out)
     }
   }
 
   /// Reconnects or fails the current attempt after the connection to the manager has failed or closed.
-  mutating func disconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
+  mutating func handleDisconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     switch phase {
     case .pausing, .done: break
     case .status, .betweenStatus:
       // The request is already stored, so any manager can report its status.
       phase = .connecting
-      nextDeadline = now + CertificateRequest.callTimeout
+      nextDeadline = now + CertificateRequester.callTimeout
       out.post(.connect)
-    case .connecting, .root, .issuing: fail(error, at: now, into: &out)
+    case .connecting, .root, .issuing: retryOrFail(error, at: now, into: &out)
     }
   }
 
   mutating func handleReply(_ reply: CAReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
-      fail(APIError(error), at: now, into: &out)
+      retryOrFail(APIError(error), at: now, into: &out)
     case (.refused, .status): backOffStatusPoll(at: now, rng: &rng)
     case (.root(let root), .root):
       if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
-        fail(APIError(.system, "remote CA does not match fingerprint. Expected: \(expected)"), at: now, into: &out)
+        retryOrFail(APIError(.system, "remote CA does not match fingerprint. Expected: \(expected)"), at: now, into: &out)
         return
       }
       hasRoot = true
-      issue(at: now, into: &out)
+      requestIssuance(at: now, into: &out)
     case (.issued(let id), .issuing):
       node = id
       requestStatus(at: now, into: &out)
@@ -127,7 +127,7 @@ struct CertificateRequest: Sendable {
     }
   }
 
-  mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     guard let due = nextDeadline, due <= now else { return }
     nextDeadline = nil
     switch phase {
@@ -136,17 +136,17 @@ struct CertificateRequest: Sendable {
     case .betweenStatus: requestStatus(at: now, into: &out)
     case .status: backOffStatusPoll(at: now, rng: &rng)
     case .connecting, .root, .issuing:
-      fail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
+      retryOrFail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
     }
   }
 
-  private mutating func issue(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func requestIssuance(at now: Instant, into out: inout Outbox<Action>) {
     if node != nil {
       requestStatus(at: now, into: &out)
       return
     }
     phase = .issuing
-    nextDeadline = now + CertificateRequest.callTimeout
+    nextDeadline = now + CertificateRequester.callTimeout
     switch purpose {
     case .join(_, let text, let availability):
       out.post(.call(.issue(csr: csr, token: text, availability: availability, renewing: nil)))
@@ -157,7 +157,7 @@ struct CertificateRequest: Sendable {
   private mutating func requestStatus(at now: Instant, into out: inout Outbox<Action>) {
     guard let node else { return }
     phase = .status
-    nextDeadline = now + CertificateRequest.callTimeout
+    nextDeadline = now + CertificateRequester.callTimeout
     out.post(.call(.status(node)))
   }
 
@@ -165,14 +165,14 @@ struct CertificateRequest: Sendable {
   private mutating func backOffStatusPoll(at now: Instant, rng: inout SeededRNG) {
     statusFailures += 1
     let bound = min(
-      CertificateRequest.maxStatusPause, .seconds(1) + .seconds(1) * (Int64(1) << min(statusFailures - 1, 6)))
+      CertificateRequester.maxStatusPause, .seconds(1) + .seconds(1) * (Int64(1) << min(statusFailures - 1, 6)))
     phase = .betweenStatus
     nextDeadline = now + rng.duration(in: .zero..<bound)
   }
 
-  private mutating func fail(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func retryOrFail(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     out.post(.disconnect)
-    if round == CertificateRequest.attempts {
+    if round == CertificateRequester.attempts {
       phase = .done
       nextDeadline = nil
       out.post(.failed(error))
@@ -181,7 +181,7 @@ struct CertificateRequest: Sendable {
     round += 1
     if isJoin {
       phase = .pausing
-      nextDeadline = now + CertificateRequest.pause
+      nextDeadline = now + CertificateRequester.pause
     } else {
       start(at: now, into: &out)
     }

@@ -32,12 +32,12 @@ struct LeaderComponents: Sendable {
   }
 
   /// Applies a visitor to each component, in order.
-  mutating func visitAll(_ visitor: inout some ComponentVisitor) {
-    for place in 0..<LeaderComponents.count { visit(place, &visitor) }
+  mutating func visitAll(_ visitor: inout some LeaderComponentVisitor) {
+    for place in 0..<LeaderComponents.count { visitComponent(place, &visitor) }
   }
 
   /// Applies a visitor to the component at one index.
-  mutating func visit(_ place: Int, _ visitor: inout some ComponentVisitor) {
+  mutating func visitComponent(_ place: Int, _ visitor: inout some LeaderComponentVisitor) {
     switch place {
     case 0: visitor.visit(&keys, place)
     case 1: visitor.visit(&dispatcher, place)
@@ -60,7 +60,7 @@ struct LeaderComponents: Sendable {
   // non-mutating call through an optional would copy them, and they are large.
 
   /// Returns whether a component has changes to write. Usually none has, and no transaction is started.
-  mutating func wantsToWrite(_ place: Int) -> Bool {
+  mutating func hasPendingWrites(_ place: Int) -> Bool {
     switch place {
     case 0: keys.wantsToWrite
     case 1: dispatcher.wantsToWrite
@@ -91,12 +91,12 @@ struct LeaderComponents: Sendable {
 }
 
 /// An action applied to each leader component, whatever its type.
-protocol ComponentVisitor {
+protocol LeaderComponentVisitor {
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int)
 }
 
 /// Starts a new leader's components, each of which scans the whole store.
-struct StartVisitor: ComponentVisitor {
+struct ComponentStartVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
@@ -105,7 +105,7 @@ struct StartVisitor: ComponentVisitor {
 
 /// Delivers a commit to each component: the write confirmation if it was the writer, each change, then the commit's
 /// end.
-struct CommitVisitor: ComponentVisitor {
+struct CommitDeliveryVisitor: LeaderComponentVisitor {
   let store: Store
   let events: [StoreEvent]
   let writer: Int?
@@ -119,7 +119,7 @@ struct CommitVisitor: ComponentVisitor {
 }
 
 /// Wakes the components whose deadline has passed.
-struct WakeVisitor: ComponentVisitor {
+struct ComponentDeadlineVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
@@ -129,7 +129,7 @@ struct WakeVisitor: ComponentVisitor {
 }
 
 /// Lets a component write its pending changes to a transaction.
-struct WriteVisitor: ComponentVisitor {
+struct PendingWriteVisitor: LeaderComponentVisitor {
   var transaction: Transaction
   var rng: SeededRNG
   var hasWritten = false

@@ -7,25 +7,25 @@ import SwarmModel
 import SwarmStore
 
 /// Identifies a call received over a connection, by the connection and the caller's call number.
-struct RemoteCall: Comparable, Sendable {
+struct RemoteCallID: Comparable, Sendable {
   var connection: ConnectionID
   var number: UInt64
 
   /// Orders by connection first, so that each connection's calls are adjacent.
-  static func < (a: RemoteCall, b: RemoteCall) -> Bool { (a.connection, a.number) < (b.connection, b.number) }
+  static func < (a: RemoteCallID, b: RemoteCallID) -> Bool { (a.connection, a.number) < (b.connection, b.number) }
 }
 
 /// A call that a manager has received and not finished answering.
-struct PendingCall: Sendable {
+struct PendingManagerCall: Sendable {
   /// Where the call's replies are sent.
   enum Origin: Sendable {
-    case remote(RemoteCall)
-    case local(LocalCall)
+    case remote(RemoteCallID)
+    case local(LocalCallID)
   }
 
   var origin: Origin
   var call: ManagerCall
-  var caller: Caller
+  var caller: CallerIdentity
   /// When the call times out. It matters only while the call waits for a leader.
   var deadline: Instant
   /// The connection to the leader and the call's number on it, once the call has been forwarded.
@@ -41,50 +41,50 @@ extension Manager {
   static let agentTimeout = Duration.seconds(5)
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
-  public mutating func serveLocal(
-    _ call: ManagerCall, from caller: Caller, as local: LocalCall, at now: Instant, rng: inout SeededRNG,
+  public mutating func serveLocalCall(
+    _ call: ManagerCall, from caller: CallerIdentity, as local: LocalCallID, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    serve(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
+    acceptCall(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
   }
 
   /// Processes a message from another node: a Raft message, a call, a reply or a cancellation.
-  public mutating func received(
+  public mutating func handleNodeMessage(
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if isRemoved { return }
     switch wire {
-    case .raft(let message): receive(message, on: connection, at: now, rng: &rng, into: &out)
+    case .raft(let message): receiveRaftMessage(message, on: connection, at: now, rng: &rng, into: &out)
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):
       if !caller.isForwarded { caller.ip = ip }
-      let origin = PendingCall.Origin.remote(RemoteCall(connection: connection, number: number))
-      serve(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
-    case .reply(let number, let reply): relay(reply, number, into: &out)
+      let origin = PendingManagerCall.Origin.remote(RemoteCallID(connection: connection, number: number))
+      acceptCall(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
+    case .reply(let number, let reply): relayLeaderReply(reply, number, into: &out)
     case .cancel(let number):
-      if let ref = remoteCalls[RemoteCall(connection: connection, number: number)] { cancel(ref, into: &out) }
+      if let ref = remoteCalls[RemoteCallID(connection: connection, number: number)] { cancelCall(ref, into: &out) }
     }
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Cancels the calls of an inbound connection that has closed.
-  public mutating func callerLost(_ connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
+  public mutating func cancelCallsOnConnection(_ connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (member, known) in unknownMemberConnections where known == connection { unknownMemberConnections[member] = nil }
-    let first = RemoteCall(connection: connection, number: 0)
+    let first = RemoteCallID(connection: connection, number: 0)
     let lost = remoteCalls.from(first).prefix { $0.key.connection == connection }
-    for (_, ref) in lost { cancel(ref, into: &out) }
+    for (_, ref) in lost { cancelCall(ref, into: &out) }
   }
 
   /// Cancels a call from this node.
-  public mutating func cancelLocal(_ local: LocalCall, into out: inout Outbox<ManagerAction>) {
+  public mutating func cancelLocalCall(_ local: LocalCallID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls {
-      if case .local(let known) = call.origin, known == local { cancel(ref, into: &out) }
+      if case .local(let known) = call.origin, known == local { cancelCall(ref, into: &out) }
     }
   }
 
-  private mutating func serve(
-    _ call: ManagerCall, from caller: Caller, origin: PendingCall.Origin, at now: Instant, rng: inout SeededRNG,
+  private mutating func acceptCall(
+    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.Origin, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     lastNumber += 1
@@ -94,22 +94,22 @@ extension Manager {
       case .control, .logs: Manager.engineTimeout
       case .dispatcher, .ca, .join: Manager.agentTimeout
       }
-    calls[ref] = PendingCall(origin: origin, call: call, caller: caller, deadline: now + timeout)
+    calls[ref] = PendingManagerCall(origin: origin, call: call, caller: caller, deadline: now + timeout)
     if case .remote(let remote) = origin { remoteCalls[remote] = ref }
-    dispatch(ref, at: now, rng: &rng, into: &out)
+    dispatchCall(ref, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Serves a call, forwards it, queues it until there is a leader, or rejects it.
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
-  private mutating func dispatch(
+  private mutating func dispatchCall(
     _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[ref] else { return }
     if components != nil {
-      serveHere(ref, pending, at: now, rng: &rng, into: &out)
+      serveAsLeader(ref, pending, at: now, rng: &rng, into: &out)
       return
     }
     if pending.caller.isForwarded {
@@ -127,7 +127,7 @@ extension Manager {
       out.post(.send(connection, .call(lastNumber, pending.call, caller)))
       return
     }
-    if let leader = raft.status.leader { dialIfNeeded(leader, at: now, into: &out) }
+    if let leader = raft.status.leader { dialPeerIfNeeded(leader, at: now, into: &out) }
     if raft.hasLostQuorum && !isWaiting {
       sendReply(ref, .refused(.noLeader), into: &out)
       return
@@ -136,8 +136,8 @@ extension Manager {
     if leaderPoll == nil { leaderPoll = now + Manager.leaderPollInterval }
   }
 
-  private mutating func serveHere(
-    _ ref: CallRef, _ pending: PendingCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+  private mutating func serveAsLeader(
+    _ ref: CallRef, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
@@ -151,12 +151,12 @@ extension Manager {
         sendReply(ref, .refused(ControlError(.permissionDenied, text)), into: &out)
         return
       }
-      if serveLogs(call, from: node, ref: ref, into: &out) { break }
+      if serveLogBrokerCall(call, from: node, ref: ref, into: &out) { break }
       components?.value.dispatcher.serve(
         call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, rng: &rng)
     case .ca(let call): components?.value.ca.serve(call, ref: ref, in: store)
     case .logs(let selector): components?.value.logs.subscribe(selector, ref: ref, in: store)
-    case .join(let node, let addr): startJoin(ref, node: node, addr: addr, at: now, rng: &rng, into: &out)
+    case .join(let node, let addr): handleRaftJoinRequest(ref, node: node, addr: addr, at: now, rng: &rng, into: &out)
     case .control(let request):
       let view = view
       components?.value.control.submit(ControlCallID(ref.number), request, raft: view, in: store, rng: &rng)
@@ -165,7 +165,7 @@ extension Manager {
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
-  private mutating func serveLogs(
+  private mutating func serveLogBrokerCall(
     _ call: DispatcherCall, from node: NodeID, ref: CallRef, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
@@ -187,7 +187,7 @@ extension Manager {
   }
 
   /// Retries the calls that wait for a leader, and fails those that have timed out.
-  mutating func retryWaiting(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  mutating func retryCallsAwaitingLeader(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     let waiting = waitingForLeader
     waitingForLeader = []
     leaderPoll = nil
@@ -196,13 +196,13 @@ extension Manager {
       if call.deadline <= now {
         sendReply(ref, .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
-        dispatch(ref, isWaiting: true, at: now, rng: &rng, into: &out)
+        dispatchCall(ref, isWaiting: true, at: now, rng: &rng, into: &out)
       }
     }
   }
 
   /// Fails the forwarded control API requests that the leader has not answered in time.
-  mutating func expireForwards(at now: Instant, into out: inout Outbox<ManagerAction>) {
+  mutating func expireForwardedCalls(at now: Instant, into out: inout Outbox<ManagerAction>) {
     forwardDeadline = nil
     for (ref, call) in calls {
       guard case .control = call.call, let (connection, number) = call.forwardedAs else { continue }
@@ -230,11 +230,11 @@ extension Manager {
     }
   }
 
-  private mutating func relay(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>) {
+  private mutating func relayLeaderReply(_ reply: ManagerReply, _ number: UInt64, into out: inout Outbox<ManagerAction>) {
     if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
   }
 
-  private mutating func cancel(_ ref: CallRef, into out: inout Outbox<ManagerAction>) {
+  private mutating func cancelCall(_ ref: CallRef, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls.removeValue(ref) else { return }
     waitingForLeader.removeAll { $0 == ref }
     if case .remote(let remote) = pending.origin { remoteCalls[remote] = nil }
@@ -252,7 +252,7 @@ extension Manager {
   }
 
   /// Fails the calls that were forwarded to the leader over a connection that has closed.
-  mutating func failForwards(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
+  mutating func failForwardedCalls(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       sendReply(
         ref, .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)

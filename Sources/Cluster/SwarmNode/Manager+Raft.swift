@@ -23,7 +23,7 @@ struct RaftPeer: Sendable {
   /// The messages queued until the connection is established.
   var held: [NodeMessage] = []
   /// This peer's vote requests, which are processed only once it proves reachable.
-  var heldVotes: [RaftMessage<ManagerEntry>] = []
+  var heldVotes: [RaftMessage<ManagerLogEntry>] = []
 
   var openConnection: ConnectionID? { isConnected ? connection : nil }
 }
@@ -54,7 +54,7 @@ extension Manager {
           }
           out.post(.note(bytes))
         }
-        finish(ready, at: now, rng: &rng, into: &out)
+        processPersistedReady(ready, at: now, rng: &rng, into: &out)
         continue
       }
       proposeNextWrite(at: now, rng: &rng, into: &out)
@@ -63,39 +63,39 @@ extension Manager {
   }
 
   /// Resumes the ready loop once the records of a `persist` action are durable.
-  public mutating func persisted(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  public mutating func resumeAfterPersist(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
-    finish(ready, at: now, rng: &rng, into: &out)
+    processPersistedReady(ready, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func finish(
-    _ ready: RaftReady<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+  private mutating func processPersistedReady(
+    _ ready: RaftReady<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
-    for message in ready.messages { send(message, at: now, rng: &rng, into: &out) }
+    for message in ready.messages { sendRaftMessage(message, at: now, rng: &rng, into: &out) }
     if let snapshot = ready.snapshot {
       let old = store.cluster
-      load(snapshot)
+      loadSnapshot(snapshot)
       // The entries that the snapshot replaces may have enabled autolock or changed the unlock key.
       if store.cluster?.value != old?.value { out.post(.changed(.cluster(old: old, new: store.cluster))) }
     }
     if let soft = ready.softState, soft.role != .leader { stopLeaderComponents(at: now, into: &out) }
-    for entry in ready.committed { apply(entry, at: now, rng: &rng, into: &out) }
+    for entry in ready.committed { applyCommittedEntry(entry, at: now, rng: &rng, into: &out) }
     raft.advance(rng: &rng)
     if ready.removesSelf {
       leaveRaft(into: &out)
       return
     }
     if ready.changesMembers { syncPeers(at: now, into: &out) }
-    compactIfDue(into: &out)
+    compactLogIfDue(into: &out)
   }
 
-  private mutating func apply(
-    _ entry: RaftEntry<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+  private mutating func applyCommittedEntry(
+    _ entry: RaftEntry<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if case .change = entry.kind {
-      completeJoin(entry, into: &out)
+      completeRaftJoin(entry, into: &out)
       return
     }
     guard case .changes(let changes)? = entry.payload?.value.body else { return }
@@ -106,7 +106,7 @@ extension Manager {
     if isOurs { pendingProposal = nil }
     if components != nil {
       updateRoleManagerView(events)
-      var visitor = CommitVisitor(store: store, events: events, writer: writer, now: now, rng: rng)
+      var visitor = CommitDeliveryVisitor(store: store, events: events, writer: writer, now: now, rng: rng)
       components?.value.visitAll(&visitor)
       rng = visitor.rng
       flushComponentOutput(at: now, rng: &rng, into: &out)
@@ -123,7 +123,7 @@ extension Manager {
   }
 
   /// Replaces the store with a snapshot's contents.
-  mutating func load(_ snapshot: RaftSnapshot<ManagerEntry>) {
+  mutating func loadSnapshot(_ snapshot: RaftSnapshot<ManagerLogEntry>) {
     guard case .changes(let changes)? = snapshot.payload?.value.body else { return }
     store = Store(contents: changes)
   }
@@ -132,12 +132,12 @@ extension Manager {
   ///
   /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large
   /// entries, so the lab's directory and its load time would otherwise grow for hundreds of restarts.
-  private mutating func compactIfDue(into out: inout Outbox<ManagerAction>) {
+  private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
     guard hasReplayedLog || raft.isSnapshotDue(interval: spec.snapshotInterval) else { return }
     compactionIndex = nil
-    let payload = ManagerEntry(changes: store.contents)
+    let payload = ManagerLogEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
     _ = durable.add(.snapshot(snapshot))
     raft.compact(to: snapshot)
@@ -156,8 +156,8 @@ extension Manager {
 
   // MARK: Transport
 
-  private mutating func send(
-    _ message: RaftMessage<ManagerEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+  private mutating func sendRaftMessage(
+    _ message: RaftMessage<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let peer = peers[message.to] else {
       if let connection = unknownMemberConnections[message.to] { out.post(.send(connection, .raft(message))) }
@@ -174,11 +174,11 @@ extension Manager {
     }
     if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: false), at: now, rng: &rng) }
     if peer.held.count < Manager.heldLimit { peers[existing: message.to].held.append(.raft(message)) }
-    dialIfNeeded(message.to, at: now, into: &out)
+    dialPeerIfNeeded(message.to, at: now, into: &out)
   }
 
   /// Connects to a peer, at most once a second.
-  mutating func dialIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerAction>) {
+  mutating func dialPeerIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerAction>) {
     guard let peer = peers[id], peer.connection == nil, !peer.isDialling else { return }
     if let last = peer.lastDial, now - last < .seconds(1) { return }
     peers[existing: id].lastDial = now
@@ -187,7 +187,7 @@ extension Manager {
   }
 
   /// Records the connection that the node has started dialling to a peer.
-  public mutating func peerDialled(_ id: RaftID, on connection: ConnectionID) {
+  public mutating func recordPeerConnection(_ id: RaftID, on connection: ConnectionID) {
     peers.update(id) { peer in
       peer.isDialling = false
       peer.connection = connection
@@ -196,7 +196,7 @@ extension Manager {
   }
 
   /// Handles an established peer connection: sends the queued messages and processes the peer's held vote requests.
-  public mutating func peerConnected(
+  public mutating func handlePeerConnected(
     _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let id = peerConnections[connection], let peer = peers[id] else { return }
@@ -206,16 +206,16 @@ extension Manager {
     peers[existing: id].heldVotes = []
     for wire in peer.held { out.post(.send(connection, wire)) }
     for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, rng: &rng) }
-    retryWaiting(at: now, rng: &rng, into: &out)
+    retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Marks a Raft peer unreachable after its connection failed or closed, and fails the calls forwarded to it.
-  public mutating func peerLost(
+  public mutating func handlePeerDisconnected(
     _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard let id = peerConnections.removeValue(connection) else { return }
-    failForwards(over: connection, into: &out)
+    failForwardedCalls(over: connection, into: &out)
     if peers[id]?.connection == connection {
       peers.update(id) { peer in
         peer.connection = nil
@@ -229,8 +229,8 @@ extension Manager {
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  mutating func receive(
-    _ message: RaftMessage<ManagerEntry>, on connection: ConnectionID, at now: Instant, rng: inout SeededRNG,
+  mutating func receiveRaftMessage(
+    _ message: RaftMessage<ManagerLogEntry>, on connection: ConnectionID, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     let isKnown: Void? = peers.update(message.from) { peer in
@@ -256,7 +256,7 @@ extension Manager {
         _ = raft.step(.message(message), at: now, rng: &rng)
       } else if peers.contains(message.from) {
         peers[existing: message.from].heldVotes = [message]
-        dialIfNeeded(message.from, at: now, into: &out)
+        dialPeerIfNeeded(message.from, at: now, into: &out)
       }
     }
   }
@@ -283,13 +283,13 @@ extension Manager {
       if peers[member.id]?.addr == info.addr { continue }
       if let connection = peers[member.id]?.connection { out.post(.close(connection)) }
       peers[member.id] = RaftPeer(node: info.node, addr: info.addr)
-      dialIfNeeded(member.id, at: now, into: &out)
+      dialPeerIfNeeded(member.id, at: now, into: &out)
     }
     for (id, peer) in peers where !present.contains(id) {
       if let node = peer.node { removedNodes[id] = node }
       if let connection = peer.connection {
         peerConnections[connection] = nil
-        failForwards(over: connection, into: &out)
+        failForwardedCalls(over: connection, into: &out)
         out.post(.close(connection))
       }
       peers[id] = nil
@@ -304,7 +304,7 @@ extension Manager {
   ///
   /// If the node is already a member that has replicated entries, it lost that log along with its role, so the old
   /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
-  mutating func startJoin(
+  mutating func handleRaftJoinRequest(
     _ ref: CallRef, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
@@ -347,7 +347,7 @@ extension Manager {
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    let entry = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
+    let entry = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
     switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, rng: &rng) {
     case .appended(let index, _): joinsInFlight[index] = ref
     case .replaced:
@@ -358,14 +358,14 @@ extension Manager {
     }
   }
 
-  private mutating func completeJoin(_ entry: RaftEntry<ManagerEntry>, into out: inout Outbox<ManagerAction>) {
+  private mutating func completeRaftJoin(_ entry: RaftEntry<ManagerLogEntry>, into out: inout Outbox<ManagerAction>) {
     guard case .change(let change) = entry.kind, let ref = joinsInFlight.removeValue(entry.index) else { return }
     var members = raft.members.members.filter { $0.id != change.member }
     members.append(RaftMember(id: change.member, payload: entry.payload))
     sendReply(ref, .joined(change.member, members: members.sorted { $0.id < $1.id }), into: &out)
   }
 
-  mutating func expireProbes(at now: Instant, into out: inout Outbox<ManagerAction>) {
+  mutating func expireJoinProbes(at now: Instant, into out: inout Outbox<ManagerAction>) {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "

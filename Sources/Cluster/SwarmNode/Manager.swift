@@ -25,11 +25,11 @@ public struct Manager: Sendable {
   /// The swarm's state, as far as this manager has applied the log.
   public internal(set) var store = Store()
 
-  var raft: RaftNode<ManagerEntry>
+  var raft: RaftNode<ManagerLogEntry>
   /// A copy of the Raft state on disk, used to rewrite the log during compaction.
-  var durable: RaftPersistedState<ManagerEntry>
+  var durable: RaftPersistedState<ManagerLogEntry>
   /// A `Ready` whose records are being written to disk.
-  var unpersisted: RaftReady<ManagerEntry>?
+  var unpersisted: RaftReady<ManagerLogEntry>?
   var components: CopyOnWriteBox<LeaderComponents>?
   /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
   var isBootstrapping = false
@@ -42,9 +42,9 @@ public struct Manager: Sendable {
   var peerConnections = SortedMap<ConnectionID, RaftID>()
   /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
-  var calls = SortedMap<CallRef, PendingCall>()
+  var calls = SortedMap<CallRef, PendingManagerCall>()
   /// The pending calls that arrived over connections.
-  var remoteCalls = SortedMap<RemoteCall, CallRef>()
+  var remoteCalls = SortedMap<RemoteCallID, CallRef>()
   var forwards = SortedMap<UInt64, CallRef>()
   var lastNumber: UInt64 = 0
   var waitingForLeader: [CallRef] = []
@@ -75,36 +75,36 @@ public struct Manager: Sendable {
   }
 
   /// Creates the first manager of a new swarm.
-  public static func founding(
+  public static func makeForNewSwarm(
     node: NodeID, addr: String, bootstrap: Bootstrap, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
-    let member = ManagerEntry(member: ManagerPeer(node: node, addr: addr))
+    let member = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
     let id = RaftID(drawnFrom: &rng)
     let raft = RaftNode.bootstrap(id, payload: Shared(member), size: member.size, at: now, rng: &rng)
     return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: bootstrap)
   }
 
   /// Creates a manager that the leader has admitted to Raft.
-  public static func joining(
-    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerEntry>], at now: Instant, rng: inout SeededRNG
+  public static func makeForRaftJoin(
+    node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerLogEntry>], at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let raft = RaftNode.joining(id, members: members, at: now, rng: &rng)
     return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: Bootstrap())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
-  public static func restarting(
-    node: NodeID, addr: String, durable: RaftPersistedState<ManagerEntry>, at now: Instant, rng: inout SeededRNG
+  public static func makeFromPersistedState(
+    node: NodeID, addr: String, durable: RaftPersistedState<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let raft = RaftNode(restarting: durable, at: now, rng: &rng)
     var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: Bootstrap())
-    if let snapshot = durable.snapshot { manager.load(snapshot) }
+    if let snapshot = durable.snapshot { manager.loadSnapshot(snapshot) }
     if durable.entries.reduce(0, { $0 + $1.size }) > longLogBytes { manager.compactionIndex = durable.commit }
     return manager
   }
 
   private init(
-    node: NodeID, addr: String, raft: RaftNode<ManagerEntry>, durable: RaftPersistedState<ManagerEntry>,
+    node: NodeID, addr: String, raft: RaftNode<ManagerLogEntry>, durable: RaftPersistedState<ManagerLogEntry>,
     bootstrap: Bootstrap
   ) {
     self.node = node
@@ -125,7 +125,7 @@ public struct Manager: Sendable {
   /// The Raft members and their addresses.
   public var members: [ManagerPeer] { raft.members.members.compactMap { $0.payload?.value.member } }
   /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
-  public func logEntry(at index: UInt64) -> RaftEntry<ManagerEntry>? { raft.entry(at: index) }
+  public func logEntry(at index: UInt64) -> RaftEntry<ManagerLogEntry>? { raft.entry(at: index) }
   /// Whether the swarm has been without a leader for so long that requests are refused at once.
   public var hasLostQuorum: Bool { raft.hasLostQuorum }
 
@@ -166,7 +166,7 @@ public struct Manager: Sendable {
   ///
   /// The method is `mutating`, although it changes nothing, so that the optional components are read in place. A getter
   /// would copy them on every event.
-  public mutating func findDeadline() -> Instant? {
+  public mutating func findNextDeadline() -> Instant? {
     if isRemoved { return nil }
     let next = earliest(raft.nextDeadline, components?.value.findDeadline())
     return earliest(next, earliest(leaderPoll, forwardDeadline))
@@ -175,27 +175,27 @@ public struct Manager: Sendable {
   // MARK: Time
 
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
-  public mutating func begin(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  public mutating func start(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     syncPeers(at: now, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
   /// Runs the timers that are due: Raft ticks, call timeouts and the leader components' deadlines.
-  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  public mutating func runDueTimers(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
       _ = raft.step(.wake, at: now, rng: &rng)
       markSilentPeersUnreachable(at: now)
-      expireProbes(at: now, into: &out)
+      expireJoinProbes(at: now, into: &out)
     }
-    if let due = forwardDeadline, due <= now { expireForwards(at: now, into: &out) }
-    if let due = leaderPoll, due <= now { retryWaiting(at: now, rng: &rng, into: &out) }
+    if let due = forwardDeadline, due <= now { expireForwardedCalls(at: now, into: &out) }
+    if let due = leaderPoll, due <= now { retryCallsAwaitingLeader(at: now, rng: &rng, into: &out) }
     if let due = components?.value.findDeadline(), due <= now {
       if let due = components?.value.roles.nextDeadline, due <= now {
         let view = view
         components?.value.roles.view = view
       }
-      var visitor = WakeVisitor(store: store, now: now, rng: rng)
+      var visitor = ComponentDeadlineVisitor(store: store, now: now, rng: rng)
       components?.value.visitAll(&visitor)
       rng = visitor.rng
     }
@@ -213,10 +213,10 @@ public struct Manager: Sendable {
     }
     for step in 1...LeaderComponents.count {
       let place = (lastPart + step) % LeaderComponents.count
-      guard components?.value.wantsToWrite(place) == true else { continue }
+      guard components?.value.hasPendingWrites(place) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
-      var visitor = WriteVisitor(transaction: transaction, rng: rng)
-      components?.value.visit(place, &visitor)
+      var visitor = PendingWriteVisitor(transaction: transaction, rng: rng)
+      components?.value.visitComponent(place, &visitor)
       rng = visitor.rng
       for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && refusedMoves.count < Manager.refusedMovesLimit {
@@ -224,7 +224,7 @@ public struct Manager: Sendable {
       }
       if !visitor.hasWritten { continue }
       lastPart = place
-      propose(visitor.transaction.changes, by: place, at: now, rng: &rng)
+      proposeStoreChanges(visitor.transaction.changes, by: place, at: now, rng: &rng)
       break
     }
     flushComponentOutput(at: now, rng: &rng, into: &out)
@@ -239,12 +239,12 @@ public struct Manager: Sendable {
     if transaction.changes.isEmpty {
       startLeaderComponents(at: now, rng: &rng, into: &out)
     } else {
-      propose(transaction.changes, by: nil, at: now, rng: &rng)
+      proposeStoreChanges(transaction.changes, by: nil, at: now, rng: &rng)
     }
   }
 
-  private mutating func propose(_ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG) {
-    let entry = ManagerEntry(changes: changes)
+  private mutating func proposeStoreChanges(_ changes: [StoreChange], by part: Int?, at now: Instant, rng: inout SeededRNG) {
+    let entry = ManagerLogEntry(changes: changes)
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, rng: &rng)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
@@ -258,12 +258,12 @@ public struct Manager: Sendable {
     fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
     fresh.dispatcher.managersChanged(members, at: now)
-    var visitor = StartVisitor(store: store, now: now, rng: rng)
+    var visitor = ComponentStartVisitor(store: store, now: now, rng: rng)
     fresh.visitAll(&visitor)
     rng = visitor.rng
     components = CopyOnWriteBox(fresh)
     out.post(.leadershipChanged(isLeading: true))
-    retryWaiting(at: now, rng: &rng, into: &out)
+    retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
     proposeNextWrite(at: now, rng: &rng, into: &out)
   }
 
@@ -295,10 +295,10 @@ public struct Manager: Sendable {
     for reply in components?.value.control.takeAnswers() ?? [] {
       sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
     }
-    for order in components?.value.roles.drainActions() ?? [] { perform(order, at: now, rng: &rng) }
+    for order in components?.value.roles.drainActions() ?? [] { performRoleAction(order, at: now, rng: &rng) }
   }
 
-  private mutating func perform(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
+  private mutating func performRoleAction(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
     switch action {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
@@ -329,7 +329,7 @@ public enum ManagerAction: Sendable {
   /// Replace the log on disk with these bytes.
   case rewrite([UInt8])
   /// Deliver a reply to a call from this node.
-  indirect case answer(LocalCall, ManagerReply)
+  indirect case answer(LocalCallID, ManagerReply)
   /// The cluster store has changed; the node may report the change in its event stream.
   case changed(StoreEvent)
   /// This manager has gained or lost leadership.
@@ -343,7 +343,7 @@ public enum ManagerAction: Sendable {
 }
 
 /// Identifies a call that comes from the manager's own node.
-public enum LocalCall: Hashable, Sendable {
+public enum LocalCallID: Hashable, Sendable {
   /// A call from the agent, by call number.
   case agent(UInt64)
   /// A call from the certificate renewer, by call number.

@@ -5,7 +5,7 @@ import SwarmStore
 /// The payload of an entry in the managers' Raft log.
 ///
 /// The leader creates and encodes it once; every manager's log, disk and store share that value.
-public struct ManagerEntry: Sendable, Archivable {
+public struct ManagerLogEntry: Sendable, Archivable {
   /// The decoded content of an entry.
   public enum Body: Sendable {
     /// Store changes, in order. A snapshot holds the changes that rebuild the whole store.

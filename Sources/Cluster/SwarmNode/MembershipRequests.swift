@@ -3,7 +3,7 @@ import SimKernel
 import SwarmModel
 
 /// The resolved parameters of `docker swarm init`.
-public struct InitRequest: Sendable {
+public struct SwarmInitRequest: Sendable {
   /// The port on which the manager listens.
   public var listenPort = SwarmNode.managerPort
   /// The IP address to listen on, for nodes that share a machine; nil for the node's own.
@@ -28,7 +28,7 @@ public struct InitRequest: Sendable {
 }
 
 /// The resolved parameters of `docker swarm join`.
-public struct JoinRequest: Sendable {
+public struct SwarmJoinRequest: Sendable {
   /// The address of the manager to join through.
   public var remote: NetAddress
   /// The join token, as the user typed it.

@@ -9,11 +9,11 @@ import SwarmModel
 /// Calls and replies are `indirect` because they are ten times as large as Raft messages, which are far more frequent.
 public enum NodeMessage: Sendable {
   /// A Raft message between managers.
-  case raft(RaftMessage<ManagerEntry>)
+  case raft(RaftMessage<ManagerLogEntry>)
   /// The reply to a Raft message from a removed member, which must then stop permanently.
   case removedFromRaft
   /// A call, with the number that the caller gave it.
-  indirect case call(UInt64, ManagerCall, Caller)
+  indirect case call(UInt64, ManagerCall, CallerIdentity)
   /// A reply to a call. A streaming call has several.
   indirect case reply(UInt64, ManagerReply)
   /// The cancellation of a call by its caller.
@@ -21,7 +21,7 @@ public enum NodeMessage: Sendable {
 }
 
 /// The origin of a call: the node ID from the connection's certificate, and the source address.
-public struct Caller: Sendable {
+public struct CallerIdentity: Sendable {
   /// The calling node; nil if it has no certificate yet.
   public var node: NodeID?
   /// The caller's IP address.
@@ -57,7 +57,7 @@ public enum ManagerReply: Sendable {
   /// The certificate authority's reply to a node.
   case ca(CAReply)
   /// The reply to a Raft join: the new member's Raft ID, and all members.
-  case joined(RaftID, members: [RaftMember<ManagerEntry>])
+  case joined(RaftID, members: [RaftMember<ManagerLogEntry>])
   /// The control API's reply to a user.
   case control(Result<ControlReply, APIError>)
   /// One part of a log stream.

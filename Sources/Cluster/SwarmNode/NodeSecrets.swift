@@ -40,13 +40,13 @@ struct NodeSecrets: Sendable, Archivable {
   }
 
   /// Encodes the secrets file, encrypted with the unlock key if there is one.
-  func file(lockedBy key: UnlockKey?) -> [UInt8] {
+  func encodeFile(lockedBy key: UnlockKey?) -> [UInt8] {
     guard let key else { return [0] + archived() }
     return [1] + SealedBox.seal(archived(), key: key.bytes)
   }
 
   /// Parses a secrets file; nil if it is damaged.
-  static func read(_ bytes: [UInt8]) -> File? {
+  static func parseFile(_ bytes: [UInt8]) -> File? {
     let rest = Array(bytes.dropFirst())
     switch bytes.first {
     case 0: return NodeSecrets(archived: rest).map { .open($0) }
@@ -80,14 +80,14 @@ extension SwarmNode {
 
   mutating func saveSecrets() {
     guard let member = swarm else { return }
-    disk.replace(SwarmNode.secretsFile, with: [member.secrets.file(lockedBy: member.lockKey)])
+    disk.replace(SwarmNode.secretsFile, with: [member.secrets.encodeFile(lockedBy: member.lockKey)])
     disk.sync(SwarmNode.secretsFile)
   }
 
   /// Re-encrypts this node's secrets with a new unlock key, or stores them unencrypted if `key` is nil.
-  mutating func lock(with key: UnlockKey?) {
+  mutating func setUnlockKey(with key: UnlockKey?) {
     guard let member = swarm, member.identity != nil, member.lockKey != key else { return }
-    let records = readLog()
+    let records = readDecryptedWALRecords()
     swarm?.lockKey = key
     if key == nil {
       swarm?.secrets.dataKey = []
@@ -102,14 +102,14 @@ extension SwarmNode {
     disk.sync(SwarmNode.walFile)
   }
 
-  private func readLog() -> [[UInt8]] {
+  private func readDecryptedWALRecords() -> [[UInt8]] {
     let secrets = swarm?.secrets ?? NodeSecrets()
     return disk.records(SwarmNode.walFile).compactMap(secrets.decryptRecord)
   }
 
-  mutating func startWAL() {
+  mutating func createWAL() {
     guard let id = swarm?.manager?.value.raftID else { return }
-    let first: [RaftRecord<ManagerEntry>] = [.owner(id)]
+    let first: [RaftRecord<ManagerLogEntry>] = [.owner(id)]
     writeWAL(RaftWAL.encodeFile(first))
   }
 
@@ -121,9 +121,9 @@ extension SwarmNode {
 
   func encryptRecord(_ record: [UInt8]) -> [UInt8] { swarm?.secrets.encryptRecord(record) ?? record }
 
-  func readWAL() -> RaftPersistedState<ManagerEntry>? {
-    let bytes = readLog().flatMap { $0 }
+  func readWAL() -> RaftPersistedState<ManagerLogEntry>? {
+    let bytes = readDecryptedWALRecords().flatMap { $0 }
     if bytes.isEmpty { return nil }
-    return try? RaftWAL.read(bytes, of: ManagerEntry.self).durable
+    return try? RaftWAL.read(bytes, of: ManagerLogEntry.self).durable
   }
 }

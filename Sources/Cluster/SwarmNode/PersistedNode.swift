@@ -16,12 +16,12 @@ public struct PersistedNode: Sendable {
   }
 
   /// Returns the names of the objects that contain these bytes, for a corruption report.
-  public func users(of bytes: [UInt8]) -> [String] {
+  public func objectsContaining(of bytes: [UInt8]) -> [String] {
     engine.describeFilesAndImages(of: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
   /// Returns whether nothing has been written since the copy `old` was made.
-  public func isUntouched(since old: PersistedNode) -> Bool {
+  public func isUnchanged(since old: PersistedNode) -> Bool {
     engine.isUntouched(since: old.engine) && files.isUntouched(since: old.files)
   }
 
@@ -49,29 +49,29 @@ extension PersistedNode {
   public var isInSwarm: Bool { files.count(SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to one part since the copy `old` was made.
-  public func isUntouched(_ half: Part, since old: PersistedNode) -> Bool {
+  public func isUnchanged(_ half: Part, since old: PersistedNode) -> Bool {
     half == .engine ? engine.isUntouched(since: old.engine) : files.isUntouched(since: old.files)
   }
 
   /// Encodes the changes to one part since `old`, which may be an empty disk, in the form that `restore` reads.
-  public func changes(in half: Part, since old: PersistedNode) -> [[UInt8]] {
+  public func encodeChanges(in half: Part, since old: PersistedNode) -> [[UInt8]] {
     var a = Archive()
     var disk = self
-    disk.archive(half, &a, since: old)
+    disk.archivePartChanges(half, &a, since: old)
     return a.exactPieces
   }
 
   /// Restores one part of a new disk by applying changes to an empty one. Returns false if they are corrupt.
-  public mutating func restore(_ changes: [[[UInt8]]], as half: Part) -> Bool {
+  public mutating func restoreFromChanges(_ changes: [[[UInt8]]], as half: Part) -> Bool {
     if half == .engine { engine = .blank }
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
-      archive(half, &a, since: PersistedNode())
+      archivePartChanges(half, &a, since: PersistedNode())
       return a.isValid && a.isAtEnd
     }
   }
 
-  private mutating func archive(_ half: Part, _ a: inout Archive, since old: PersistedNode) {
+  private mutating func archivePartChanges(_ half: Part, _ a: inout Archive, since old: PersistedNode) {
     switch half {
     case .engine: engine.archiveChanges(&a, since: old.engine)
     case .swarm: files.archiveChanges(&a, since: old.files)

@@ -7,7 +7,7 @@ import SwarmModel
 import SwarmWorker
 
 /// A running node's swarm state: its identity, its agent, its manager if any, and pending role changes.
-struct SwarmMember: Sendable {
+struct SwarmMembership: Sendable {
   /// How the agent reaches a manager.
   enum AgentChannel: Sendable, Equatable {
     case local
@@ -21,7 +21,7 @@ struct SwarmMember: Sendable {
   }
 
   /// The state of a new manager's attempt to join the Raft cluster.
-  struct RaftJoin: Sendable {
+  struct RaftJoinAttempt: Sendable {
     var connection: ConnectionID?
     /// When to retry, or when the current attempt times out.
     var deadline: Instant?
@@ -45,7 +45,7 @@ struct SwarmMember: Sendable {
   var agent: Agent?
   /// The node's manager, if any. It is boxed because it is larger than all other fields and most nodes have none.
   var manager: CopyOnWriteBox<Manager>?
-  var raftJoin: RaftJoin?
+  var raftJoin: RaftJoinAttempt?
 
   var agentChannel: AgentChannel?
   /// The error that is about to end the agent's session; nil if the session simply times out.
@@ -59,7 +59,7 @@ struct SwarmMember: Sendable {
   var statusReports: [DispatcherCall] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
   var requestCalls = SortedMap<UInt64, RequestID>()
-  var certificate: CertificateRequest?
+  var certificate: CertificateRequester?
   var certificateChannel: CertificateChannel?
   var lastCall: UInt64 = 0
 
@@ -105,8 +105,8 @@ struct SwarmMember: Sendable {
   var isServing: Bool { manager != nil || raftJoin != nil }
 
   /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional manager.
-  mutating func findDeadline() -> Instant? {
-    var next = earliest(agent?.nextDeadline, manager?.value.findDeadline())
+  mutating func findNextDeadline() -> Instant? {
+    var next = earliest(agent?.nextDeadline, manager?.value.findNextDeadline())
     next = earliest(next, earliest(certificate?.nextDeadline, raftJoin?.deadline))
     return earliest(next, earliest(earliest(demotionDeadline, startupDeadline), earliest(renewAt, waitDeadline)))
   }

@@ -7,9 +7,9 @@ extension SwarmNode {
   /// The disk file that stores the address of a machine that has moved or received another machine's swarm directory.
   static let addressFile: String = "address"
 
-  mutating func listen() { for address in listenAddresses { uplink.listen(at: address) } }
+  mutating func startListening() { for address in listenAddresses { uplink.listen(at: address) } }
 
-  mutating func unlisten() { for address in listenAddresses { uplink.unlisten(at: address) } }
+  mutating func stopListening() { for address in listenAddresses { uplink.unlisten(at: address) } }
 
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
@@ -23,15 +23,15 @@ extension SwarmNode {
   }
 
   /// Changes the machine's IP address, which closes its connections. The node keeps advertising the old address.
-  public mutating func move(to address: IPv4Address, at now: Instant) {
-    unlisten()
+  public mutating func changeAddress(to address: IPv4Address, at now: Instant) {
+    stopListening()
     ip = address.description
     engine.config.address = address
     saveAddress()
-    if swarm?.isServing == true { listen() }
+    if swarm?.isServing == true { startListening() }
     for connection in connectionPurposes.keys {
       uplink.close(connection)
-      connectionLost(connection, because: nil, at: now)
+      handleConnectionLost(connection, because: nil, at: now)
     }
   }
 

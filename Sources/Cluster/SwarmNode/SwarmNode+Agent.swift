@@ -15,27 +15,27 @@ extension SwarmNode {
     guard let identity = swarm?.identity else { return }
     var actions = Outbox<AgentAction>()
     var agent = Agent(
-      node: identity.node, description: describe(), records: disk.records(SwarmNode.tasksFile), engine: engine)
+      node: identity.node, description: makeNodeDescription(), records: disk.records(SwarmNode.tasksFile), engine: engine)
     agent.start(at: now, engine: &docker.value, rng: &rng, into: &actions)
     swarm?.agent = agent
-    perform(&actions, at: now)
+    performAgentActions(&actions, at: now)
   }
 
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
   mutating func updateDescription(at now: Instant) {
-    let description = describe()
+    let description = makeNodeDescription()
     var actions = Outbox<AgentAction>()
     swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &actions)
-    perform(&actions, at: now)
+    performAgentActions(&actions, at: now)
   }
 
-  mutating func perform(_ actions: inout Outbox<AgentAction>, at now: Instant) {
+  mutating func performAgentActions(_ actions: inout Outbox<AgentAction>, at now: Instant) {
     while !actions.isEmpty {
-      for action in actions.drain() { perform(action, at: now, into: &actions) }
+      for action in actions.drain() { performAgentAction(action, at: now, into: &actions) }
     }
   }
 
-  private mutating func perform(
+  private mutating func performAgentAction(
     _ action: AgentAction, at now: Instant, into actions: inout Outbox<AgentAction>
   ) {
     switch action {
@@ -45,7 +45,7 @@ extension SwarmNode {
     case .disconnect:
       logFailedSession(at: now)
       disconnectAgent(at: now)
-    case .log(let error): journal.add(error, at: now)
+    case .log(let error): journal.appendEntry(error, at: now)
     case .registered: becomeActiveIfReady(at: now)
     case .message(let message): handleSessionMessage(message, at: now)
     case .record(let bytes):
@@ -101,22 +101,22 @@ extension SwarmNode {
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
     swarm?.agentCalls[number] = activity
-    let caller = Caller(node: nodeID, ip: advertisedIP)
+    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
     switch channel {
     case .remote(let connection, _):
       uplink.send(.call(number, .dispatcher(call), caller), on: connection)
     case .local:
       var out = Outbox<ManagerAction>()
-      swarm?.manager?.value.serveLocal(
+      swarm?.manager?.value.serveLocalCall(
         .dispatcher(call), from: caller, as: .agent(number), at: now, rng: &rng, into: &out)
-      perform(&out, at: now)
+      performManagerActions(&out, at: now)
     }
   }
 
   private mutating func logFailedSession(at now: Instant) {
     let cause = swarm?.sessionError.take() ?? "rpc error: code = DeadlineExceeded desc = context deadline exceeded"
     let backoff = swarm?.agent?.session.backoff ?? .zero
-    journal.add(LoggedError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
+    journal.appendEntry(LoggedError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
   }
 
   private mutating func disconnectAgent(at now: Instant) {
@@ -127,17 +127,17 @@ extension SwarmNode {
       uplink.close(connection)
     case .local:
       var out = Outbox<ManagerAction>()
-      for number in swarm?.agentCalls.keys ?? [] { swarm?.manager?.value.cancelLocal(.agent(number), into: &out) }
-      perform(&out, at: now)
+      for number in swarm?.agentCalls.keys ?? [] { swarm?.manager?.value.cancelLocalCall(.agent(number), into: &out) }
+      performManagerActions(&out, at: now)
     case nil: break
     }
     swarm?.agentChannel = nil
     swarm?.agentCalls.removeAll()
-    failRequestCalls()
+    failRequestsSentViaAgent()
   }
 
   mutating func deliverAgentReply(_ reply: ManagerReply, _ number: UInt64, at now: Instant) {
-    guard let activity = swarm?.agentCalls[number] else { return deliverRequestReply(reply, number) }
+    guard let activity = swarm?.agentCalls[number] else { return deliverControlReply(reply, number) }
     if reply.isLast { swarm?.agentCalls[number] = nil }
     var news = Outbox<AgentSession.Action>()
     switch reply {
@@ -152,7 +152,7 @@ extension SwarmNode {
     if news.isEmpty { return }
     var actions = Outbox<AgentAction>()
     swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &actions)
-    perform(&actions, at: now)
+    performAgentActions(&actions, at: now)
   }
 
   /// Applies a dispatcher session message: updates the known managers and trust root, and reacts to a role change.
@@ -176,7 +176,7 @@ extension SwarmNode {
     }
     if (hasNewRole || node.certificate.state == .rotate) && swarm?.certificate == nil {
       let planned = swarm?.renewAt
-      swarm?.renewAt = earliest(planned, now + SwarmMember.forcedRenewalDelay)
+      swarm?.renewAt = earliest(planned, now + SwarmMembership.forcedRenewalDelay)
     }
   }
 
@@ -196,7 +196,7 @@ extension SwarmNode {
       var before = object.value
       before.status.state = .unknown
       storeEvents.append(.node(old: Shared(before), new: object))
-      swarm?.ignoresStoreEventsUntil = now + SwarmMember.foundingEventDelay
+      swarm?.ignoresStoreEventsUntil = now + SwarmMembership.foundingEventDelay
     }
     if let waiting = member.waiting {
       swarm?.waiting = nil
@@ -205,7 +205,7 @@ extension SwarmNode {
     releaseStaleAttachments(at: now)
   }
 
-  mutating func wakeSwarm(at now: Instant) {
+  mutating func runDueSwarmTimers(at now: Instant) {
     if swarm == nil { return }
     if let due = swarm?.agent?.nextDeadline, due <= now {
       var actions = Outbox<AgentAction>()
@@ -214,17 +214,17 @@ extension SwarmNode {
         swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &actions)
       }
       swarm?.agent?.wakeSession(at: now, rng: &rng, into: &actions)
-      perform(&actions, at: now)
+      performAgentActions(&actions, at: now)
     }
-    if let due = swarm?.manager?.value.findDeadline(), due <= now {
+    if let due = swarm?.manager?.value.findNextDeadline(), due <= now {
       var out = Outbox<ManagerAction>()
-      swarm?.manager?.value.wake(at: now, rng: &rng, into: &out)
-      perform(&out, at: now)
+      swarm?.manager?.value.runDueTimers(at: now, rng: &rng, into: &out)
+      performManagerActions(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
-      var actions = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.wake(at: now, rng: &rng, into: &actions)
-      perform(&actions, at: now)
+      var actions = Outbox<CertificateRequester.Action>()
+      swarm?.certificate?.handleDeadline(at: now, rng: &rng, into: &actions)
+      performCertificateActions(&actions, at: now)
     }
     if let due = swarm?.raftJoin?.deadline, due <= now {
       if let connection = swarm?.raftJoin?.connection {

@@ -53,7 +53,7 @@ extension SwarmNode {
   public mutating func releaseAttachments(
     of container: ContainerID, on network: EngineNetworkID? = nil, at now: Instant
   ) {
-    release(
+    releaseAndDetach(
       standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
   }
 
@@ -73,15 +73,15 @@ extension SwarmNode {
       let isUp = container.endpoints.contains { $0.network == place.network && $0.isUp }
       return !isUp && container.state.status != .restarting
     }
-    release(left, at: now)
+    releaseAndDetach(left, at: now)
   }
 
-  private mutating func release(_ gone: [StandaloneAttachment], at now: Instant) {
+  private mutating func releaseAndDetach(_ gone: [StandaloneAttachment], at now: Instant) {
     guard !gone.isEmpty, localState == .active, let own = nodeID else { return }
     swarm?.standaloneAttachments.removeAll(where: gone.contains)
     saveAttachments()
     for place in gone {
-      sendNodeRequest(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
+      sendControlRequestAsNode(.detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in
         container.endpoints.contains { $0.network == place.network && (container.task != nil || $0.isUp) }

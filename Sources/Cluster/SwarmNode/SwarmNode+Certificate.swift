@@ -11,7 +11,7 @@ import SwarmWorker
 /// Source: moby/swarmkit `node/node.go`, `ca/renewer.go`, `ca/certificates.go`.
 extension SwarmNode {
   /// Schedules the renewal at a random whole minute between 50% and 80% of the certificate's lifetime.
-  mutating func scheduleRenewal(at now: Instant) {
+  mutating func scheduleCertificateRenewal(at now: Instant) {
     guard let certificate = swarm?.identity?.certificate else { return }
     let minutes = (certificate.notAfter - certificate.notBefore).seconds / 60
     let low = minutes / 2
@@ -24,28 +24,28 @@ extension SwarmNode {
   mutating func renewCertificate(at now: Instant) {
     swarm?.renewAt = nil
     guard let node = nodeID, swarm?.certificate == nil else { return }
-    swarm?.certificate = CertificateRequest(.renew(node), rng: &rng)
-    var actions = Outbox<CertificateRequest.Action>()
+    swarm?.certificate = CertificateRequester(.renew(node), rng: &rng)
+    var actions = Outbox<CertificateRequester.Action>()
     swarm?.certificate?.start(at: now, into: &actions)
-    perform(&actions, at: now)
+    performCertificateActions(&actions, at: now)
   }
 
-  mutating func perform(
-    _ actions: inout Outbox<CertificateRequest.Action>, at now: Instant
+  mutating func performCertificateActions(
+    _ actions: inout Outbox<CertificateRequester.Action>, at now: Instant
   ) {
     while !actions.isEmpty {
-      for action in actions.drain() { perform(action, at: now, into: &actions) }
+      for action in actions.drain() { performCertificateAction(action, at: now, into: &actions) }
     }
   }
 
-  private mutating func perform(
-    _ action: CertificateRequest.Action, at now: Instant,
-    into actions: inout Outbox<CertificateRequest.Action>
+  private mutating func performCertificateAction(
+    _ action: CertificateRequester.Action, at now: Instant,
+    into actions: inout Outbox<CertificateRequester.Action>
   ) {
     switch action {
-    case .connect: connectCertificate(at: now, into: &actions)
+    case .connect: connectToCA(at: now, into: &actions)
     case .call(let call):
-      let caller = Caller(node: nodeID, ip: advertisedIP)
+      let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
       swarm?.lastCall += 1
       let number = swarm?.lastCall ?? 0
       switch swarm?.certificateChannel {
@@ -53,33 +53,33 @@ extension SwarmNode {
         uplink.send(.call(number, .ca(call), caller), on: connection)
       case .local:
         var out = Outbox<ManagerAction>()
-        swarm?.manager?.value.serveLocal(
+        swarm?.manager?.value.serveLocalCall(
           .ca(call), from: caller, as: .certificate(number), at: now, rng: &rng, into: &out)
-        perform(&out, at: now)
+        performManagerActions(&out, at: now)
       case nil: break
       }
-    case .disconnect: disconnectCertificate(at: now)
+    case .disconnect: disconnectFromCA(at: now)
     case .obtained(let certificate, let key, let trust):
       installCertificate(certificate, key, trust, at: now)
-    case .failed(let refusal): certificateFailed(refusal, at: now)
+    case .failed(let refusal): handleCertificateFailure(refusal, at: now)
     }
   }
 
-  private mutating func connectCertificate(
-    at now: Instant, into actions: inout Outbox<CertificateRequest.Action>
+  private mutating func connectToCA(
+    at now: Instant, into actions: inout Outbox<CertificateRequester.Action>
   ) {
-    disconnectCertificate(at: now)
+    disconnectFromCA(at: now)
     // If this manager's agent had to connect to another manager, the certificate request goes there too.
     let other: String? =
       if case .remote(_, let peer)? = swarm?.agentChannel, swarm?.triesOtherManager == true { peer.addr } else { nil }
     if swarm?.manager != nil, other == nil {
       swarm?.certificateChannel = .local
-      swarm?.certificate?.connected(at: now, into: &actions)
+      swarm?.certificate?.handleConnected(at: now, into: &actions)
       return
     }
     let chosen = other ?? swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.certificate?.disconnected(.managerGone, at: now, into: &actions)
+      swarm?.certificate?.handleDisconnected(.managerGone, at: now, into: &actions)
       return
     }
     let connection = uplink.dial(to: address)
@@ -87,7 +87,7 @@ extension SwarmNode {
     swarm?.certificateChannel = .remote(connection)
   }
 
-  private mutating func disconnectCertificate(at now: Instant) {
+  private mutating func disconnectFromCA(at now: Instant) {
     if case .remote(let connection)? = swarm?.certificateChannel {
       connectionPurposes[connection] = nil
       uplink.close(connection)
@@ -96,24 +96,24 @@ extension SwarmNode {
   }
 
   mutating func deliverCertificateReply(_ reply: ManagerReply, at now: Instant) {
-    var actions = Outbox<CertificateRequest.Action>()
+    var actions = Outbox<CertificateRequester.Action>()
     switch reply {
-    case .ca(.root) where isRootInvalid(at: now):
+    case .ca(.root) where isRootCAOutsideValidity(at: now):
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
-      disconnectCertificate(at: now)
-      return certificateFailed(APIError(.system, text), at: now)
+      disconnectFromCA(at: now)
+      return handleCertificateFailure(APIError(.system, text), at: now)
     case .ca(let answer): swarm?.certificate?.handleReply(answer, at: now, rng: &rng, into: &actions)
     case .refused(let error):
       swarm?.certificate?.handleReply(.refused(error), at: now, rng: &rng, into: &actions)
     case .dispatcher, .joined, .control, .logs: break
     }
-    perform(&actions, at: now)
+    performCertificateActions(&actions, at: now)
   }
 
   /// Returns whether the node's clock is outside the root CA's validity period, which is assumed to start at time zero.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl backdates a root by five minutes.
-  private func isRootInvalid(at now: Instant) -> Bool {
+  private func isRootCAOutsideValidity(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     return skew != .zero && !(Duration.minutes(-5)...Duration.seconds(630_720_000)).contains(now + skew - .zero)
   }
@@ -121,7 +121,7 @@ extension SwarmNode {
   private mutating func installCertificate(
     _ certificate: Certificate, _ key: [UInt8], _ trust: TrustInfo, at now: Instant
   ) {
-    disconnectCertificate(at: now)
+    disconnectFromCA(at: now)
     let failures = swarm?.renewalFailures ?? 0
     swarm?.certificate = nil
     let isFirst = swarm?.identity == nil
@@ -140,9 +140,9 @@ extension SwarmNode {
     saveIdentity()
     saveSecrets()
     // A worker stores nothing that needs autolock.
-    if certificate.role == .worker { lock(with: nil) }
+    if certificate.role == .worker { setUnlockKey(with: nil) }
     updateDescription(at: now)
-    scheduleRenewal(at: now)
+    scheduleCertificateRenewal(at: now)
     let hasManager = swarm?.manager != nil || swarm?.raftJoin != nil
     if certificate.role == .worker { swarm?.demotionDeadline = nil }
     // A node removed from Raft does not rejoin because of a manager certificate that was issued before its demotion.
@@ -160,7 +160,7 @@ extension SwarmNode {
   mutating func handleDemotionTimeout(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true
-      swarm?.demotionDeadline = now + SwarmMember.demotionTimeout
+      swarm?.demotionDeadline = now + SwarmMembership.demotionTimeout
       if swarm?.certificate == nil { renewCertificate(at: now) }
       return
     }
@@ -172,12 +172,12 @@ extension SwarmNode {
   private mutating func backOffRenewal(after failures: Int64, at now: Instant) {
     swarm?.renewalFailures = failures + 1
     let bound = min(
-      SwarmMember.renewalBackoff + SwarmMember.renewalBackoff * (Int64(1) << min(failures, 10)),
-      SwarmMember.maxRenewalBackoff)
+      SwarmMembership.renewalBackoff + SwarmMembership.renewalBackoff * (Int64(1) << min(failures, 10)),
+      SwarmMembership.maxRenewalBackoff)
     swarm?.renewAt = now + rng.duration(in: .zero..<bound)
   }
 
-  private mutating func certificateFailed(_ refusal: APIError, at now: Instant) {
+  private mutating func handleCertificateFailure(_ refusal: APIError, at now: Instant) {
     swarm?.certificate = nil
     if swarm?.identity != nil {
       backOffRenewal(after: swarm?.renewalFailures ?? 0, at: now)

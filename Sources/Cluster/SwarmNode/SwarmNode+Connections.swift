@@ -10,12 +10,12 @@ import SwarmWorker
 /// Routes connection events to the component that each connection belongs to.
 extension SwarmNode {
   /// Returns whether this node's certificate has expired, so that it can neither make nor accept connections.
-  func hasExpired(at now: Instant) -> Bool {
+  func isCertificateExpired(at now: Instant) -> Bool {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
   /// Returns whether the node's clock is so skewed that certificates like its own appear expired or not yet valid.
-  func distrustsPeers(at now: Instant) -> Bool {
+  func clockSkewInvalidatesCertificates(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     guard skew != .zero, let certificate = swarm?.identity?.certificate else { return false }
     return now + skew < certificate.notBefore || now + skew > certificate.notAfter
@@ -27,19 +27,19 @@ extension SwarmNode {
     connectionPurposes.removeAll()
   }
 
-  mutating func connected(_ connection: ConnectionID, at now: Instant) {
-    if hasExpired(at: now) || distrustsPeers(at: now) {
+  mutating func handleConnected(_ connection: ConnectionID, at now: Instant) {
+    if isCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
       // The TLS handshake fails if a certificate is outside its validity period.
       uplink.close(connection)
-      connectionLost(connection, because: nil, at: now)
+      handleConnectionLost(connection, because: nil, at: now)
       return
     }
     switch connectionPurposes[connection] {
     case nil, .inbound: break
     case .peer:
       var out = Outbox<ManagerAction>()
-      swarm?.manager?.value.peerConnected(connection, at: now, rng: &rng, into: &out)
-      perform(&out, at: now)
+      swarm?.manager?.value.handlePeerConnected(connection, at: now, rng: &rng, into: &out)
+      performManagerActions(&out, at: now)
     case .probe(let ref, _):
       connectionPurposes[connection] = nil
       uplink.close(connection)
@@ -47,55 +47,55 @@ extension SwarmNode {
     case .agent:
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleConnected(at: now, into: &actions)
-      perform(&actions, at: now)
+      performAgentActions(&actions, at: now)
     case .certificate:
-      var actions = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.connected(at: now, into: &actions)
-      perform(&actions, at: now)
-    case .raftJoin: askToJoinRaft(on: connection, at: now)
+      var actions = Outbox<CertificateRequester.Action>()
+      swarm?.certificate?.handleConnected(at: now, into: &actions)
+      performCertificateActions(&actions, at: now)
+    case .raftJoin: sendRaftJoinRequest(on: connection, at: now)
     }
   }
 
   /// Notifies the component that owns a connection that it has closed, or could not be made because of `failure`.
-  mutating func connectionLost(
+  mutating func handleConnectionLost(
     _ connection: ConnectionID, because failure: DialFailure?, at now: Instant
   ) {
     guard let use = connectionPurposes.removeValue(connection) else { return }
     switch use {
     case .inbound:
       var out = Outbox<ManagerAction>()
-      swarm?.manager?.value.callerLost(connection, into: &out)
-      perform(&out, at: now)
+      swarm?.manager?.value.cancelCallsOnConnection(connection, into: &out)
+      performManagerActions(&out, at: now)
     case .peer:
       var out = Outbox<ManagerAction>()
-      swarm?.manager?.value.peerLost(connection, at: now, rng: &rng, into: &out)
-      perform(&out, at: now)
+      swarm?.manager?.value.handlePeerDisconnected(connection, at: now, rng: &rng, into: &out)
+      performManagerActions(&out, at: now)
     case .probe(let ref, let addr): reportProbeResult(ref, refusal: dialError(addr, failure), at: now)
     case .agent(let peer):
       let refusal = dialError(peer.addr, failure)
       swarm?.sessionError = refusal.message
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
-      perform(&actions, at: now)
+      performAgentActions(&actions, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
-      var actions = Outbox<CertificateRequest.Action>()
+      var actions = Outbox<CertificateRequester.Action>()
       let refusal = dialError(addr, failure)
-      swarm?.certificate?.disconnected(refusal, at: now, into: &actions)
-      perform(&actions, at: now)
-    case .raftJoin(let addr): raftJoinFailed(dialError(addr, failure), at: now)
+      swarm?.certificate?.handleDisconnected(refusal, at: now, into: &actions)
+      performCertificateActions(&actions, at: now)
+    case .raftJoin(let addr): handleRaftJoinFailure(dialError(addr, failure), at: now)
     }
   }
 
-  mutating func received(
+  mutating func handleNodeMessage(
     _ wire: NodeMessage, on connection: ConnectionID, at now: Instant
   ) {
     switch connectionPurposes[connection] {
     case nil, .probe: break
     case .inbound(let ip):
-      if hasExpired(at: now) {
+      if isCertificateExpired(at: now) {
         uplink.close(connection)
-        connectionLost(connection, because: nil, at: now)
+        handleConnectionLost(connection, because: nil, at: now)
         return
       }
       if swarm?.manager == nil {
@@ -120,8 +120,8 @@ extension SwarmNode {
     _ wire: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.received(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    swarm?.manager?.value.handleNodeMessage(wire, on: connection, from: ip, at: now, rng: &rng, into: &out)
+    performManagerActions(&out, at: now)
   }
 
   private mutating func reportProbeResult(
@@ -129,7 +129,7 @@ extension SwarmNode {
   ) {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    performManagerActions(&out, at: now)
   }
 
   /// Returns the error for a failed or closed connection. Source: Go `net.OpError`, as gRPC wraps it.

@@ -4,7 +4,7 @@ import SwarmModel
 
 extension SwarmNode {
   /// Returns the description that this node reports to the dispatcher.
-  public func describe() -> NodeDescription {
+  public func makeNodeDescription() -> NodeDescription {
     var description = NodeDescription()
     description.hostname = hostname
     description.architecture = "x86_64"

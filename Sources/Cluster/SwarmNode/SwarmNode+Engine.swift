@@ -34,7 +34,7 @@ extension SwarmNode {
   /// connection. The reply arrives as a completion.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
-  public mutating func sendNodeRequest(
+  public mutating func sendControlRequestAsNode(
     _ request: ControlRequest, for id: RequestID, at now: Instant
   ) {
     if swarm?.manager != nil {
@@ -48,11 +48,11 @@ extension SwarmNode {
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
     swarm?.requestCalls[number] = id
-    let caller = Caller(node: nodeID, ip: advertisedIP)
+    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
     uplink.send(.call(number, .control(request), caller), on: connection)
   }
 
-  mutating func deliverRequestReply(_ reply: ManagerReply, _ number: UInt64) {
+  mutating func deliverControlReply(_ reply: ManagerReply, _ number: UInt64) {
     guard let id = swarm?.requestCalls.removeValue(number) else { return }
     switch reply {
     case .control(let result): completions.append((id, .control(result)))
@@ -62,7 +62,7 @@ extension SwarmNode {
   }
 
   /// Fails the requests that were sent over the agent's connection, which has closed.
-  mutating func failRequestCalls() {
+  mutating func failRequestsSentViaAgent() {
     for id in swarm?.requestCalls.values ?? [] {
       completions.append((id, .refused(ControlError(.unavailable, "error reading from server: EOF"))))
     }

@@ -56,7 +56,7 @@ extension SwarmNode {
     switch word {
     case .reloaded(let flags):
       engine.config.daemon = flags
-      journal.add(.reloaded, at: now)
+      journal.appendEntry(.reloaded, at: now)
       let labels = JSON.array(flags.labels.map(JSON.string)).text
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
@@ -80,14 +80,14 @@ extension SwarmNode {
   /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`, `Join`), `daemon/cluster/noderunner.go` (`handleNodeExit`).
   private mutating func handleListenFailure(_ reason: String, at now: Instant) {
     guard let address = managerAddress, let member = swarm, let identity = member.identity else { return }
-    let refusal = APIError.cannotListen(on: address, reason)
+    let refusal = APIError.listenError(on: address, reason)
     if let waiting = member.waiting {
       completions.append((waiting, .swarm(.failure(refusal))))
-      if !member.isFromDisk { return endSwarm(PendingLeave(request: nil, node: identity.node), at: now) }
+      if !member.isFromDisk { return tearDownMembership(PendingLeave(request: nil, node: identity.node), at: now) }
     }
     closeConnections()
     uplink.unlisten(at: address)
-    var failed = SwarmMember()
+    var failed = SwarmMembership()
     failed.identity = identity
     failed.advertisedIP = member.advertisedIP
     failed.state = .error(refusal.message)

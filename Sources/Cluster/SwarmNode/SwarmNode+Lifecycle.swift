@@ -12,10 +12,10 @@ import SwarmWorker
 extension SwarmNode {
   /// Makes a new swarm with this node as its only manager. The request is answered when the node is active.
   public mutating func initSwarm(
-    _ request: InitRequest, for id: RequestID, at now: Instant
+    _ request: SwarmInitRequest, for id: RequestID, at now: Instant
   ) {
     // A backup may have been put in place while the engine ran.
-    if swarm == nil, request.forceNewCluster, (try? adoptFolderEdits(at: now)) != nil { bootSwarm(at: now) }
+    if swarm == nil, request.forceNewCluster, (try? loadEditedSwarmFiles(at: now)) != nil { restoreMembership(at: now) }
     if swarm != nil && request.forceNewCluster {
       forceNewCluster(request, for: id, at: now)
       return
@@ -24,7 +24,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.alreadyInSwarm))))
       return
     }
-    discardFolderEdits()
+    discardEditedSwarmFiles()
     var cluster = Cluster()
     cluster.id = ClusterID(drawnFrom: &rng)
     cluster.spec = request.spec
@@ -43,12 +43,12 @@ extension SwarmNode {
     identity.listenAddr = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     identity.advertiseAddr = advertise.description
     identity.availability = request.availability
-    var member = SwarmMember()
+    var member = SwarmMembership()
     member.identity = identity
     member.advertisedIP = advertise.ip
     member.ignoresStoreEventsUntil = .distantFuture
     member.waiting = id
-    member.waitDeadline = now + SwarmMember.joinTimeout
+    member.waitDeadline = now + SwarmMembership.joinTimeout
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
     var bootstrap = Bootstrap()
     bootstrap.cluster = cluster
@@ -56,24 +56,24 @@ extension SwarmNode {
     bootstrap.availability = request.availability
     bootstrap.hasEmptyPools = request.addressPool == []
     member.manager = CopyOnWriteBox(
-      .founding(
+      .makeForNewSwarm(
         node: identity.node, addr: identity.advertiseAddr, bootstrap: bootstrap, at: now, rng: &rng))
     // The first node's key is derived from the root CA's key, not drawn from the RNG.
     member.secrets.certificateKey = SHA256.digest(cluster.rootCA.key + Array(identity.node.description.utf8))
     swarm = member
     saveIdentity()
     saveSecrets()
-    lock(with: UnlockKey(cluster.unlockKey))
-    startWAL()
-    listen()
-    scheduleRenewal(at: now)
-    beginManager(at: now)
+    setUnlockKey(with: UnlockKey(cluster.unlockKey))
+    createWAL()
+    startListening()
+    scheduleCertificateRenewal(at: now)
+    startManager(at: now)
     startAgent(at: now)
   }
 
   /// Joins a swarm. The request is answered when the node is active, when the join has failed, or after 20 s.
   public mutating func joinSwarm(
-    _ request: JoinRequest, for id: RequestID, at now: Instant
+    _ request: SwarmJoinRequest, for id: RequestID, at now: Instant
   ) {
     if swarm != nil {
       completions.append((id, .swarm(.failure(.alreadyInSwarm))))
@@ -84,26 +84,26 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedJoinToken))))
       return
     }
-    discardFolderEdits()
-    var member = SwarmMember()
+    discardEditedSwarmFiles()
+    var member = SwarmMembership()
     member.joinAddr = request.remote.description
     let advertise = request.advertiseAddr ?? NetAddress(ip: ip, port: request.listenPort)
     member.joinAdvertise = advertise.description
     member.joinListen = NetAddress(ip: request.listenIP ?? ip, port: request.listenPort).description
     member.advertisedIP = advertise.ip
     member.waiting = id
-    member.waitDeadline = now + SwarmMember.joinTimeout
+    member.waitDeadline = now + SwarmMembership.joinTimeout
     member.knownManagers = [ManagerPeer(node: nil, addr: request.remote.description)]
-    member.certificate = CertificateRequest(
+    member.certificate = CertificateRequester(
       .join(token, text: request.token, availability: request.availability), rng: &rng)
     swarm = member
-    var actions = Outbox<CertificateRequest.Action>()
+    var actions = Outbox<CertificateRequester.Action>()
     swarm?.certificate?.start(at: now, into: &actions)
-    perform(&actions, at: now)
+    performCertificateActions(&actions, at: now)
   }
 
   /// Unlocks a locked manager with the unlock key.
-  public mutating func unlock(_ key: String, for id: RequestID, at now: Instant) {
+  public mutating func unlockSwarm(_ key: String, for id: RequestID, at now: Instant) {
     if let refusal = swarmStatus.unlockError {
       completions.append((id, .swarm(.failure(refusal))))
       return
@@ -112,7 +112,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedUnlockKey))))
       return
     }
-    guard case .sealed(let sealed)? = disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.read),
+    guard case .sealed(let sealed)? = disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.parseFile),
       let secrets = NodeSecrets(sealed, unlockedBy: key)
     else {
       completions.append((id, .swarm(.failure(.wrongUnlockKey))))
@@ -121,8 +121,8 @@ extension SwarmNode {
     swarm?.secrets = secrets
     swarm?.lockKey = key
     swarm?.waiting = id
-    swarm?.waitDeadline = now + SwarmMember.joinTimeout
-    startMember(at: now)
+    swarm?.waitDeadline = now + SwarmMembership.joinTimeout
+    startManagerAndAgent(at: now)
   }
 
   /// Leaves the swarm, removing the task containers and all swarm state.
@@ -137,32 +137,32 @@ extension SwarmNode {
     }
     let node = member.identity?.node ?? NodeID(raw: 0)
     if let waiting = member.waiting { completions.append((waiting, .swarm(.failure(.joinTimeout)))) }
-    endSwarm(PendingLeave(request: id, node: node), at: now)
+    tearDownMembership(PendingLeave(request: id, node: node), at: now)
   }
 
   /// Completes a pending leave once the last task container has been removed.
-  mutating func finishLeavingIfDrained() {
+  mutating func finishLeaveIfTasksRemoved() {
     guard let left = departure, !engine.containers.contains(where: { $0.task != nil }) else { return }
     departure = nil
     for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
     if let request = left.request { completions.append((request, .swarm(.success(left.node)))) }
   }
 
-  private func leaveError(_ member: SwarmMember) -> APIError? {
+  private func leaveError(_ member: SwarmMembership) -> APIError? {
     if member.state == .locked { return .leaveLocked }
     guard let manager = member.manager?.value else { return nil }
     let view = manager.view
     let reachable = view.members.count { $0.isReachable }
-    return .leaveAsManager(
+    return .managerLeaveError(
       isActive: true, isReachable: view.member(on: manager.node)?.isReachable ?? false,
       counts: !manager.reachesLeader ? nil : (reachable, view.members.count - reachable))
   }
 
   /// Tears down the node's swarm membership: connections, task containers and files.
-  mutating func endSwarm(_ left: PendingLeave, at now: Instant) {
+  mutating func tearDownMembership(_ left: PendingLeave, at now: Instant) {
     closeConnections()
-    unlisten()
-    failRequests(.inactive)
+    stopListening()
+    failPendingManagerRequests(.inactive)
     swarm = nil
     engine.isInSwarm = false
     var out = Outbox<EngineNotice>()
@@ -181,26 +181,26 @@ extension SwarmNode {
       SwarmNode.identityFile, SwarmNode.secretsFile, SwarmNode.walFile, SwarmNode.tasksFile, SwarmNode.attachmentsFile,
     ]
     for file in files { disk.remove(file) }
-    discardFolderEdits()
+    discardEditedSwarmFiles()
     departure = left
-    finishLeavingIfDrained()
+    finishLeaveIfTasksRemoved()
   }
 
   /// Keeps the cluster's data, with this node as its only manager.
   private mutating func forceNewCluster(
-    _ request: InitRequest, for id: RequestID, at now: Instant
+    _ request: SwarmInitRequest, for id: RequestID, at now: Instant
   ) {
     guard let identity = swarm?.identity, swarm?.manager != nil else {
       completions.append((id, .swarm(.failure(NodeSwarmStatus.worker.notManagerError ?? .notInSwarm))))
       return
     }
     closeConnections()
-    failRequests(.managerStarting)
-    let entry = ManagerEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
+    failPendingManagerRequests(.managerStarting)
+    let entry = ManagerLogEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
     guard var durable = readWAL() else { return }
     _ = durable.forceNewCluster(payload: Shared(entry), size: entry.size)
     writeWAL(RaftWAL.encodeFile(durable.records))
-    var member = SwarmMember()
+    var member = SwarmMembership()
     member.identity = identity
     member.secrets = swarm?.secrets ?? NodeSecrets()
     member.lockKey = swarm?.lockKey
@@ -211,21 +211,21 @@ extension SwarmNode {
     member.waiting = id
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
     member.manager = CopyOnWriteBox(
-      .restarting(
+      .makeFromPersistedState(
         node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
     swarm = member
     loadAttachments()
-    scheduleRenewal(at: now)
-    beginManager(at: now)
+    scheduleCertificateRenewal(at: now)
+    startManager(at: now)
     startAgent(at: now)
   }
 
   // MARK: Disk
 
   /// Restores the node's swarm membership from its disk.
-  mutating func bootSwarm(at now: Instant) {
+  mutating func restoreMembership(at now: Instant) {
     guard let identity = storedIdentity else { return }
-    var member = SwarmMember()
+    var member = SwarmMembership()
     member.identity = identity
     member.isFromDisk = true
     member.remotes = identity.remotes
@@ -235,26 +235,26 @@ extension SwarmNode {
     loadAttachments()
     // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
-    switch disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.read) {
+    switch disk.records(SwarmNode.secretsFile).first.flatMap(NodeSecrets.parseFile) {
     case .open(let secrets)?: swarm?.secrets = secrets
     case .sealed?:
       swarm?.state = .locked
       return
     case nil: break
     }
-    swarm?.startupDeadline = now + SwarmMember.joinTimeout
-    startMember(at: now)
+    swarm?.startupDeadline = now + SwarmMembership.joinTimeout
+    startManagerAndAgent(at: now)
     if case .error? = swarm?.state { swarm?.startupDeadline = nil }
   }
 
   /// Starts the manager and the agent, at boot or after an unlock.
-  private mutating func startMember(at now: Instant) {
+  private mutating func startManagerAndAgent(at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    if hasExpired(at: now) || distrustsPeers(at: now) {
+    if isCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
       // An invalid certificate cannot be renewed, so the node stays out until it leaves and joins again.
       let text = invalidCertificateMessage(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
-      journal.add(LoggedError("cluster exited with error", cause: text), at: now)
+      journal.appendEntry(LoggedError("cluster exited with error", cause: text), at: now)
       if let waiting = swarm?.waiting {
         swarm?.waiting = nil
         completions.append(
@@ -263,14 +263,14 @@ extension SwarmNode {
       return
     }
     swarm?.state = .pending
-    scheduleRenewal(at: now)
+    scheduleCertificateRenewal(at: now)
     if identity.certificate.role == .manager {
       if let durable = readWAL() {
         swarm?.manager = CopyOnWriteBox(
-          .restarting(
+          .makeFromPersistedState(
             node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
-        listen()
-        beginManager(at: now)
+        startListening()
+        startManager(at: now)
       } else {
         startRaftJoin(at: now)
       }

@@ -19,10 +19,10 @@ extension SwarmNode {
       return
     }
     var out = Outbox<ManagerAction>()
-    let caller = Caller(node: nodeID, ip: advertisedIP)
-    swarm?.manager?.value.serveLocal(
+    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    swarm?.manager?.value.serveLocalCall(
       .control(request), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    performManagerActions(&out, at: now)
   }
 
   /// Subscribes an Engine API request to service or task logs. The lines arrive as completions.
@@ -30,19 +30,19 @@ extension SwarmNode {
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    let caller = Caller(node: nodeID, ip: advertisedIP)
-    swarm?.manager?.value.serveLocal(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    swarm?.manager?.value.serveLocalCall(.logs(selector), from: caller, as: .request(id), at: now, rng: &rng, into: &out)
+    performManagerActions(&out, at: now)
   }
 
   /// Cancels the pending calls of an Engine API request and discards its completions.
-  public mutating func cancel(_ id: RequestID, at now: Instant) {
+  public mutating func cancelRequest(_ id: RequestID, at now: Instant) {
     if swarm?.waiting == id { swarm?.waiting = nil }
     completions.removeAll { $0.request == id }
     for (number, request) in swarm?.requestCalls ?? [:] where request == id { swarm?.requestCalls[number] = nil }
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.cancelLocal(.request(id), into: &out)
-    perform(&out, at: now)
+    swarm?.manager?.value.cancelLocalCall(.request(id), into: &out)
+    performManagerActions(&out, at: now)
   }
 
   /// The node's swarm status, which decides whether its API accepts manager requests.
@@ -56,22 +56,22 @@ extension SwarmNode {
     return .worker
   }
 
-  mutating func beginManager(at now: Instant) {
+  mutating func startManager(at now: Instant) {
     var out = Outbox<ManagerAction>()
     if engine.config.behavesAsInFormat1 { swarm?.manager?.value.updateBehavior = .plain }
     let taskLimit = engine.config.taskLimit
     swarm?.manager?.value.taskLimit = taskLimit
-    swarm?.manager?.value.begin(at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    swarm?.manager?.value.start(at: now, rng: &rng, into: &out)
+    performManagerActions(&out, at: now)
   }
 
-  mutating func perform(_ out: inout Outbox<ManagerAction>, at now: Instant) {
+  mutating func performManagerActions(_ out: inout Outbox<ManagerAction>, at now: Instant) {
     while !out.isEmpty {
-      for action in out.drain() { perform(action, at: now, into: &out) }
+      for action in out.drain() { performManagerAction(action, at: now, into: &out) }
     }
   }
 
-  private mutating func perform(
+  private mutating func performManagerAction(
     _ action: ManagerAction, at now: Instant, into out: inout Outbox<ManagerAction>
   ) {
     switch action {
@@ -80,7 +80,7 @@ extension SwarmNode {
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       let connection = uplink.dial(to: address)
       connectionPurposes[connection] = .peer
-      swarm?.manager?.value.peerDialled(id, on: connection)
+      swarm?.manager?.value.recordPeerConnection(id, on: connection)
     case .probe(let ref, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       connectionPurposes[uplink.dial(to: address)] = .probe(ref, addr: addr)
@@ -99,20 +99,20 @@ extension SwarmNode {
       if now >= swarm?.ignoresStoreEventsUntil ?? now { storeEvents.append(event) }
       if case .cluster(_, let new?) = event {
         // A manager encrypts its data with the cluster's unlock key as soon as it learns the key.
-        lock(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
+        setUnlockKey(with: new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
       }
-    case .log(let error): journal.add(error, at: now)
+    case .log(let error): journal.appendEntry(error, at: now)
     case .failed(let cause): stopRaft(because: cause, at: now)
     case .leadershipChanged: break
     case .removed:
       stopManager(at: now)
-      swarm?.demotionDeadline = now + SwarmMember.demotionTimeout
+      swarm?.demotionDeadline = now + SwarmMembership.demotionTimeout
       swarm?.hasAskedForDemotion = false
     }
   }
 
   private mutating func deliverLocalReply(
-    _ local: LocalCall, _ reply: ManagerReply, at now: Instant
+    _ local: LocalCallID, _ reply: ManagerReply, at now: Instant
   ) {
     switch local {
     case .agent(let number): deliverAgentReply(reply, number, at: now)
@@ -128,10 +128,10 @@ extension SwarmNode {
   }
 
   private static let fullDiskError: String =
-    "failed to save entries to storage: failed to save raft log entries: write \(SwarmFolder.log): no space left on device"
+    "failed to save entries to storage: failed to save raft log entries: write \(SwarmDirectoryLayout.log): no space left on device"
 
   private mutating func stopRaft(because cause: String, at now: Instant) {
-    journal.add(LoggedError("raft node stopped", cause: cause), at: now)
+    journal.appendEntry(LoggedError("raft node stopped", cause: cause), at: now)
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .refused(ControlError(.canceled, "context canceled"))))
     }
@@ -141,7 +141,7 @@ extension SwarmNode {
   /// Stops the manager, leaving the node a worker or about to become one. The Raft log is deleted unless `keepingLog`.
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
-    if !keepingLog { failRequests(.worker) }
+    if !keepingLog { failPendingManagerRequests(.worker) }
     for (connection, use) in connectionPurposes {
       switch use {
       case .inbound, .peer, .probe, .raftJoin:
@@ -150,7 +150,7 @@ extension SwarmNode {
       case .agent, .certificate: break
       }
     }
-    unlisten()
+    stopListening()
     swarm?.manager = nil
     swarm?.raftJoin = nil
     if !keepingLog { disk.remove(SwarmNode.walFile) }
@@ -158,18 +158,18 @@ extension SwarmNode {
       swarm?.agentChannel = nil
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
-      perform(&actions, at: now)
+      performAgentActions(&actions, at: now)
     }
     if swarm?.certificateChannel == .local {
       swarm?.certificateChannel = nil
-      var actions = Outbox<CertificateRequest.Action>()
-      swarm?.certificate?.disconnected(.managerGone, at: now, into: &actions)
-      perform(&actions, at: now)
+      var actions = Outbox<CertificateRequester.Action>()
+      swarm?.certificate?.handleDisconnected(.managerGone, at: now, into: &actions)
+      performCertificateActions(&actions, at: now)
     }
   }
 
   /// Fails the pending requests of this node's manager, with the error for the given status.
-  mutating func failRequests(_ standing: NodeSwarmStatus) {
+  mutating func failPendingManagerRequests(_ standing: NodeSwarmStatus) {
     guard let refusal = standing.notManagerError else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .swarm(.failure(refusal))))
@@ -180,40 +180,40 @@ extension SwarmNode {
 
   /// Connects to a known manager to request Raft membership.
   mutating func startRaftJoin(at now: Instant) {
-    if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMember.RaftJoin() }
-    listen()
+    if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMembership.RaftJoinAttempt() }
+    startListening()
     let own = swarm?.identity?.advertiseAddr
     let chosen = swarm?.joinAddr ?? swarm?.remotes.select(rng: &rng, excluding: own)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
-      swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
+      swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinPause
       return
     }
     let connection = uplink.dial(to: address)
     connectionPurposes[connection] = .raftJoin(addr: addr)
     swarm?.raftJoin?.connection = connection
-    swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinTimeout
+    swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinTimeout
   }
 
-  mutating func askToJoinRaft(on connection: ConnectionID, at now: Instant) {
+  mutating func sendRaftJoinRequest(on connection: ConnectionID, at now: Instant) {
     guard let identity = swarm?.identity else { return }
     let call = ManagerCall.join(node: identity.node, addr: identity.advertiseAddr)
     uplink.send(
-      .call(0, call, Caller(node: identity.node, ip: advertisedIP)), on: connection)
+      .call(0, call, CallerIdentity(node: identity.node, ip: advertisedIP)), on: connection)
   }
 
   /// Handles a failed Raft join. A node that is joining the swarm gives up; a promoted node retries.
   ///
   /// Source: moby/moby `daemon/cluster/noderunner.go` (`handleNodeExit`).
-  mutating func raftJoinFailed(_ refusal: APIError, at now: Instant) {
+  mutating func handleRaftJoinFailure(_ refusal: APIError, at now: Instant) {
     if let waiting = swarm?.waiting {
       let text = "manager stopped: can't initialize raft node: \(refusal.message)"
       completions.append((waiting, .swarm(.failure(APIError(.system, text)))))
       swarm?.waiting = nil
-      endSwarm(PendingLeave(request: nil, node: nodeID ?? NodeID(raw: 0)), at: now)
+      tearDownMembership(PendingLeave(request: nil, node: nodeID ?? NodeID(raw: 0)), at: now)
       return
     }
     swarm?.raftJoin?.connection = nil
-    swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
+    swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinPause
   }
 
   mutating func handleRaftJoinReply(
@@ -225,23 +225,23 @@ extension SwarmNode {
       guard case .refused(let error) = reply, error.code == .unavailable else {
         // Another member is joining, or the leader is changing, so the join is retried.
         swarm?.raftJoin?.connection = nil
-        swarm?.raftJoin?.deadline = now + SwarmMember.raftJoinPause
+        swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinPause
         return
       }
-      raftJoinFailed(APIError(error), at: now)
+      handleRaftJoinFailure(APIError(error), at: now)
       return
     }
     let early = swarm?.raftJoin?.early ?? []
     swarm?.raftJoin = nil
     swarm?.joinAddr = nil
     swarm?.manager = CopyOnWriteBox(
-      .joining(
+      .makeForRaftJoin(
         node: identity.node, addr: identity.advertiseAddr, id: id, members: members, at: now, rng: &rng))
-    startWAL()
-    beginManager(at: now)
+    createWAL()
+    startManager(at: now)
     for (source, wire) in early {
       guard case .inbound = connectionPurposes[source] else { continue }
-      received(wire, on: source, at: now)
+      handleNodeMessage(wire, on: source, at: now)
     }
     becomeActiveIfReady(at: now)
   }

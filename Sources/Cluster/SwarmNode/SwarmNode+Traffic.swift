@@ -9,7 +9,7 @@ import SwarmWorker
 extension SwarmNode {
   /// Returns the address of the node's load balancer on a swarm network; nil if it has none. Containers see it as the
   /// source address of connections that this node has balanced.
-  public func balancerAddress(on network: EngineNetworkID) -> IPv4Address? {
+  public func loadBalancerAddress(on network: EngineNetworkID) -> IPv4Address? {
     for attachment in ownAttachments where EngineNetworkID(attachment.network.value.id) == network {
       return attachment.addresses.first.flatMap { IPv4Address(String($0.prefix { $0 != "/" })) }
     }
@@ -23,7 +23,7 @@ extension SwarmNode {
   public mutating func drainEndpointEvents() -> [EndpointEvent] { engine.drainEndpointEvents() }
 
   /// Reserves the routing mesh's published ports on this node.
-  public mutating func occupy(_ ports: [MeshPort]) { engine.reserveMeshPorts(ports) }
+  public mutating func reserveMeshPorts(_ ports: [MeshPort]) { engine.reserveMeshPorts(ports) }
 
   /// The TCP ports on which the machine's own services listen: the swarm's on a member, and an NFS server's.
   public var ownPorts: [UInt16] {

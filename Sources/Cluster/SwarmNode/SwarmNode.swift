@@ -54,7 +54,7 @@ public struct SwarmNode: Sendable {
   public var uplink = Uplink<NodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
-  var swarm: SwarmMember?
+  var swarm: SwarmMembership?
   /// A leave that is waiting for the last task container to be removed.
   var departure: PendingLeave?
   var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
@@ -150,7 +150,7 @@ public struct SwarmNode: Sendable {
   public var raftID: RaftID? { swarm?.manager?.value.raft.id }
   /// Returns the manager's Raft log entry at an index; nil on a worker, or if it was compacted or does not exist yet.
   @inline(__always)  // Otherwise the whole node is copied for the call.
-  public func logEntry(at index: UInt64) -> RaftEntry<ManagerEntry>? { swarm?.manager?.value.raft.entry(at: index) }
+  public func logEntry(at index: UInt64) -> RaftEntry<ManagerLogEntry>? { swarm?.manager?.value.raft.entry(at: index) }
   /// The cluster store as this node's manager has applied it; nil on a worker.
   public var store: Store? { swarm?.manager?.value.store }
   /// Whether the node's manager is the leader.
@@ -176,54 +176,54 @@ public struct SwarmNode: Sendable {
   /// The secrets that the node's agent holds.
   public var heldSecrets: [SecretID] { swarm?.agent?.heldSecrets ?? [] }
   /// Returns a description of the agent's state for a task; nil if the agent does not know the task.
-  public func summary(of task: TaskID) -> String? { swarm?.agent?.summary(of: task) }
+  public func agentTaskSummary(of task: TaskID) -> String? { swarm?.agent?.summary(of: task) }
   /// Returns the container of a task that the agent knows; nil if there is none.
-  public func container(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
+  public func containerID(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
   /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional swarm state.
-  public mutating func findDeadline() -> Instant? {
+  public mutating func findNextDeadline() -> Instant? {
     if !isUp { return nil }
-    return earliest(engine.nextDeadline, swarm?.findDeadline())
+    return earliest(engine.nextDeadline, swarm?.findNextDeadline())
   }
 
   // MARK: Inputs
 
   /// Runs the engine and swarm timers that are due.
-  public mutating func wake(at now: Instant) {
+  public mutating func runDueTimers(at now: Instant) {
     if !isUp { return }
     advanceEngine(at: now)
-    wakeSwarm(at: now)
+    runDueSwarmTimers(at: now)
     advanceEngine(at: now)
   }
 
   /// Routes a connection event (accepted, connected, failed, closed or a message) to the connection's owner.
-  public mutating func handle(
+  public mutating func handleNetworkEvent(
     _ notice: NetworkNotice<NodeMessage>, at now: Instant, ips: (HostID) -> String
   ) {
     if !isUp { return }
     switch notice {
     case .accepted(let connection, let from):
-      if swarm?.isServing == true, !distrustsPeers(at: now) {
+      if swarm?.isServing == true, !clockSkewInvalidatesCertificates(at: now) {
         connectionPurposes[connection] = .inbound(ip: hosted == nil ? ips(from) : ip)
       } else {
         uplink.close(connection)
       }
-    case .connected(let connection): connected(connection, at: now)
+    case .connected(let connection): handleConnected(connection, at: now)
     case .failed(let connection, let failure):
-      connectionLost(connection, because: failure, at: now)
-    case .closed(let connection): connectionLost(connection, because: nil, at: now)
-    case .received(let connection, let wire): received(wire, on: connection, at: now)
+      handleConnectionLost(connection, because: failure, at: now)
+    case .closed(let connection): handleConnectionLost(connection, because: nil, at: now)
+    case .received(let connection, let wire): handleNodeMessage(wire, on: connection, at: now)
     }
     advanceEngine(at: now)
   }
 
   /// Marks this many Raft log records as durable after a disk sync, and resumes the manager's Raft processing.
-  public mutating func diskSynced(records: Int, at now: Instant) {
+  public mutating func handleDiskSynced(records: Int, at now: Instant) {
     if !isUp { return }
     disk.sync(SwarmNode.walFile, upTo: records)
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.persisted(at: now, rng: &rng, into: &out)
-    perform(&out, at: now)
+    swarm?.manager?.value.resumeAfterPersist(at: now, rng: &rng, into: &out)
+    performManagerActions(&out, at: now)
     advanceEngine(at: now)
   }
 
@@ -246,7 +246,7 @@ public struct SwarmNode: Sendable {
   }
 
   /// Removes and returns the pending engine events, oldest first.
-  public mutating func drainNotices() -> [EngineNotice] {
+  public mutating func drainEngineNotices() -> [EngineNotice] {
     defer { notices = [] }
     return notices
   }
@@ -267,7 +267,7 @@ public struct SwarmNode: Sendable {
   public mutating func crash(losingPower: Bool, at now: Instant) {
     if !isUp { return }
     isUp = false
-    journal.add(engine.isShuttingDown ? .stopped : .killed, at: now)
+    journal.appendEntry(engine.isShuttingDown ? .stopped : .killed, at: now)
     if losingPower { disk.losePower() }
     swarm = nil
     departure = nil
@@ -297,13 +297,13 @@ public struct SwarmNode: Sendable {
     changeEngine(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
   }
 
-  public mutating func setCondition(_ condition: MachineCondition) {
+  public mutating func setMachineCondition(_ condition: MachineCondition) {
     if engine.condition != condition { engine.condition = condition }
     if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
 
   /// Erases the disk of a machine that is down, which loses its swarm membership and its containers.
-  public mutating func wipe() {
+  public mutating func wipeDisk() {
     if isUp { return }
     let hasMoved = kept.address != nil
     disk = Disk(syncTime: disk.syncTime)
@@ -316,12 +316,12 @@ public struct SwarmNode: Sendable {
   public mutating func boot(at now: Instant) {
     if isUp { return }
     isUp = true
-    journal.add(.started, at: now)
+    journal.appendEntry(.started, at: now)
     uplink.powerOn()
     var out = Outbox<EngineNotice>()
     engine.boot(at: now, into: &out)
     notices += out.drain()
-    bootSwarm(at: now)
+    restoreMembership(at: now)
     advanceEngine(at: now)
   }
 
@@ -344,11 +344,11 @@ public struct SwarmNode: Sendable {
     for notice in fresh {
       swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &actions)
     }
-    perform(&actions, at: now)
+    performAgentActions(&actions, at: now)
     if swarm?.standaloneAttachments.isEmpty == false {
       for notice in fresh { releaseAttachments(after: notice, at: now) }
     }
-    finishLeavingIfDrained()
+    finishLeaveIfTasksRemoved()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }
   }
 }

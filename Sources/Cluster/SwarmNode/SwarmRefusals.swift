@@ -90,7 +90,7 @@ extension APIError {
 
   /// Returns the error for a manager that leaves without force. `counts` counts the managers, including this one, and
   /// is nil if they could not be queried. `isActive` is whether the manager serves the control API.
-  public static func leaveAsManager(
+  public static func managerLeaveError(
     isActive: Bool, isReachable: Bool, counts: (reachable: Int, unreachable: Int)?
   ) -> APIError {
     var text = "You are attempting to leave the swarm on a node that is participating as a manager. "
@@ -113,26 +113,26 @@ extension APIError {
 // Address resolution errors. Source: moby/moby `daemon/cluster/listen_addr.go`.
 
 extension APIError {
-  private static func address(_ text: String) -> APIError { APIError(.invalidParameter, text) }
+  private static func invalidAddressError(_ text: String) -> APIError { APIError(.invalidParameter, text) }
 
   /// The error for a listen address that is neither an IP address nor an interface.
-  public static let badListenAddress = address(
+  public static let badListenAddress = invalidAddressError(
     "listen address must be an IP address or network interface (with optional port number)")
   /// The error for an advertise address that is neither an IP address nor an interface.
-  public static let badAdvertiseAddress = address(
+  public static let badAdvertiseAddress = invalidAddressError(
     "advertise address must be a non-zero IP address or network interface (with optional port number)")
   /// The error for an invalid default advertise address in the daemon's configuration.
-  public static let badDefaultAdvertiseAddress = address(
+  public static let badDefaultAdvertiseAddress = invalidAddressError(
     "default advertise address must be a non-zero IP address or network interface (without a port number)")
   /// Returns the error for a listen address that cannot be bound.
-  public static func cannotListen(on address: NetAddress, _ reason: String) -> APIError {
+  public static func listenError(on address: NetAddress, _ reason: String) -> APIError {
     APIError(.system, "manager stopped: failed to listen on remote API address: listen tcp \(address): bind: \(reason)")
   }
   /// The error for a data path address that is neither an IP address nor an interface.
-  public static let badDataPathAddress = address(
+  public static let badDataPathAddress = invalidAddressError(
     "data path address must be a non-zero IP address or network interface (without a port number)")
   /// Returns the error for a listen address that cannot be parsed.
-  public static func unparsableListenAddress(_ text: String) -> APIError {
-    address("could not parse listen address \(text)")
+  public static func unparsableListenAddressError(_ text: String) -> APIError {
+    invalidAddressError("could not parse listen address \(text)")
   }
 }

@@ -51,7 +51,7 @@ public struct PersistedWorld: Sendable {
   /// names of the lab's initial nodes.
   public func users(of bytes: [UInt8], planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
-      node.users(of: bytes).map { "\($0) on \(name)" }
+      node.objectsContaining(of: bytes).map { "\($0) on \(name)" }
     }
   }
 
@@ -71,7 +71,7 @@ public struct PersistedWorld: Sendable {
     a.field(&hasOtherFaults)
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: oldOutside)
-    var touched = disks.filter { !$0.disk.isUntouched(since: nodes[$0.host.index]) }
+    var touched = disks.filter { !$0.disk.isUnchanged(since: nodes[$0.host.index]) }
     a.list(&touched, (HostID(0), PersistedNode())) { a, node in
       a.field(&node.host.number)
       node.disk.archiveChanges(&a, since: nodes[node.host.index])

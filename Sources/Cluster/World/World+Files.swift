@@ -22,7 +22,7 @@ extension World {
   }
 
   mutating func apply(_ changes: FileChanges, to host: HostID) {
-    nodeSlots[host].node.write(changes)
+    nodeSlots[host].node.applyFileChanges(changes)
     propagateFileChanges(at: host)
   }
 
@@ -88,7 +88,7 @@ extension World {
     guard self[laptop].engine.hasNodeWrites else { return }
     for (container, changes) in nodeSlots[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
       guard let host = fleet.machines[container] else { continue }
-      nodeSlots[host].node.write(changes)
+      nodeSlots[host].node.applyFileChanges(changes)
       renewView(of: host, in: container)
     }
   }

@@ -146,7 +146,7 @@ extension World {
   /// Removes a machine from the world and erases its disk.
   mutating func remove(_ host: HostID) {
     switchOff(host, inGoodOrder: false)
-    nodeSlots[host].node.wipe()
+    nodeSlots[host].node.wipeDisk()
     network.detach(host, ip: plan.nodes[host.index].ip)
     hosts.removeAll { $0 == host }
     fleet.gone.append(host)
@@ -195,6 +195,6 @@ extension World {
     plan.nodes[host.index].ip = new.description
     addresses[host.index] = new
     network.attach(host, ip: new.description)
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.move(to: new, at: now) }
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.changeAddress(to: new, at: now) }
   }
 }

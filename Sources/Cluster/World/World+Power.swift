@@ -85,7 +85,7 @@ extension World {
       if !isOn(host) { bootFirewalld(of: host) }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
-      nodeSlots[host].runsWithoutEngine = !withUplink(host) { $0.node.prepareStart(with: flags, at: now) }
+      nodeSlots[host].runsWithoutEngine = !withUplink(host) { $0.node.loadDaemonConfiguration(with: flags, at: now) }
       if nodeSlots[host].runsWithoutEngine { return }
     }
     traffic.endpoints.removeEndpoints(host, at: now)
@@ -149,8 +149,8 @@ extension World {
       }
     }
     stepNode(host, cause: 0) { slot, now, out in
-      slot.node.wake(at: now)
-      slot.service.wake(on: &slot.node, at: now, into: &out)
+      slot.node.runDueTimers(at: now)
+      slot.service.resumeDueOperations(on: &slot.node, at: now, into: &out)
     }
   }
 }

@@ -10,7 +10,7 @@ import SwarmNode
 
 extension World {
   /// Answers a node's pending registry calls until its engine makes no more.
-  mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineOutput>) {
+  mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainedRegistryCalls(of: host) {
         let reply = reply(to: call, from: host)

@@ -147,7 +147,7 @@ public struct World: Sendable {
   var missingServers: SortedMap<String, Instant> = [:]
   var shareMounts: [ShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
-  private var outputs: [EngineOutput] = []
+  private var outputs: [EngineResponsePart] = []
   var realActions: [(host: HostID, order: RealEngineAction)] = []
   private var hasher = TraceHasher()
   /// Hashes the parts of the inputs that `hasher` omits.
@@ -300,22 +300,22 @@ public struct World: Sendable {
       if host == laptop { showDataRoot(copiedBy: request) }
       let request = resolvingManagerNames(in: request, at: host)
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.begin(id, request, on: &slot.node, at: now, into: &out)
+        slot.service.beginRequest(id, request, on: &slot.node, at: now, into: &out)
       }
     case .bytes(let id, let bytes):
       guard let host = hostsByRequest[id] else { return }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.received(bytes, for: id, on: &slot.node, at: now, into: &out)
+        slot.service.receiveInput(bytes, for: id, on: &slot.node, at: now, into: &out)
       }
     case .closeWriting(let id):
       guard let host = hostsByRequest[id] else { return }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.inputEnded(id, on: &slot.node, at: now, into: &out)
+        slot.service.endInput(id, on: &slot.node, at: now, into: &out)
       }
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.hangUp(id, on: &slot.node, at: now)
+        slot.service.handleDisconnect(id, on: &slot.node, at: now)
       }
     case .fault(let fault, let duration, let selectors):
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
@@ -341,7 +341,7 @@ public struct World: Sendable {
   }
 
   /// Removes and returns the pending outputs, in order.
-  public mutating func drainOutputs() -> [EngineOutput] {
+  public mutating func drainOutputs() -> [EngineResponsePart] {
     defer { outputs = [] }
     return outputs
   }
@@ -414,7 +414,7 @@ public struct World: Sendable {
       return nodeSlots[host].stash.append(.synced(records: records, boot: boot))
     }
     stepNode(host, cause: cause) { slot, now, _ in
-      slot.node.diskSynced(records: Int(records), at: now)
+      slot.node.handleDiskSynced(records: Int(records), at: now)
     }
   }
 
@@ -425,8 +425,8 @@ public struct World: Sendable {
     // A frozen node handles its due timers when it is thawed.
     if nodeSlots[host].isFrozen { return }
     stepNode(host, cause: entry.sequence) { slot, now, out in
-      slot.node.wake(at: now)
-      slot.service.wake(on: &slot.node, at: now, into: &out)
+      slot.node.runDueTimers(at: now)
+      slot.service.resumeDueOperations(on: &slot.node, at: now, into: &out)
     }
   }
 
@@ -437,19 +437,19 @@ public struct World: Sendable {
     }
     let nodes = plan.nodes
     stepNode(host, cause: cause) { slot, now, _ in
-      slot.node.handle(notice, at: now) { nodes[$0.index].ip }
+      slot.node.handleNetworkEvent(notice, at: now) { nodes[$0.index].ip }
     }
   }
 
   /// Runs `body` on a node, then handles the consequences: waiting requests, wake-ups, disk syncs and packets.
   mutating func stepNode(
     _ host: HostID, cause: UInt64,
-    _ body: (inout NodeSlot, Instant, inout Outbox<EngineOutput>) -> Void
+    _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
   ) {
     if host == laptop { for container in self[host].engine.containersWithExecs { showDataRoot(in: container) } }
     if !shareMounts.isEmpty { syncShares(of: host, fetching: true) }
     touchedHost = host
-    var out = Outbox<EngineOutput>()
+    var out = Outbox<EngineResponsePart>()
     let now = now
     withUplink(host) { slot in
       body(&slot, now, &out)
@@ -486,7 +486,7 @@ public struct World: Sendable {
   private mutating func scheduleWake(_ host: HostID, cause: UInt64) {
     // Field by field: a copy of the whole node would cost more than all the rest of an event.
     guard
-      let next = earliest(nodeSlots[host].node.findDeadline(), nodeSlots[host].service.nextDeadline)
+      let next = earliest(nodeSlots[host].node.findNextDeadline(), nodeSlots[host].service.nextDeadline)
     else { return }
     let due = max(next, now)
     if let armed = nodeSlots[host].armed, armed <= due { return }
@@ -500,7 +500,7 @@ public struct World: Sendable {
     network.clearSchedule()
   }
 
-  private mutating func publish(_ out: inout Outbox<EngineOutput>) {
+  private mutating func publish(_ out: inout Outbox<EngineResponsePart>) {
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }
@@ -509,12 +509,12 @@ public struct World: Sendable {
   }
 
   /// Routes an output to its requester: an external client or a program inside the lab.
-  private mutating func routeOutput(_ output: EngineOutput) {
+  private mutating func routeOutput(_ output: EngineResponsePart) {
     if output.request.isGuest { forwardToGuest(output) } else { outputs.append(output) }
   }
 
   /// Emits an output that does not belong to an Engine API request.
-  mutating func post(_ output: EngineOutput) {
+  mutating func post(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)
   }
@@ -535,9 +535,9 @@ public struct World: Sendable {
 
 extension World.NodeSlot {
   /// Resumes open API requests until neither they nor the node have more work for each other.
-  mutating func resume(at now: Instant, into out: inout Outbox<EngineOutput>) {
+  mutating func resume(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
     while node.hasPendingEvents || service.canServeQueuedRequests(node) {
-      service.resume(on: &node, at: now, into: &out)
+      service.deliverNodeEvents(on: &node, at: now, into: &out)
     }
   }
 }

@@ -7,7 +7,7 @@ import SimBase
 struct ParsedRequest {
   let method: String
   let path: [String]
-  let query: Query
+  let query: URLQuery
   /// The JSON body: `null` if the request has none, and nil if it is declared as JSON but does not parse.
   let body: JSON?
 
@@ -50,7 +50,7 @@ struct ParsedRequest {
 
   /// The image tags that the request creates.
   var newTags: [String] {
-    if path == ["build"] { return query.all("t") }
+    if path == ["build"] { return query.allValues("t") }
     guard path == ["commit"] || kind == .images && ["tag", "create"].contains(action), !query["repo"].isEmpty else {
       return []
     }

@@ -55,7 +55,7 @@ final class BuildJob {
     if outcome != nil { return }
     outcome = failure.map { .failure($0) } ?? .success(())
     stop()
-    progress.report(.failed(SolveError(GRPCError.canceled.message)))
+    progress.report(.failed(BuildKitError(GRPCError.canceled.message)))
     progress.end()
     gateway?.call.finish(.canceled)
     answer()
@@ -106,7 +106,7 @@ final class BuildJob {
     } end: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
-        return handle(.failed(SolveError(refusal ?? "the build was cut short")), request)
+        return handle(.failed(BuildKitError(refusal ?? "the build was cut short")), request)
       }
       conclude(.success(image))
     }
@@ -145,7 +145,7 @@ extension GRPCError {
   /// Creates an error with its Dockerfile lines, which clients print with a `>>>` marker.
   ///
   /// Source: moby/buildkit `solver/errdefs/source.go`.
-  fileprivate init(_ failure: SolveError, in filename: String, _ text: String) {
+  fileprivate init(_ failure: BuildKitError, in filename: String, _ text: String) {
     self.init(failure.message)
     if failure.lines.isEmpty { return }
     let ranges = failure.lines.map { number -> JSON in

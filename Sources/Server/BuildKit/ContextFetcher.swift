@@ -44,12 +44,12 @@ final class ContextFetcher {
   private func read(_ dockerfile: [UInt8]?, then done: @escaping (BuildKitRequest) -> Void) {
     progress.report(.done())
     guard let dockerfile else {
-      return session.fail(SolveError("failed to read dockerfile: open \(request.filename): no such file or directory"))
+      return session.fail(BuildKitError("failed to read dockerfile: open \(request.filename): no such file or directory"))
     }
-    order.dockerfile = Dockerfile.text(of: dockerfile)
+    order.dockerfile = Dockerfile.decodeText(of: dockerfile)
     order.isPartial = !wantsAll && request.upload == nil
-    do throws(SolveError) {
-      let graph = try StageGraph(order)
+    do throws(BuildKitError) {
+      let graph = try BuildStageGraph(order)
       var paths = graph.paths
       if wantsAll { paths[BuildKitRequest.context] = ["."] }
       fetch(paths, graph.secrets[...], then: done)

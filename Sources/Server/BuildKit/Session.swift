@@ -15,13 +15,13 @@ import SwiftProtobuf
 /// Source: moby/buildkit `session/filesync`, `session/upload`, `session/secrets`.
 final class Session {
   /// Fails the build. The pending completion handler is then never called.
-  let fail: (SolveError) -> Void
+  let fail: (BuildKitError) -> Void
   private(set) var receivedBytes = 0
   private let link: GRPCConnection
   private let limitBytes: Int
   private var call: GRPCCall?
 
-  init(_ link: GRPCConnection, limitBytes: Int, fail: @escaping (SolveError) -> Void) {
+  init(_ link: GRPCConnection, limitBytes: Int, fail: @escaping (BuildKitError) -> Void) {
     self.link = link
     self.limitBytes = limitBytes
     self.fail = fail
@@ -42,7 +42,7 @@ final class Session {
     }
     if metadata.reduce(0, { $0 + $1.value.utf8.count + 3 }) > GRPCCall.headerLimit {
       if !paths.isEmpty { return fetchFolder(name, only: [], without: patterns, then: resume) }
-      return fail(SolveError("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
+      return fail(BuildKitError("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
     }
     let transfer = FolderTransfer()
     let before = receivedBytes
@@ -63,7 +63,7 @@ final class Session {
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
       } catch {
-        return fail(SolveError("the context is no archive that a lab reads: \(error.message)"))
+        return fail(BuildKitError("the context is no archive that a lab reads: \(error.message)"))
       }
       receivedBytes += plain.count
       if checkSize(receivedBytes) { resume(archive) }
@@ -81,7 +81,7 @@ final class Session {
     self.call = call
     call.on(PBChunk.self) { secret = Array($0.data) }
     call.ended = { [self] fault in
-      if let fault, fault.code == .canceled { fail(SolveError(fault.message)) } else { resume(secret) }
+      if let fault, fault.code == .canceled { fail(BuildKitError(fault.message)) } else { resume(secret) }
     }
     call.finish(with: PBSecretRequest.with { $0.id = id })
   }
@@ -92,7 +92,7 @@ final class Session {
     let call = link.call(method, metadata)
     self.call = call
     call.ended = { [self] fault in
-      if let fault { fail(SolveError("failed to read \(name): error from sender: \(fault.message)")) } else { resume() }
+      if let fault { fail(BuildKitError("failed to read \(name): error from sender: \(fault.message)")) } else { resume() }
     }
     return call
   }
@@ -102,7 +102,7 @@ final class Session {
   private func checkSize(_ bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }
     fail(
-      SolveError(
+      BuildKitError(
         "the build context is larger than \(limitBytes >> 20) MiB, which is all that a lab takes: name what the image does "
           + "not need, such as node_modules and .git, in a .dockerignore"))
     return false

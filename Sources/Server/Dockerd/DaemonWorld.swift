@@ -190,7 +190,7 @@ extension DaemonWorld: ServedWorldDelegate {
     if let host = served.world.touchedHost { nodes[host]?.acquireResources() }
   }
 
-  package func willDeliver(_ outputs: [EngineOutput]) {
+  package func willDeliver(_ outputs: [EngineResponsePart]) {
     if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.persist() } }
   }
 }

@@ -51,7 +51,7 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.kept
     do {
-      for half in PersistedNode.Part.allCases where !fresh.isUntouched(half, since: disk) { try write(half, of: fresh) }
+      for half in PersistedNode.Part.allCases where !fresh.isUnchanged(half, since: disk) { try write(half, of: fresh) }
     } catch {
       files = [:]
       throw error
@@ -94,7 +94,7 @@ final class DataRoot {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, content.lost.isEmpty, disk.restore(content.changes, as: half) else {
+    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, as: half) else {
       throw .refused(
         "failed to start daemon: \(file) is damaged. Put \(folder(of: half)) back from a copy, or remove it to start without "
           + "what it holds.")
@@ -104,12 +104,12 @@ final class DataRoot {
 
   private func write(_ half: PersistedNode.Part, of fresh: PersistedNode) throws(LabError) {
     if let file = files[half], !file.needsCompaction {
-      return try file.add(ServerState(), fresh.changes(in: half, since: disk))
+      return try file.add(ServerState(), fresh.encodeChanges(in: half, since: disk))
     }
     let folder = folder(of: half)
     try Files.makeFolder(folder)
     let file = files[half] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", comeAgain: true))
-    try file.writeWhole(ServerState(), fresh.changes(in: half, since: PersistedNode()))
+    try file.writeWhole(ServerState(), fresh.encodeChanges(in: half, since: PersistedNode()))
     files[half] = file
   }
 }

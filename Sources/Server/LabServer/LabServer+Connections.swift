@@ -88,7 +88,7 @@ extension LabServer: HTTPService {
   package func fellBehind(_ connection: HTTPConnection, _ isBehind: Bool) { slowReaderCount += isBehind ? 1 : -1 }
 }
 
-extension EngineOutput {
+extension EngineResponsePart {
   /// Whether a client may treat this output as confirming its request. True for everything except stream chunks.
   package var acknowledges: Bool { if case .bytes = self { false } else { true } }
 }

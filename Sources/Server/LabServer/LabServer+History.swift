@@ -74,7 +74,7 @@ extension LabServer {
 
   func specs(_ connection: HTTPConnection) {
     let world = world.simulation.world
-    answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(StoreSpecs.objects)).text.utf8))
+    answer(connection, Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
   }
 
   func explain(_ name: String, _ connection: HTTPConnection) {

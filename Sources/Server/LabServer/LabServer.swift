@@ -284,7 +284,7 @@ package final class LabServer {
     forwardRealActions()
     if outputs.isEmpty { return }
     let epoch = epoch
-    var kept: [EngineOutput] = []
+    var kept: [EngineResponsePart] = []
     for output in outputs {
       let id = output.request
       if changes.contains(id) && (output.acknowledges || heldOutputCounts[id] != nil) {
@@ -307,7 +307,7 @@ package final class LabServer {
   }
 
   /// Opens newly published ports first, because a client may connect as soon as it learns that a container started.
-  private func refreshPorts(of outputs: [EngineOutput]) {
+  private func refreshPorts(of outputs: [EngineResponsePart]) {
     guard let ports else { return }
     for output in outputs {
       if case .connection(let connection)? = replies[output.request], let node = connection.endpoint.node {
@@ -317,7 +317,7 @@ package final class LabServer {
   }
 
   /// Sends an output to its client, if still connected. An error means that the change could not be persisted.
-  private func sendOutput(_ output: EngineOutput, _ epoch: Epoch, _ failure: LabError? = nil) {
+  private func sendOutput(_ output: EngineResponsePart, _ epoch: Epoch, _ failure: LabError? = nil) {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):

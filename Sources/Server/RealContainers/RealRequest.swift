@@ -52,7 +52,7 @@ public struct RealRequest: Sendable {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
-    let query = Query(String(tail.dropFirst()))
+    let query = URLQuery(String(tail.dropFirst()))
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
     func pass(_ subject: Subject, _ path: String, using names: [String] = [], making made: [String]? = nil) -> Verdict {
@@ -76,7 +76,7 @@ public struct RealRequest: Sendable {
     if makesImage, request.method == "POST", choice == .all {
       return pass(
         .engine, path, using: ["build", "grpc"].contains(path) ? allNames : [],
-        making: path == "build" ? query.all("t") : nil)
+        making: path == "build" ? query.allValues("t") : nil)
     }
     switch (request.method, parts.first, verb) {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
@@ -91,7 +91,7 @@ public struct RealRequest: Sendable {
         "a lab makes no image of a real container: use `docker build`, or `docker export` and `docker import`")
     case ("GET", "images", "history"): return realImage(key).map { pass(.engine, "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
-      let asked = key.isEmpty ? query.all("names") : [key]
+      let asked = key.isEmpty ? query.allValues("names") : [key]
       let familiar = asked.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
       return (asked + names).contains { realImage($0) != nil } ? pass(.engine, path, using: names) : .simulate

@@ -1,7 +1,7 @@
 import EngineTypes
 
 /// The failure of a BuildKit build.
-public struct SolveError: Error, Hashable, Sendable {
+public struct BuildKitError: Error, Hashable, Sendable {
   /// The error message.
   public var message: String
   /// The numbers of the Dockerfile lines that caused the error.
@@ -27,7 +27,7 @@ public enum BuildEvent: Hashable, Sendable {
   /// The build has succeeded, with this image ID.
   case built(String)
   /// The build has failed, which also ends the current step.
-  case failed(SolveError)
+  case failed(BuildKitError)
   /// The build has stopped because a base image has `ONBUILD` triggers; the request must be resent with the full
   /// context.
   case needsWholeContext
@@ -48,15 +48,15 @@ public enum BuildEvent: Hashable, Sendable {
 
   /// Decodes an event from its wire format; nil if the JSON is not an event.
   public init?(_ json: JSON) {
-    func number(_ json: JSON) -> Int { Int(json.int ?? 0) }
+    func intValue(_ json: JSON) -> Int { Int(json.int ?? 0) }
     let text = json[1].string ?? ""
     switch json[0].string {
     case "step": self = .step(text)
     case "output": self = .output(text)
-    case "progress": self = .progress(text, current: number(json[2]), total: number(json[3]), isDone: json[4] == true)
+    case "progress": self = .progress(text, current: intValue(json[2]), total: intValue(json[3]), isDone: json[4] == true)
     case "done": self = .done(isCached: json[1] == true)
     case "built": self = .built(text)
-    case "failed": self = .failed(SolveError(text, lines: (json[2].array ?? []).map(number)))
+    case "failed": self = .failed(BuildKitError(text, lines: (json[2].array ?? []).map(intValue)))
     case "needsWholeContext": self = .needsWholeContext
     default: return nil
     }

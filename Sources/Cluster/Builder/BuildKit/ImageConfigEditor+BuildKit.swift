@@ -6,38 +6,38 @@ import SimBase
 
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction, throwing a BuildKit error on failure.
-  public func expandForBuildKit(of word: String, _ instruction: Instruction) throws(SolveError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch {
-      throw SolveError(error.message)
+  public func expandForBuildKit(of word: String, _ instruction: DockerfileInstruction) throws(BuildKitError) -> String {
+    do throws(InstructionError) { return try expandVariables(of: word, instruction) } catch {
+      throw BuildKitError(error.message)
     }
   }
 
   /// Returns the file content that a `COPY` here-document produces.
-  public func content(of document: HereDocument) throws(SolveError) -> String {
+  public func expandedContent(of document: HereDocument) throws(BuildKitError) -> String {
     if document.isLiteral { return document.content }
-    do throws(WordExpansion.ExpansionError) {
-      return try WordExpansion.text(document.content, variables, escape: "\\", behavior: .init(ignoresQuotes: true))
+    do throws(DockerfileWordExpander.ExpansionError) {
+      return try DockerfileWordExpander.expandToString(document.content, variables, escape: "\\", behavior: .init(ignoresQuotes: true))
     } catch {
-      throw SolveError(error.message)
+      throw BuildKitError(error.message)
     }
   }
 
   /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
-  public func title(of instruction: Instruction) -> String {
+  public func progressTitle(of instruction: DockerfileInstruction) -> String {
     var text = instruction.text
-    var behavior = WordExpansion.Options()
+    var behavior = DockerfileWordExpander.Options()
     if case .run = instruction.kind { behavior = .init(keepsQuotes: true, keepsUnset: true) }
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
     }
-    text = (try? WordExpansion.text(text, variables, escape: instruction.escape, behavior: behavior)) ?? text
+    text = (try? DockerfileWordExpander.expandToString(text, variables, escape: instruction.escape, behavior: behavior)) ?? text
     let name = text.prefix { !$0.isDockerfileBlank }
     return name.uppercased() + text.dropFirst(name.count)
   }
 
   /// Returns the command line of a `RUN` with its here-documents, and the script file if one starts with `#!`.
-  public func runCommand(
-    _ command: Instruction.Command, of instruction: Instruction
+  public func runStepCommandLine(
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction
   ) -> (words: [String], file: (path: String, text: String)?) {
     if let script = instruction.script {
       let path = "/dev/pipes/" + script.name
@@ -49,7 +49,7 @@ extension ImageConfigEditor {
   }
 }
 
-extension Instruction {
+extension DockerfileInstruction {
   /// The here-document, if it is the entire command of a `RUN`.
   fileprivate var script: HereDocument? {
     guard case .run(let command) = kind, documents.count == 1, HereDocument(command.words[0]) != nil else { return nil }

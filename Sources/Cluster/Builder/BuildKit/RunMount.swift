@@ -38,7 +38,7 @@ public struct RunMount: Sendable {
   public private(set) var mode: UInt16?
 
   /// Parses the value of a `--mount` flag.
-  public init(_ text: String) throws(SolveError) {
+  public init(_ text: String) throws(BuildKitError) {
     for field in text.split(separator: ",") {
       let key = field.prefix { $0 != "=" }
       try setOption(key.lowercased(), String(field.dropFirst(key.count + 1)))
@@ -46,21 +46,21 @@ public struct RunMount: Sendable {
     switch kind {
     case .secret:
       if id.isEmpty { id = source.isEmpty ? String(target.split(separator: "/").last ?? "") : source }
-      if id.isEmpty { throw SolveError("invalid secret mount. one of source, target required") }
+      if id.isEmpty { throw BuildKitError("invalid secret mount. one of source, target required") }
       if target.isEmpty, variable == nil { target = "/run/secrets/" + id }
     case .bind, .cache, .tmpfs:
-      if target.isEmpty { throw SolveError("invalid mount target \"/\"") }
+      if target.isEmpty { throw BuildKitError("invalid mount target \"/\"") }
       if id.isEmpty { id = target }
     case .ssh: target = ""
     }
   }
 
-  private mutating func setOption(_ key: String, _ value: String) throws(SolveError) {
+  private mutating func setOption(_ key: String, _ value: String) throws(BuildKitError) {
     switch key {
     case "type":
       guard let known = Kind(rawValue: value.lowercased()) else {
-        let hint = DockerfileError.suggestion(for: value, among: Kind.allCases.map(\.rawValue))
-        throw SolveError("unsupported mount type \(value.goQuoted)\(hint)")
+        let hint = DockerfileError.spellingHint(for: value, among: Kind.allCases.map(\.rawValue))
+        throw BuildKitError("unsupported mount type \(value.goQuoted)\(hint)")
       }
       kind = known
     case "target", "dst", "destination": target = value
@@ -74,8 +74,8 @@ public struct RunMount: Sendable {
     case "mode": mode = UInt16(value, radix: 8)
     case "ro", "readonly", "rw", "readwrite", "sharing", "size": break
     default:
-      let hint = DockerfileError.suggestion(for: key, among: ["type", "target", "source", "from", "required"])
-      throw SolveError("unexpected key '\(key)' in '\(key)=\(value)'\(hint)")
+      let hint = DockerfileError.spellingHint(for: key, among: ["type", "target", "source", "from", "required"])
+      throw BuildKitError("unexpected key '\(key)' in '\(key)=\(value)'\(hint)")
     }
   }
 }

@@ -5,7 +5,7 @@ import Workloads
 /// The dependency graph of a Dockerfile's stages. As in BuildKit, only the stages that the target needs are built.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`.
-public struct StageGraph: Sendable {
+public struct BuildStageGraph: Sendable {
   /// What a name in `FROM` or `--from` refers to.
   public enum Source: Sendable, Hashable {
     /// The empty `scratch` image.
@@ -21,7 +21,7 @@ public struct StageGraph: Sendable {
   }
 
   /// An instruction and its line numbers.
-  public typealias Step = (instruction: Instruction, lines: [Int])
+  public typealias Step = (instruction: DockerfileInstruction, lines: [Int])
 
   /// A `FROM` instruction and the steps that follow it.
   public struct Stage: Sendable {
@@ -57,20 +57,20 @@ public struct StageGraph: Sendable {
   public static let platform = "linux/amd64"
 
   /// Parses a request's Dockerfile and finds what its target needs.
-  public init(_ order: BuildKitRequest) throws(SolveError) {
-    arguments = BuildArguments(order.options("build-arg"))
-    contexts = order.options("context")
+  public init(_ order: BuildKitRequest) throws(BuildKitError) {
+    arguments = BuildArguments(order.optionsWithPrefix("build-arg"))
+    contexts = order.optionsWithPrefix("context")
     let target = order.options["target"] ?? ""
-    declarePlatformArguments("BUILD", StageGraph.platform)
-    declarePlatformArguments("TARGET", order.options["platform"] ?? StageGraph.platform)
-    arguments.declare("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
-    for step in try StageGraph.steps(of: order.dockerfile) {
-      do throws(SolveError) { try add(step) } catch { throw SolveError(error.message, lines: step.lines) }
+    declarePlatformArguments("BUILD", BuildStageGraph.platform)
+    declarePlatformArguments("TARGET", order.options["platform"] ?? BuildStageGraph.platform)
+    arguments.declareArgument("TARGETSTAGE", target.isEmpty ? "default" : target, isGlobal: true)
+    for step in try BuildStageGraph.parseSteps(of: order.dockerfile) {
+      do throws(BuildKitError) { try addStep(step) } catch { throw BuildKitError(error.message, lines: step.lines) }
     }
-    if stages.isEmpty { throw SolveError("dockerfile contains no stages to build") }
+    if stages.isEmpty { throw BuildKitError("dockerfile contains no stages to build") }
     guard let last = stages.lastIndex(where: { target.isEmpty || $0.name == target.lowercased() }) else {
-      let hint = DockerfileError.suggestion(for: target, among: stages.map(\.name))
-      throw SolveError("target stage \(target.goQuoted) could not be found\(hint)")
+      let hint = DockerfileError.spellingHint(for: target, among: stages.map(\.name))
+      throw BuildKitError("target stage \(target.goQuoted) could not be found\(hint)")
     }
     showsNames = stages.count > 1
     needed = [last]
@@ -78,23 +78,23 @@ public struct StageGraph: Sendable {
     for number in (0...last).reversed() where needed.contains(number) {
       addDependency(stages[number].base, ["."], stages[number].lines)
       for step in stages[number].steps {
-        do throws(SolveError) { try addDependencies(step, of: number) } catch {
-          throw SolveError(error.message, lines: step.lines)
+        do throws(BuildKitError) { try addDependencies(step, of: number) } catch {
+          throw BuildKitError(error.message, lines: step.lines)
         }
       }
     }
     needed.sort()
   }
 
-  private static func steps(of text: String) throws(SolveError) -> [Step] {
-    if text.isEmpty { throw SolveError("the Dockerfile cannot be empty") }
+  private static func parseSteps(of text: String) throws(BuildKitError) -> [Step] {
+    if text.isEmpty { throw BuildKitError("the Dockerfile cannot be empty") }
     let file: Dockerfile
     do throws(DockerfileError) { file = try Dockerfile(text) } catch {
-      guard let line = error.line else { throw SolveError(error.reason) }
-      throw SolveError(error.message(of: "Dockerfile"), lines: [line])
+      guard let line = error.line else { throw BuildKitError(error.reason) }
+      throw BuildKitError(error.fullMessage(of: "Dockerfile"), lines: [line])
     }
     if let syntax = file.syntax, !syntax.includes("docker/dockerfile") {
-      throw SolveError(
+      throw BuildKitError(
         "a lab cannot run the frontend \(syntax): it reads Docker's own language, `# syntax=docker/dockerfile:1`",
         lines: [1])
     }
@@ -104,30 +104,30 @@ public struct StageGraph: Sendable {
   private mutating func declarePlatformArguments(_ side: String, _ platform: String) {
     let values = [platform] + platform.split(separator: "/").map(String.init) + ["", ""]
     for (name, value) in zip(["PLATFORM", "OS", "ARCH", "VARIANT"], values) {
-      arguments.declare(side + name, value, isGlobal: true)
+      arguments.declareArgument(side + name, value, isGlobal: true)
     }
   }
 
-  private mutating func add(_ step: Step) throws(SolveError) {
+  private mutating func addStep(_ step: Step) throws(BuildKitError) {
     var scope = ImageConfigEditor(ImageConfig())
     scope.arguments = arguments.globals
     switch step.instruction.kind {
     case .from(let written, let name, let platform):
       let image = try scope.expandForBuildKit(of: written, step.instruction)
-      if image.isEmpty { throw SolveError("base name (\(written)) should not be blank") }
+      if image.isEmpty { throw BuildKitError("base name (\(written)) should not be blank") }
       let platform = try scope.expandForBuildKit(of: platform ?? "", step.instruction)
       stages.append(
-        Stage(name: name ?? "stage-\(stages.count)", base: try source(image), platform: platform, lines: step.lines))
+        Stage(name: name ?? "stage-\(stages.count)", base: try resolveSourceName(image), platform: platform, lines: step.lines))
     case .arg(let pairs) where stages.isEmpty:
       for pair in pairs {
         // An `ARG` without a value keeps the value of a predefined platform argument.
         var value = scope.variables[pair.name]
         if let written = pair.value { value = try scope.expandForBuildKit(of: written, step.instruction) }
-        arguments.declare(pair.name, value, isGlobal: true)
+        arguments.declareArgument(pair.name, value, isGlobal: true)
         scope.arguments = arguments.globals
       }
     default:
-      if stages.isEmpty { throw SolveError("no build stage in current context") }
+      if stages.isEmpty { throw BuildKitError("no build stage in current context") }
       stages[stages.count - 1].steps.append(step)
     }
   }
@@ -135,68 +135,68 @@ public struct StageGraph: Sendable {
   // MARK: Names
 
   /// Returns the sources that an instruction copies from or mounts.
-  public func sources(of instruction: Instruction, in stage: Int) throws(SolveError) -> [Source] {
+  public func resolveSources(of instruction: DockerfileInstruction, in stage: Int) throws(BuildKitError) -> [Source] {
     var sources: [Source] = []
-    for name in instruction.values(of: "from") + instruction.values(of: "mount").compactMap({ try? RunMount($0).from })
+    for name in instruction.flagValues(of: "from") + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
     {
-      sources.append(try source(from: name, in: stage))
+      sources.append(try resolveSource(from: name, in: stage))
     }
     return sources
   }
 
   /// Resolves a `--from` value in a stage. Without one, the source is the build context.
-  public func source(from name: String?, in stage: Int) throws(SolveError) -> Source {
+  public func resolveSource(from name: String?, in stage: Int) throws(BuildKitError) -> Source {
     guard let name, !name.isEmpty else { return .folder(BuildKitRequest.context) }
     if name.contains("$") {
-      throw SolveError(
+      throw BuildKitError(
         "variable expansion is not supported for --from, define a new stage with FROM using ARG from global scope as a "
           + "workaround")
     }
-    let found = if let number = Int(name) { Source.stage(number) } else { try source(name) }
+    let found = if let number = Int(name) { Source.stage(number) } else { try resolveSourceName(name) }
     guard case .stage(let number) = found, !(0..<stage).contains(number) else { return found }
-    if number == stage { throw SolveError("circular dependency detected on stage: \(stages[stage].name)") }
-    if !stages.indices.contains(number) { throw SolveError("invalid stage index \(number)") }
-    throw SolveError(
+    if number == stage { throw BuildKitError("circular dependency detected on stage: \(stages[stage].name)") }
+    if !stages.indices.contains(number) { throw BuildKitError("invalid stage index \(number)") }
+    throw BuildKitError(
       "cannot copy from stage \(name.goQuoted), it needs to be defined before current stage \(stages[stage].name.goQuoted)"
     )
   }
 
-  private func source(_ name: String) throws(SolveError) -> Source {
+  private func resolveSourceName(_ name: String) throws(BuildKitError) -> Source {
     let short = (try? ImageReference(name)).map { $0.tag == "latest" ? $0.familiarName : $0.familiar }
     guard let given = contexts[short ?? name] else {
       if let number = stages.lastIndex(where: { $0.name == name.lowercased() }) { return .stage(number) }
-      return try image(name)
+      return try parseImageSource(name)
     }
     let scheme = given.prefix { $0 != ":" }
     let rest = String(given.dropFirst(scheme.count + 1))
     switch scheme {
     case "local": return .folder(rest)
-    case "docker-image": return try image(String(rest.dropFirst(2)))
+    case "docker-image": return try parseImageSource(String(rest.dropFirst(2)))
     case "sha256": return .result(given)
     default:
-      throw SolveError("a lab cannot fetch the context \(name) from \(given): give a folder or a docker-image://")
+      throw BuildKitError("a lab cannot fetch the context \(name) from \(given): give a folder or a docker-image://")
     }
   }
 
-  private func image(_ name: String) throws(SolveError) -> Source {
+  private func parseImageSource(_ name: String) throws(BuildKitError) -> Source {
     if name == "scratch" { return .scratch }
     do throws(ImageReference.ParseError) { return .image(try ImageReference(name).withDefaultTag) } catch {
-      throw SolveError("failed to parse stage name \(name.goQuoted): \(error.message)")
+      throw BuildKitError("failed to parse stage name \(name.goQuoted): \(error.message)")
     }
   }
 
   // MARK: Dependencies
 
-  private mutating func addDependencies(_ step: Step, of stage: Int) throws(SolveError) {
+  private mutating func addDependencies(_ step: Step, of stage: Int) throws(BuildKitError) {
     if case .copy(let sources, _, let from, _, _) = step.instruction.kind, !sources.isEmpty {
-      addDependency(try source(from: from, in: stage), sources, step.lines)
+      addDependency(try resolveSource(from: from, in: stage), sources, step.lines)
       if from != nil { showsNames = true }
     }
-    for text in step.instruction.values(of: "mount") {
+    for text in step.instruction.flagValues(of: "mount") {
       let mount = try RunMount(text)
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
-      if mount.kind == .bind { addDependency(try source(from: mount.from, in: stage), [mount.source], step.lines) }
+      if mount.kind == .bind { addDependency(try resolveSource(from: mount.from, in: stage), [mount.source], step.lines) }
     }
   }
 

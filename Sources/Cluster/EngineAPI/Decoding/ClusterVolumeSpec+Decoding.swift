@@ -7,55 +7,55 @@ extension ClusterVolumeSpec {
   /// enum values fall back to their defaults.
   ///
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`volumeSpecToGRPC`).
-  init(_ fields: JSONFields) throws(JSONDecodingError) {
+  init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
-    group = try fields.text("Group")
-    accessMode = try fields.object("AccessMode", "AccessMode").map { fields throws(JSONDecodingError) in
+    group = try fields.decodeString("Group")
+    accessMode = try fields.nestedObject("AccessMode", "AccessMode").map { fields throws(JSONDecodingError) in
       try AccessMode(fields)
     }
-    for fields in try fields.objects("Secrets", "Secret") {
+    for fields in try fields.nestedObjects("Secrets", "Secret") {
       var credential = Credential()
-      credential.key = try fields.text("Key")
-      credential.secret = try fields.text("Secret")
+      credential.key = try fields.decodeString("Key")
+      credential.secret = try fields.decodeString("Secret")
       secrets.append(credential)
     }
-    if let fields = try fields.object("AccessibilityRequirements", "TopologyRequirement") {
+    if let fields = try fields.nestedObject("AccessibilityRequirements", "TopologyRequirement") {
       var topology = Topology()
-      topology.requisite = try TopologySegments.list(fields, "Requisite")
-      topology.preferred = try TopologySegments.list(fields, "Preferred")
+      topology.requisite = try TopologySegments.decodeTopologies(fields, "Requisite")
+      topology.preferred = try TopologySegments.decodeTopologies(fields, "Preferred")
       self.topology = topology
     }
-    if let fields = try fields.object("CapacityRange", "CapacityRange") {
+    if let fields = try fields.nestedObject("CapacityRange", "CapacityRange") {
       var capacity = Capacity()
-      capacity.requiredBytes = try fields.int("RequiredBytes")
-      capacity.limitBytes = try fields.int("LimitBytes")
+      capacity.requiredBytes = try fields.decodeInt("RequiredBytes")
+      capacity.limitBytes = try fields.decodeInt("LimitBytes")
       self.capacity = capacity
     }
-    availability = Availability(word: try fields.text("Availability")) ?? .active
+    availability = Availability(word: try fields.decodeString("Availability")) ?? .active
   }
 }
 
 extension ClusterVolumeSpec.AccessMode {
-  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
+  fileprivate init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
-    isMultiNode = try fields.text("Scope") == "multi"
-    let word = try fields.text("Sharing")
+    isMultiNode = try fields.decodeString("Scope") == "multi"
+    let word = try fields.decodeString("Sharing")
     sharing = [.readonly, .onewriter, .all].first { $0.word == word } ?? .none
-    if try fields.object("BlockVolume", "TypeBlock") != nil { form = .block }
-    if let mount = try fields.object("MountVolume", "TypeMount") {
+    if try fields.nestedObject("BlockVolume", "TypeBlock") != nil { form = .block }
+    if let mount = try fields.nestedObject("MountVolume", "TypeMount") {
       form = .mount
-      fileSystem = try mount.text("FsType")
-      mountFlags = try mount.texts("MountFlags")
+      fileSystem = try mount.decodeString("FsType")
+      mountFlags = try mount.decodeStrings("MountFlags")
     }
   }
 }
 
 extension ClusterVolumeSpec.TopologySegments {
-  fileprivate static func list(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [Self] {
+  fileprivate static func decodeTopologies(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError) -> [Self] {
     var places: [Self] = []
-    for fields in try fields.objects(key, "Topology") {
+    for fields in try fields.nestedObjects(key, "Topology") {
       var place = Self()
-      place.segments = try fields.map("Segments")
+      place.segments = try fields.decodeStringMap("Segments")
       places.append(place)
     }
     return places

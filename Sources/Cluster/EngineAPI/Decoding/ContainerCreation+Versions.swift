@@ -8,7 +8,7 @@ import Workloads
 // Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`,
 // `handleVolumeDriverBC`, `handleMACAddressBC`, `handleSysctlBC`, `epConfigForNetMode`).
 
-extension ContainerCreation {
+extension ContainerCreateRequest {
   /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
   /// 1.48).
   mutating func applyLegacyNetworkRules(_ version: APIVersion) throws(JSONDecodingError) {

@@ -9,7 +9,7 @@ import Workloads
 ///
 /// Source: moby/moby `runconfig/config.go`, `api/types/container/config.go`, `hostconfig.go`,
 /// `api/types/network/endpoint.go`.
-struct ContainerCreation {
+struct ContainerCreateRequest {
   /// The requested container.
   var spec: EngineContainerSpec
   /// Warnings for the client, such as settings that the engine will ignore.
@@ -19,9 +19,9 @@ struct ContainerCreation {
 
   /// Decodes a create request according to the client's API version.
   init(name: String, _ json: JSON, for version: APIVersion = .newest) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "container.CreateRequest")
+    let fields = try JSONObjectDecoder(json, "container.CreateRequest")
     var config = try ContainerConfig(fields.embedded)
-    let hostFields = try fields.object("HostConfig") ?? .none("HostConfig")
+    let hostFields = try fields.nestedObject("HostConfig") ?? .emptyObject("HostConfig")
     try hostFields.checkMachineLimits()
     var host = try HostConfig(hostFields, for: version)
     if version < APIVersion("1.25") { host.autoRemove = false }
@@ -31,29 +31,29 @@ struct ContainerCreation {
     if version < APIVersion("1.40"), host.ipcMode.isEmpty { host.ipcMode = "shareable" }
     if version < APIVersion("1.44") { config.healthCheck?.startInterval = .zero }
     spec = EngineContainerSpec(name: name.isEmpty ? nil : name, config: config, host: host)
-    storage = try hostFields.map("StorageOpt")
+    storage = try hostFields.decodeStringMap("StorageOpt")
     if host.mounts?.contains(where: { $0.kind == .image }) ?? false {
       warnings.append("Image mount is an experimental feature")
     }
     if host.effectiveNetworkMode == "host", host.portBindings?.isEmpty == false {
       warnings.append("Published ports are discarded when using host network mode")
     }
-    let networking = try fields.object("NetworkingConfig")
-    for (network, settings) in networking?.entries("EndpointsConfig") ?? [] {
+    let networking = try fields.nestedObject("NetworkingConfig")
+    for (network, settings) in networking?.sortedEntries("EndpointsConfig") ?? [] {
       spec.networks.append(
         EngineContainerSpec.NetworkRequest(network, settings: try EndpointSettings(settings, of: network)))
     }
     warnings += try hostFields.blockIOWeightWarnings()
     try applyLegacyNetworkRules(version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
-    if let warning = try migrateMACAddress(try fields.embedded.text("MacAddress"), for: version) {
+    if let warning = try migrateMACAddress(try fields.embedded.decodeString("MacAddress"), for: version) {
       warnings.append(warning)
     }
     if let warning = try migrateInterfaceSysctls(for: version) { warnings.append(warning) }
   }
 }
 
-extension JSONFields {
+extension JSONObjectDecoder {
   /// Returns warnings for the block I/O weights that the container's resources request.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O
@@ -61,17 +61,17 @@ extension JSONFields {
   func blockIOWeightWarnings() throws(JSONDecodingError) -> [String] {
     let remedy = "or the cgroup is not mounted."
     var warnings: [String] = []
-    if try uint("BlkioWeight", as: "uint16") > 0 {
+    if try decodeUInt("BlkioWeight", as: "uint16") > 0 {
       warnings.append("Your kernel does not support Block I/O weight \(remedy) Weight discarded.")
     }
-    if try !objects("BlkioWeightDevice", "WeightDevice").isEmpty {
+    if try !nestedObjects("BlkioWeightDevice", "WeightDevice").isEmpty {
       warnings.append("Your kernel does not support Block I/O weight_device \(remedy) Weight-device discarded.")
     }
     return warnings
   }
 }
 
-extension ContainerCreation {
+extension ContainerCreateRequest {
   /// The field names of `container.Config`, excluding `HostConfig` and `NetworkingConfig`.
   private static let configNames: [String] = [
     "Hostname", "Domainname", "User", "AttachStdin", "AttachStdout", "AttachStderr", "ExposedPorts", "Tty",
@@ -80,8 +80,8 @@ extension ContainerCreation {
   ]
 
   /// Rejects a request body that contains no `container.Config` field.
-  static func check(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "container.CreateRequest")
+  static func checkHasConfig(_ json: JSON) throws(JSONDecodingError) {
+    let fields = try JSONObjectDecoder(json, "container.CreateRequest")
     if !configNames.contains(where: { fields.isPresent($0) }) {
       throw .malformed("config cannot be empty in order to create a container")
     }
@@ -90,41 +90,41 @@ extension ContainerCreation {
 
 extension ContainerConfig {
   /// Decodes the `Config` part of a container create request.
-  init(_ fields: JSONFields) throws(JSONDecodingError) {
+  init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
-    hostname = try fields.text("Hostname")
-    domainname = try fields.text("Domainname")
-    user = try fields.text("User")
-    attachStdin = try fields.flag("AttachStdin")
-    attachStdout = try fields.flag("AttachStdout")
-    attachStderr = try fields.flag("AttachStderr")
+    hostname = try fields.decodeString("Hostname")
+    domainname = try fields.decodeString("Domainname")
+    user = try fields.decodeString("User")
+    attachStdin = try fields.decodeBool("AttachStdin")
+    attachStdout = try fields.decodeBool("AttachStdout")
+    attachStderr = try fields.decodeBool("AttachStderr")
     // Invalid port specifications are skipped here, because nothing is bound to them.
-    exposedPorts = fields.entries("ExposedPorts").compactMap { ContainerPort($0.key) }
+    exposedPorts = fields.sortedEntries("ExposedPorts").compactMap { ContainerPort($0.key) }
     exposedPorts.sort()
-    tty = try fields.flag("Tty")
-    openStdin = try fields.flag("OpenStdin")
-    stdinOnce = try fields.flag("StdinOnce")
-    env = try fields.texts("Env")
-    command = try fields.commandLine("Cmd")
-    healthCheck = try fields.object("Healthcheck").map { fields throws(JSONDecodingError) in try HealthCheck(fields) }
-    image = try fields.text("Image")
-    volumes = fields.entries("Volumes").map(\.key)
-    workingDirectory = try fields.text("WorkingDir")
-    entrypoint = try fields.commandLine("Entrypoint")
-    labels = try fields.map("Labels")
-    let signal = try fields.text("StopSignal")
+    tty = try fields.decodeBool("Tty")
+    openStdin = try fields.decodeBool("OpenStdin")
+    stdinOnce = try fields.decodeBool("StdinOnce")
+    env = try fields.decodeStrings("Env")
+    command = try fields.decodeCommandLine("Cmd")
+    healthCheck = try fields.nestedObject("Healthcheck").map { fields throws(JSONDecodingError) in try HealthCheck(fields) }
+    image = try fields.decodeString("Image")
+    volumes = fields.sortedEntries("Volumes").map(\.key)
+    workingDirectory = try fields.decodeString("WorkingDir")
+    entrypoint = try fields.decodeCommandLine("Entrypoint")
+    labels = try fields.decodeStringMap("Labels")
+    let signal = try fields.decodeString("StopSignal")
     stopSignal = signal.isEmpty ? nil : signal
-    stopTimeoutSeconds = try fields.optionalInt("StopTimeout", as: "int").map(Int.init)
+    stopTimeoutSeconds = try fields.decodeOptionalInt("StopTimeout", as: "int").map(Int.init)
   }
 }
 
 extension HealthCheck {
   /// Decodes a `Healthcheck` object.
-  init(_ fields: JSONFields) throws(JSONDecodingError) {
+  init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init(
-      test: try fields.texts("Test"), interval: try fields.duration("Interval"),
-      timeout: try fields.duration("Timeout"), startPeriod: try fields.duration("StartPeriod"),
-      startInterval: try fields.duration("StartInterval"), retries: Int(try fields.int("Retries", as: "int")))
+      test: try fields.decodeStrings("Test"), interval: try fields.decodeDuration("Interval"),
+      timeout: try fields.decodeDuration("Timeout"), startPeriod: try fields.decodeDuration("StartPeriod"),
+      startInterval: try fields.decodeDuration("StartInterval"), retries: Int(try fields.decodeInt("Retries", as: "int")))
   }
 }
 
@@ -136,21 +136,21 @@ extension EndpointSettings {
   ///   - isDefaultBridge: whether the network is the default bridge, where static addresses are not allowed.
   init?(_ json: JSON, of network: String?, isDefaultBridge: Bool = false) throws(JSONDecodingError) {
     if json.isNull { return nil }
-    let fields = try JSONFields(json, "network.EndpointSettings")
+    let fields = try JSONObjectDecoder(json, "network.EndpointSettings")
     self.init()
-    aliases = try fields.texts("Aliases")
+    aliases = try fields.decodeStrings("Aliases")
     specifiesAliases = json.field("Aliases").array != nil
-    links = try fields.texts("Links")
+    links = try fields.decodeStrings("Links")
     specifiesOptions = json.field("DriverOpts").fields != nil
-    driverOptions = try fields.map("DriverOpts")
-    gatewayPriority = Int(try fields.int("GwPriority", as: "int"))
-    let mac = try fields.text("MacAddress")
+    driverOptions = try fields.decodeStringMap("DriverOpts")
+    gatewayPriority = Int(try fields.decodeInt("GwPriority", as: "int"))
+    let mac = try fields.decodeString("MacAddress")
     macAddress = mac.isEmpty ? nil : mac
-    let ipam = try fields.object("IPAMConfig")
+    let ipam = try fields.nestedObject("IPAMConfig")
     specifiesAddresses = ipam != nil
-    address6 = try ipam?.text("IPv6Address") ?? ""
-    linkLocalAddresses = try ipam?.texts("LinkLocalIPs") ?? []
-    let wanted = try ipam?.text("IPv4Address") ?? ""
+    address6 = try ipam?.decodeString("IPv6Address") ?? ""
+    linkLocalAddresses = try ipam?.decodeStrings("LinkLocalIPs") ?? []
+    let wanted = try ipam?.decodeString("IPv4Address") ?? ""
     if !wanted.isEmpty {
       guard let parsed = IPv4Address(wanted) else {
         let place = network.map { "invalid config for network \($0): " } ?? ""
@@ -180,29 +180,29 @@ extension ContainerPort {
   }
 }
 
-extension JSONFields {
+extension JSONObjectDecoder {
   /// Decodes a command line: an array of strings, or a single string that is one argument.
-  func commandLine(_ key: String) throws(JSONDecodingError) -> [String]? {
-    if !has(key) { return nil }
-    if let text = any(key).string { return [text] }
-    return try texts(key)
+  func decodeCommandLine(_ key: String) throws(JSONDecodingError) -> [String]? {
+    if !hasValue(key) { return nil }
+    if let text = rawJSON(key).string { return [text] }
+    return try decodeStrings(key)
   }
 
   /// Returns the entries of a JSON object, sorted by key.
-  func entries(_ key: String) -> [(key: String, value: JSON)] {
-    (any(key).fields ?? []).map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
+  func sortedEntries(_ key: String) -> [(key: String, value: JSON)] {
+    (rawJSON(key).fields ?? []).map { ($0.key, $0.value) }.sorted { $0.0 < $1.0 }
   }
 
   /// Decodes an array of strings; nil if absent.
-  func optionalTexts(_ key: String) throws(JSONDecodingError) -> [String]? { has(key) ? try texts(key) : nil }
+  func decodeOptionalStrings(_ key: String) throws(JSONDecodingError) -> [String]? { hasValue(key) ? try decodeStrings(key) : nil }
 
   /// Decodes an array of objects with `read`; nil if absent or null.
-  func optionalList<T>(
-    _ key: String, _ type: String, _ read: (JSONFields) throws(JSONDecodingError) -> T
+  func decodeOptionalList<T>(
+    _ key: String, _ type: String, _ read: (JSONObjectDecoder) throws(JSONDecodingError) -> T
   ) throws(JSONDecodingError) -> [T]? {
-    if !has(key) { return nil }
+    if !hasValue(key) { return nil }
     var values: [T] = []
-    for element in try objects(key, type) { values.append(try read(element)) }
+    for element in try nestedObjects(key, type) { values.append(try read(element)) }
     return values
   }
 }

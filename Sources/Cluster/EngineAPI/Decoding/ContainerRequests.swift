@@ -16,30 +16,30 @@ public struct ContainerListOptions: Sendable, Equatable {
   private static let states = ["created", "running", "paused", "restarting", "removing", "exited", "dead"]
   private static let healths = ["none", "starting", "healthy", "unhealthy"]
 
-  init(_ query: Query) throws(APIError) {
-    all = query.flag("all")
-    withSize = query.flag("size")
-    switch GoNumber.parseInt(query["limit"]) {
+  init(_ query: URLQuery) throws(APIError) {
+    all = query.boolValue("all")
+    withSize = query.boolValue("size")
+    switch GoNumberParser.parseInt(query["limit"]) {
     case .success(let number): limit = Int(number)
     case .failure(let failure):
       guard query["limit"].isEmpty else {
-        throw APIError(.system, failure.message(of: "Atoi", query["limit"]))
+        throw APIError(.system, failure.goErrorMessage(of: "Atoi", query["limit"]))
       }
       limit = 0
     }
     filters = try FilterArguments(query["filters"])
-    try filters.validate(
+    try filters.validateNames(
       "ancestor", "before", "exited", "expose", "health", "id", "isolation", "label", "name", "network", "publish",
       "since", "status", "volume", "is-task")
     for word in filters["status"] where !ContainerListOptions.states.contains(word) {
-      throw ContainerListOptions.invalidFilterValue(word, "status", "state", ContainerListOptions.states)
+      throw ContainerListOptions.invalidFilterValueError(word, "status", "state", ContainerListOptions.states)
     }
     for word in filters["health"] where !ContainerListOptions.healths.contains(word) {
-      throw ContainerListOptions.invalidFilterValue(word, "health", "health", ContainerListOptions.healths)
+      throw ContainerListOptions.invalidFilterValueError(word, "health", "health", ContainerListOptions.healths)
     }
   }
 
-  private static func invalidFilterValue(_ word: String, _ key: String, _ noun: String, _ words: [String]) -> APIError {
+  private static func invalidFilterValueError(_ word: String, _ key: String, _ noun: String, _ words: [String]) -> APIError {
     APIError(
       .invalidParameter,
       "invalid filter '\(key)=\(word)': invalid value for \(noun) (\(word)): must be one of "
@@ -66,19 +66,19 @@ public struct LogOptions: Sendable, Equatable {
   /// The `tail` parameter as the client sent it: `all`, empty, or the number of last lines to show.
   public var tail: String
 
-  init(_ query: Query) throws(APIError) {
+  init(_ query: URLQuery) throws(APIError) {
     self.init(streamsOf: query)
-    since = try VirtualTime.instant(query["since"])
-    until = try VirtualTime.instant(query["until"])
+    since = try TimeParameterParser.parseInstant(query["since"])
+    until = try TimeParameterParser.parseInstant(query["until"])
   }
 
   /// Parses every option except `since` and `until`, which can be invalid.
-  init(streamsOf query: Query) {
-    stdout = query.flag("stdout")
-    stderr = query.flag("stderr")
-    follow = query.flag("follow")
-    timestamps = query.flag("timestamps")
-    details = query.flag("details")
+  init(streamsOf query: URLQuery) {
+    stdout = query.boolValue("stdout")
+    stderr = query.boolValue("stderr")
+    follow = query.boolValue("follow")
+    timestamps = query.boolValue("timestamps")
+    details = query.boolValue("details")
     tail = query["tail"]
   }
 
@@ -100,13 +100,13 @@ public struct LogOptions: Sendable, Equatable {
 
 /// Parses times in queries. They arrive as seconds of simulated time: the server has already converted the client's
 /// dates.
-enum VirtualTime {
+enum TimeParameterParser {
   /// Parses a time parameter; nil if it is empty or `0`.
-  static func instant(_ text: String) throws(APIError) -> Instant? {
+  static func parseInstant(_ text: String) throws(APIError) -> Instant? {
     if text.isEmpty || text == "0" { return nil }
     let parts = text.split(separator: ".", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
     guard let whole = Int64(parts[0]), whole.magnitude < 9_000_000_000 else {
-      throw APIError(.system, GoNumber.ParseError.syntax.message(of: "ParseInt", text))
+      throw APIError(.system, GoNumberParser.ParseError.syntax.goErrorMessage(of: "ParseInt", text))
     }
     let digits = parts.count > 1 ? String(parts[1].prefix(9)) : ""
     let fraction = Int64(digits + String(repeating: "0", count: 9 - digits.count)) ?? 0
@@ -123,7 +123,7 @@ public enum WaitCondition: String, Sendable {
   /// Returns when the container is removed.
   case removed
 
-  init(_ query: Query) throws(APIError) {
+  init(_ query: URLQuery) throws(APIError) {
     let word = query["condition"]
     guard let condition = WaitCondition(rawValue: word.isEmpty ? "not-running" : word) else {
       throw APIError(.invalidParameter, "invalid condition: \(word.goQuoted)")
@@ -149,12 +149,12 @@ public struct AttachOptions: Sendable, Equatable {
   /// Whether the client asked for an upgraded connection.
   public var upgrades: Bool
 
-  init(_ query: Query, _ request: EngineRequest) {
-    stdin = query.flag("stdin")
-    stdout = query.flag("stdout")
-    stderr = query.flag("stderr")
-    stream = query.flag("stream")
-    logs = query.flag("logs")
+  init(_ query: URLQuery, _ request: EngineRequest) {
+    stdin = query.boolValue("stdin")
+    stdout = query.boolValue("stdout")
+    stderr = query.boolValue("stderr")
+    stream = query.boolValue("stream")
+    logs = query.boolValue("logs")
     detachKeys = query["detachKeys"]
     upgrades = request.header("Upgrade") != nil
   }
@@ -186,18 +186,18 @@ public struct ExecConfig: Sendable, Equatable {
   public var command: [String]
 
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "container.ExecOptions")
-    user = try fields.text("User")
-    isPrivileged = try fields.flag("Privileged")
-    tty = try fields.flag("Tty")
-    consoleSize = fields.any("ConsoleSize").array?.compactMap { $0.int.map(Int.init) }
-    attachesStdin = try fields.flag("AttachStdin")
-    attachesStdout = try fields.flag("AttachStdout")
-    attachesStderr = try fields.flag("AttachStderr")
-    detachKeys = try fields.text("DetachKeys")
-    env = try fields.texts("Env")
-    workingDir = try fields.text("WorkingDir")
-    command = try fields.texts("Cmd")
+    let fields = try JSONObjectDecoder(json, "container.ExecOptions")
+    user = try fields.decodeString("User")
+    isPrivileged = try fields.decodeBool("Privileged")
+    tty = try fields.decodeBool("Tty")
+    consoleSize = fields.rawJSON("ConsoleSize").array?.compactMap { $0.int.map(Int.init) }
+    attachesStdin = try fields.decodeBool("AttachStdin")
+    attachesStdout = try fields.decodeBool("AttachStdout")
+    attachesStderr = try fields.decodeBool("AttachStderr")
+    detachKeys = try fields.decodeString("DetachKeys")
+    env = try fields.decodeStrings("Env")
+    workingDir = try fields.decodeString("WorkingDir")
+    command = try fields.decodeStrings("Cmd")
     if command.isEmpty { throw .malformed("No exec command specified") }
   }
 }

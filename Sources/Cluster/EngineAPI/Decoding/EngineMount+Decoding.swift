@@ -5,35 +5,35 @@ import SimBase
 
 extension EngineMount {
   /// Decodes and validates an entry of `HostConfig.Mounts`, which the `--mount` flag produces.
-  init(_ fields: JSONFields, for version: APIVersion) throws(JSONDecodingError) {
-    let word = try fields.text("Type")
-    try EngineMount.checkFields(fields, of: word, for: version)
+  init(_ fields: JSONObjectDecoder, for version: APIVersion) throws(JSONDecodingError) {
+    let word = try fields.decodeString("Type")
+    try EngineMount.validateMountFields(fields, of: word, for: version)
     guard let kind = EngineMount.kinds.first(where: { $0.text == word }) else {
       throw .malformed("invalid mount config for type \(word.goQuoted): mount type unknown")
     }
     self.init(
-      kind, source: try fields.text("Source"), target: try fields.text("Target"),
-      isReadOnly: try fields.flag("ReadOnly"))
-    details.consistency = try fields.text("Consistency")
-    if kind == .bind, let options = try fields.object("BindOptions") {
-      propagation = try options.text("Propagation")
-      for name in MountDetails.bindSwitches where try options.flag(name) { details.switches.append(name) }
+      kind, source: try fields.decodeString("Source"), target: try fields.decodeString("Target"),
+      isReadOnly: try fields.decodeBool("ReadOnly"))
+    details.consistency = try fields.decodeString("Consistency")
+    if kind == .bind, let options = try fields.nestedObject("BindOptions") {
+      propagation = try options.decodeString("Propagation")
+      for name in MountDetails.bindSwitches where try options.decodeBool(name) { details.switches.append(name) }
       if version < APIVersion("1.42") { details.switches.removeAll { $0 != "NonRecursive" } }
     }
     // Options for another mount type reach this point only with older API versions, which ignore them.
-    if kind == .tmpfs, let options = try fields.object("TmpfsOptions") {
-      memorySize = try options.int("SizeBytes")
-      memoryMode = try options.int("Mode")
+    if kind == .tmpfs, let options = try fields.nestedObject("TmpfsOptions") {
+      memorySize = try options.decodeInt("SizeBytes")
+      memoryMode = try options.decodeInt("Mode")
       details.memoryOptions = options.tmpfsOptions
     }
-    if kind == .volume, let options = try fields.object("VolumeOptions") {
-      labels = try options.map("Labels")
-      isNoCopy = try options.flag("NoCopy")
-      hasDriverConfig = try options.object("DriverConfig") != nil
-      driver = try options.object("DriverConfig")?.text("Name") ?? ""
-      self.options = try options.object("DriverConfig")?.map("Options") ?? [:]
+    if kind == .volume, let options = try fields.nestedObject("VolumeOptions") {
+      labels = try options.decodeStringMap("Labels")
+      isNoCopy = try options.decodeBool("NoCopy")
+      hasDriverConfig = try options.nestedObject("DriverConfig") != nil
+      driver = try options.nestedObject("DriverConfig")?.decodeString("Name") ?? ""
+      self.options = try options.nestedObject("DriverConfig")?.decodeStringMap("Options") ?? [:]
     }
-    details.subpath = try fields.object(kind == .image ? "ImageOptions" : "VolumeOptions")?.text("Subpath") ?? ""
+    details.subpath = try fields.nestedObject(kind == .image ? "ImageOptions" : "VolumeOptions")?.decodeString("Subpath") ?? ""
     if let reason = optionsValidationError {
       throw .malformed("invalid mount config for type \(word.goQuoted): \(reason)")
     }
@@ -57,19 +57,19 @@ extension EngineMount {
   ///
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).
-  private static func checkFields(
-    _ fields: JSONFields, of kind: String, for version: APIVersion
+  private static func validateMountFields(
+    _ fields: JSONObjectDecoder, of kind: String, for version: APIVersion
   ) throws(JSONDecodingError) {
     let isOld = version < APIVersion("1.42")
     let others = [("VolumeOptions", "volume"), ("BindOptions", "bind"), ("TmpfsOptions", "tmpfs")]
-    for (options, own) in others where own != kind && fields.has(options) {
+    for (options, own) in others where own != kind && fields.hasValue(options) {
       if !isOld { throw .malformed("\(options) must not be specified on mount type \(kind.goQuoted)") }
     }
-    let bind = try fields.object("BindOptions")
-    if version < APIVersion("1.44"), kind == "bind", try bind?.flag("ReadOnlyForceRecursive") ?? false {
+    let bind = try fields.nestedObject("BindOptions")
+    if version < APIVersion("1.44"), kind == "bind", try bind?.decodeBool("ReadOnlyForceRecursive") ?? false {
       throw .malformed("BindOptions.ReadOnlyForceRecursive needs API v1.44 or newer")
     }
-    if version < APIVersion("1.45"), try fields.object("VolumeOptions")?.text("Subpath").isEmpty == false {
+    if version < APIVersion("1.45"), try fields.nestedObject("VolumeOptions")?.decodeString("Subpath").isEmpty == false {
       throw .malformed("VolumeOptions.Subpath needs API v1.45 or newer")
     }
     if version < APIVersion("1.48"), kind == "image" {
@@ -77,17 +77,17 @@ extension EngineMount {
     }
     let place = "invalid mount config for type \(kind.goQuoted): "
     if !["bind", "volume", "tmpfs", "image"].contains(kind) { return }
-    if try fields.text("Target").isEmpty { throw .malformed(place + "field Target must not be empty") }
-    let isWithoutSource = try fields.text("Source").isEmpty
+    if try fields.decodeString("Target").isEmpty { throw .malformed(place + "field Target must not be empty") }
+    let isWithoutSource = try fields.decodeString("Source").isEmpty
     if ["bind", "image"].contains(kind) && isWithoutSource {
       throw .malformed(place + "field Source must not be empty")
     }
-    for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")] where own != kind && fields.has(options)
+    for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")] where own != kind && fields.hasValue(options)
     {
       throw .malformed(place + "field \(options) must not be specified")
     }
     if kind == "tmpfs" && !isWithoutSource { throw .malformed(place + "field Source must not be specified") }
-    if kind == "volume", isWithoutSource, try fields.flag("ReadOnly") {
+    if kind == "volume", isWithoutSource, try fields.decodeBool("ReadOnly") {
       throw .malformed(place + "must not set ReadOnly mode when using anonymous volumes")
     }
   }
@@ -95,9 +95,9 @@ extension EngineMount {
   private static let kinds: [Kind] = [.bind, .volume, .tmpfs, .image]
 }
 
-extension JSONFields {
+extension JSONObjectDecoder {
   /// The extra tmpfs options, which arrive as a list of names with optional values.
   var tmpfsOptions: [String] {
-    (any("Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
+    (rawJSON("Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
   }
 }

@@ -7,131 +7,131 @@ extension HostConfig {
   /// Decodes the `HostConfig` part of a container create request, and normalises values as the daemon does.
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`; `daemon/daemon_unix.go` (`adaptContainerSettings`).
-  init(_ fields: JSONFields, for version: APIVersion = .newest) throws(JSONDecodingError) {
+  init(_ fields: JSONObjectDecoder, for version: APIVersion = .newest) throws(JSONDecodingError) {
     self.init()
-    binds = try fields.optionalTexts("Binds")
-    if let log = try fields.object("LogConfig") {
-      logDriver = try log.text("Type")
-      logOptions = try log.map("Config")
+    binds = try fields.decodeOptionalStrings("Binds")
+    if let log = try fields.nestedObject("LogConfig") {
+      logDriver = try log.decodeString("Type")
+      logOptions = try log.decodeStringMap("Config")
     }
-    networkMode = try fields.text("NetworkMode")
-    try readPorts(fields)
-    if let policy = try fields.object("RestartPolicy") {
-      let word = try policy.text("Name")
+    networkMode = try fields.decodeString("NetworkMode")
+    try decodePortBindings(fields)
+    if let policy = try fields.nestedObject("RestartPolicy") {
+      let word = try policy.decodeString("Name")
       guard let name = RestartPolicy.Name(text: word) else {
         throw .malformed(
           "invalid restart policy: unknown policy '\(word)'; use one of 'no', 'always', 'on-failure', or "
             + "'unless-stopped'")
       }
       restartPolicy = RestartPolicy(
-        name, maximumRetryCount: Int(try policy.int("MaximumRetryCount", as: "int")))
+        name, maximumRetryCount: Int(try policy.decodeInt("MaximumRetryCount", as: "int")))
     }
-    autoRemove = try fields.flag("AutoRemove")
-    volumeDriver = try fields.text("VolumeDriver")
-    volumesFrom = try fields.optionalTexts("VolumesFrom")
-    if version >= APIVersion("1.42"), let size = fields.any("ConsoleSize").array, size.count == 2 {
+    autoRemove = try fields.decodeBool("AutoRemove")
+    volumeDriver = try fields.decodeString("VolumeDriver")
+    volumesFrom = try fields.decodeOptionalStrings("VolumesFrom")
+    if version >= APIVersion("1.42"), let size = fields.rawJSON("ConsoleSize").array, size.count == 2 {
       consoleSize = size.map { Int($0.int ?? 0) }
     }
-    try readNamespaces(fields)
-    try readLimits(fields)
-    try readDevices(fields)
-    mounts = try fields.optionalList("Mounts", "Mount") { mount throws(JSONDecodingError) in
+    try decodeNamespaceAndSecuritySettings(fields)
+    try decodeResourceLimits(fields)
+    try decodeDeviceSettings(fields)
+    mounts = try fields.decodeOptionalList("Mounts", "Mount") { mount throws(JSONDecodingError) in
       try EngineMount(mount, for: version)
     }
-    tmpfs = try fields.map("Tmpfs")
-    sysctls = try fields.map("Sysctls")
-    deviceRules = try fields.optionalTexts("DeviceCgroupRules")
-    usesInit = try fields.optionalFlag("Init")
-    if version >= APIVersion("1.43") { notes.annotations = try fields.map("Annotations") }
-    notes.idFile = try fields.text("ContainerIDFile")
-    notes.maskedPaths = try fields.optionalTexts("MaskedPaths")
-    notes.readonlyPaths = try fields.optionalTexts("ReadonlyPaths")
+    tmpfs = try fields.decodeStringMap("Tmpfs")
+    sysctls = try fields.decodeStringMap("Sysctls")
+    deviceRules = try fields.decodeOptionalStrings("DeviceCgroupRules")
+    usesInit = try fields.decodeOptionalBool("Init")
+    if version >= APIVersion("1.43") { notes.annotations = try fields.decodeStringMap("Annotations") }
+    notes.idFile = try fields.decodeString("ContainerIDFile")
+    notes.maskedPaths = try fields.decodeOptionalStrings("MaskedPaths")
+    notes.readonlyPaths = try fields.decodeOptionalStrings("ReadonlyPaths")
   }
 
-  private mutating func readPorts(_ fields: JSONFields) throws(JSONDecodingError) {
-    publishesAllPorts = try fields.flag("PublishAllPorts")
-    if !fields.has("PortBindings") { return }
+  private mutating func decodePortBindings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
+    publishesAllPorts = try fields.decodeBool("PublishAllPorts")
+    if !fields.hasValue("PortBindings") { return }
     var asked: [PortBinding] = []
-    for (text, bindings) in fields.entries("PortBindings") {
+    for (text, bindings) in fields.sortedEntries("PortBindings") {
       let port = try ContainerPort(checking: text)
       for binding in bindings.array ?? [] {
-        let place = try JSONFields(binding, "nat.PortBinding")
+        let place = try JSONObjectDecoder(binding, "nat.PortBinding")
         asked.append(
-          PortBinding(port, hostAddress: try place.text("HostIp"), hostPort: try place.text("HostPort")))
+          PortBinding(port, hostAddress: try place.decodeString("HostIp"), hostPort: try place.decodeString("HostPort")))
       }
     }
     portBindings = asked
   }
 
-  private mutating func readNamespaces(_ fields: JSONFields) throws(JSONDecodingError) {
-    capAdd = try fields.optionalTexts("CapAdd")
-    capDrop = try fields.optionalTexts("CapDrop")
-    dns = try fields.optionalTexts("Dns")
-    dnsOptions = try fields.optionalTexts("DnsOptions")
-    dnsSearch = try fields.optionalTexts("DnsSearch")
-    extraHosts = try fields.optionalTexts("ExtraHosts")
-    groupAdd = try fields.optionalTexts("GroupAdd")
-    links = try fields.optionalTexts("Links")
-    ipcMode = try fields.text("IpcMode")
-    pidMode = try fields.text("PidMode")
-    utsMode = try fields.text("UTSMode")
-    usernsMode = try fields.text("UsernsMode")
-    cgroupnsMode = try fields.text("CgroupnsMode")
-    isPrivileged = try fields.flag("Privileged")
-    isReadOnly = try fields.flag("ReadonlyRootfs")
-    securityOptions = try fields.optionalTexts("SecurityOpt")
-    runtime = try fields.text("Runtime")
-    isolation = try fields.text("Isolation")
+  private mutating func decodeNamespaceAndSecuritySettings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
+    capAdd = try fields.decodeOptionalStrings("CapAdd")
+    capDrop = try fields.decodeOptionalStrings("CapDrop")
+    dns = try fields.decodeOptionalStrings("Dns")
+    dnsOptions = try fields.decodeOptionalStrings("DnsOptions")
+    dnsSearch = try fields.decodeOptionalStrings("DnsSearch")
+    extraHosts = try fields.decodeOptionalStrings("ExtraHosts")
+    groupAdd = try fields.decodeOptionalStrings("GroupAdd")
+    links = try fields.decodeOptionalStrings("Links")
+    ipcMode = try fields.decodeString("IpcMode")
+    pidMode = try fields.decodeString("PidMode")
+    utsMode = try fields.decodeString("UTSMode")
+    usernsMode = try fields.decodeString("UsernsMode")
+    cgroupnsMode = try fields.decodeString("CgroupnsMode")
+    isPrivileged = try fields.decodeBool("Privileged")
+    isReadOnly = try fields.decodeBool("ReadonlyRootfs")
+    securityOptions = try fields.decodeOptionalStrings("SecurityOpt")
+    runtime = try fields.decodeString("Runtime")
+    isolation = try fields.decodeString("Isolation")
   }
 
-  private mutating func readLimits(_ fields: JSONFields) throws(JSONDecodingError) {
-    shmSize = try fields.int("ShmSize")
-    cpuShares = try fields.int("CpuShares")
-    memory = try fields.int("Memory")
-    nanoCPUs = try fields.int("NanoCpus")
-    memoryReservation = try fields.int("MemoryReservation")
-    memorySwap = try fields.int("MemorySwap")
-    memorySwappiness = try fields.optionalInt("MemorySwappiness")
+  private mutating func decodeResourceLimits(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
+    shmSize = try fields.decodeInt("ShmSize")
+    cpuShares = try fields.decodeInt("CpuShares")
+    memory = try fields.decodeInt("Memory")
+    nanoCPUs = try fields.decodeInt("NanoCpus")
+    memoryReservation = try fields.decodeInt("MemoryReservation")
+    memorySwap = try fields.decodeInt("MemorySwap")
+    memorySwappiness = try fields.decodeOptionalInt("MemorySwappiness")
     if memorySwappiness == -1 { memorySwappiness = nil }
-    cpuPeriod = try fields.int("CpuPeriod")
-    cpuQuota = try fields.int("CpuQuota")
-    cpusetCpus = try fields.text("CpusetCpus")
-    cpusetMems = try fields.text("CpusetMems")
-    cgroupParent = try fields.text("CgroupParent")
-    pidsLimit = try fields.optionalInt("PidsLimit")
+    cpuPeriod = try fields.decodeInt("CpuPeriod")
+    cpuQuota = try fields.decodeInt("CpuQuota")
+    cpusetCpus = try fields.decodeString("CpusetCpus")
+    cpusetMems = try fields.decodeString("CpusetMems")
+    cgroupParent = try fields.decodeString("CgroupParent")
+    pidsLimit = try fields.decodeOptionalInt("PidsLimit")
     if let limit = pidsLimit, limit <= 0 { pidsLimit = nil }
-    oomScoreAdjustment = Int(try fields.int("OomScoreAdj", as: "int"))
-    isOOMKillDisabled = try fields.flag("OomKillDisable")
-    limits = try fields.optionalList("Ulimits", "Ulimit") { limit throws(JSONDecodingError) in
-      ResourceLimit(try limit.text("Name"), soft: try limit.int("Soft"), hard: try limit.int("Hard"))
+    oomScoreAdjustment = Int(try fields.decodeInt("OomScoreAdj", as: "int"))
+    isOOMKillDisabled = try fields.decodeBool("OomKillDisable")
+    limits = try fields.decodeOptionalList("Ulimits", "Ulimit") { limit throws(JSONDecodingError) in
+      ResourceLimit(try limit.decodeString("Name"), soft: try limit.decodeInt("Soft"), hard: try limit.decodeInt("Hard"))
     }
   }
 
-  private mutating func readDevices(_ fields: JSONFields) throws(JSONDecodingError) {
-    devices = try fields.optionalList("Devices", "DeviceMapping") { device throws(JSONDecodingError) in
+  private mutating func decodeDeviceSettings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
+    devices = try fields.decodeOptionalList("Devices", "DeviceMapping") { device throws(JSONDecodingError) in
       DeviceMapping(
-        hostPath: try device.text("PathOnHost"), containerPath: try device.text("PathInContainer"),
-        permissions: try device.text("CgroupPermissions"))
+        hostPath: try device.decodeString("PathOnHost"), containerPath: try device.decodeString("PathInContainer"),
+        permissions: try device.decodeString("CgroupPermissions"))
     }
-    deviceRequests = try fields.optionalList("DeviceRequests", "DeviceRequest") { asked throws(JSONDecodingError) in
+    deviceRequests = try fields.decodeOptionalList("DeviceRequests", "DeviceRequest") { asked throws(JSONDecodingError) in
       var request = DeviceRequest()
-      request.driver = try asked.text("Driver")
-      request.count = try asked.int("Count", as: "int")
-      request.deviceIDs = try asked.optionalTexts("DeviceIDs")
-      request.capabilities = asked.any("Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
-      request.options = try asked.map("Options")
+      request.driver = try asked.decodeString("Driver")
+      request.count = try asked.decodeInt("Count", as: "int")
+      request.deviceIDs = try asked.decodeOptionalStrings("DeviceIDs")
+      request.capabilities = asked.rawJSON("Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
+      request.options = try asked.decodeStringMap("Options")
       return request
     }
-    blockIO.hasWeights = fields.has("BlkioWeightDevice")
-    blockIO.readBytes = try rates(fields, "BlkioDeviceReadBps")
-    blockIO.writtenBytes = try rates(fields, "BlkioDeviceWriteBps")
-    blockIO.reads = try rates(fields, "BlkioDeviceReadIOps")
-    blockIO.writes = try rates(fields, "BlkioDeviceWriteIOps")
+    blockIO.hasWeights = fields.hasValue("BlkioWeightDevice")
+    blockIO.readBytes = try decodeThrottleRates(fields, "BlkioDeviceReadBps")
+    blockIO.writtenBytes = try decodeThrottleRates(fields, "BlkioDeviceWriteBps")
+    blockIO.reads = try decodeThrottleRates(fields, "BlkioDeviceReadIOps")
+    blockIO.writes = try decodeThrottleRates(fields, "BlkioDeviceWriteIOps")
   }
 
-  private func rates(_ fields: JSONFields, _ key: String) throws(JSONDecodingError) -> [DeviceRateLimit]? {
-    try fields.optionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
-      DeviceRateLimit(path: try device.text("Path"), rate: try device.uint("Rate"))
+  private func decodeThrottleRates(_ fields: JSONObjectDecoder, _ key: String) throws(JSONDecodingError) -> [DeviceRateLimit]? {
+    try fields.decodeOptionalList(key, "ThrottleDevice") { device throws(JSONDecodingError) in
+      DeviceRateLimit(path: try device.decodeString("Path"), rate: try device.decodeUInt("Rate"))
     }
   }
 }

@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import Workloads
 
-extension ImageDocument {
+extension ImageConfigCodec {
   /// swarmlab's extra field in an image config, which names the image's simulated behaviour (its persona).
   struct PersonaMetadata {
     var persona: String
@@ -26,22 +26,22 @@ extension ImageDocument {
   }
 
   /// Decodes the history entries of an image config.
-  static func history(_ document: JSON) -> [Image.HistoryEntry] {
+  static func decodeHistory(_ document: JSON) -> [Image.HistoryEntry] {
     (document["history"].array ?? []).map { step in
       Image.HistoryEntry(
-        created: instant(step["created"]), createdBy: step["created_by"].string ?? "",
+        created: parseDate(step["created"]), createdBy: step["created_by"].string ?? "",
         comment: step["comment"].string ?? "", author: step["author"].string ?? "",
         isEmpty: step["empty_layer"].bool ?? false)
     }
   }
 
   /// Parses an RFC 3339 date in an image config.
-  static func instant(_ json: JSON) -> Instant {
+  static func parseDate(_ json: JSON) -> Instant {
     json.string.flatMap { Timestamp(rfc3339: $0) }.map(Epoch.fixed.instant) ?? .zero
   }
 
   /// Returns the layer digests of an image config, without `sha256:`.
-  static func layers(_ document: JSON) -> [String] {
+  static func decodeLayerDigests(_ document: JSON) -> [String] {
     (document["rootfs"]["diff_ids"].array ?? []).compactMap { $0.string.map { String($0.dropFirst(7)) } }
   }
 }
@@ -49,11 +49,11 @@ extension ImageDocument {
 extension ImageConfig {
   /// Decodes the settings in an image config or a commit request.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "container.Config")
+    let fields = try JSONObjectDecoder(json, "container.Config")
     let config = try ContainerConfig(fields)
     self.init(config)
-    triggers = try fields.texts("OnBuild")
-    shell = try fields.optionalTexts("Shell")
+    triggers = try fields.decodeStrings("OnBuild")
+    shell = try fields.decodeOptionalStrings("Shell")
   }
 
   /// Decodes the settings from a real engine's image inspect output; nil if they are invalid.

@@ -4,7 +4,7 @@ import SwarmModel
 import Workloads
 
 /// The parameters of `POST /images/create` when it pulls from a registry.
-public struct ImagePull: Sendable, Equatable {
+public struct ImagePullRequest: Sendable, Equatable {
   /// The name without tag: `nginx`, `registry:5000/team/app`.
   public var name: String
   /// The tag or digest; empty for all tags, unless the name has one.
@@ -14,7 +14,7 @@ public struct ImagePull: Sendable, Equatable {
   /// The client's `X-Registry-Auth` header, still encoded.
   public var registryAuth: String
 
-  init(_ query: Query, _ request: EngineRequest) {
+  init(_ query: URLQuery, _ request: EngineRequest) {
     name = query["fromImage"]
     tag = query["tag"]
     platform = query["platform"]
@@ -23,7 +23,7 @@ public struct ImagePull: Sendable, Equatable {
 }
 
 /// The parameters of `POST /build`.
-public struct ImageBuild: Sendable, Equatable {
+public struct ImageBuildRequest: Sendable, Equatable {
   /// The tags for the built image.
   public var tags: [String]
   /// The path of the Dockerfile within the build context.
@@ -57,32 +57,32 @@ public struct ImageBuild: Sendable, Equatable {
   /// Whether to remove the intermediate containers of failed steps too.
   public var alwaysRemoves: Bool
 
-  init(_ query: Query, _ request: EngineRequest) throws(APIError) {
-    tags = query.all("t").filter { !$0.isEmpty }
+  init(_ query: URLQuery, _ request: EngineRequest) throws(APIError) {
+    tags = query.allValues("t").filter { !$0.isEmpty }
     dockerfile = query["dockerfile"].isEmpty ? "Dockerfile" : query["dockerfile"]
-    isQuiet = query.flag("q")
-    ignoresCache = query.flag("nocache")
-    arguments = try ImageBuild.map(query, "buildargs", "build args")
-    labels = try ImageBuild.map(query, "labels", "labels")
-    _ = try ImageBuild.map(query, "ulimits", "ulimit settings")
+    isQuiet = query.boolValue("q")
+    ignoresCache = query.boolValue("nocache")
+    arguments = try ImageBuildRequest.decodeStringMap(query, "buildargs", "build args")
+    labels = try ImageBuildRequest.decodeStringMap(query, "labels", "labels")
+    _ = try ImageBuildRequest.decodeStringMap(query, "ulimits", "ulimit settings")
     target = query["target"]
     builder = query["version"].isEmpty ? "1" : query["version"]
     if !["1", "2"].contains(builder) { throw APIError(.invalidParameter, "invalid version \(builder.goQuoted)") }
     let size = query["shmsize"]
-    if !size.isEmpty, case .failure(let failure) = GoNumber.parseInt(size) {
-      throw APIError(.system, failure.message(of: "ParseInt", size))
+    if !size.isEmpty, case .failure(let failure) = GoNumberParser.parseInt(size) {
+      throw APIError(.system, failure.goErrorMessage(of: "ParseInt", size))
     }
     for tag in tags {
       do { _ = try ImageReference(tag) } catch { throw APIError(.system, error.message) }
     }
     remote = query["remote"]
     networkMode = query["networkmode"]
-    extraHosts = query.all("extrahosts").flatMap { $0.split(separator: ",").map(String.init) }
+    extraHosts = query.allValues("extrahosts").flatMap { $0.split(separator: ",").map(String.init) }
     let sources = ((try? JSON.parse(query["cachefrom"]))?.array ?? []).compactMap(\.string)
     cacheSources = sources.isEmpty ? nil : sources
-    pulls = query.flag("pull")
-    alwaysRemoves = query.flag("forcerm")
-    removes = alwaysRemoves || query.flag("rm", absent: true)
+    pulls = query.boolValue("pull")
+    alwaysRemoves = query.boolValue("forcerm")
+    removes = alwaysRemoves || query.boolValue("rm", absent: true)
     _ = try ImagePlatform.parse(query["platform"])
     if !remote.isEmpty && !["http://", "https://", "git://", "git@", "github.com/"].contains(where: remote.hasPrefix) {
       throw APIError(.system, "remoteURL (\(remote)) could not be recognized as URL")
@@ -92,7 +92,7 @@ public struct ImageBuild: Sendable, Equatable {
 
   /// Decodes a JSON string map from a query parameter. A `null` value refers to the client's environment, which is
   /// unknown here, so it is skipped.
-  private static func map(_ query: Query, _ name: String, _ noun: String) throws(APIError) -> Labels {
+  private static func decodeStringMap(_ query: URLQuery, _ name: String, _ noun: String) throws(APIError) -> Labels {
     let text = query[name]
     if text.isEmpty { return Labels() }
     let document: JSON
@@ -104,7 +104,7 @@ public struct ImageBuild: Sendable, Equatable {
 }
 
 /// The decoded body of `POST /volumes/create`.
-public struct VolumeCreation: Sendable, Equatable {
+public struct VolumeCreateRequest: Sendable, Equatable {
   /// The volume's name; empty to generate a random name.
   public var name: String
   /// The volume driver; empty for `local`.
@@ -120,13 +120,13 @@ public struct VolumeCreation: Sendable, Equatable {
   static let clusterVersion = APIVersion("1.42")
 
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "volume.CreateOptions")
-    name = try fields.text("Name")
-    driver = try fields.text("Driver")
-    options = fields.has("DriverOpts") ? try fields.map("DriverOpts") : nil
-    labels = fields.has("Labels") ? try fields.map("Labels") : nil
-    if version >= VolumeCreation.clusterVersion,
-      let request = try fields.object("ClusterVolumeSpec", "ClusterVolumeSpec")
+    let fields = try JSONObjectDecoder(json, "volume.CreateOptions")
+    name = try fields.decodeString("Name")
+    driver = try fields.decodeString("Driver")
+    options = fields.hasValue("DriverOpts") ? try fields.decodeStringMap("DriverOpts") : nil
+    labels = fields.hasValue("Labels") ? try fields.decodeStringMap("Labels") : nil
+    if version >= VolumeCreateRequest.clusterVersion,
+      let request = try fields.nestedObject("ClusterVolumeSpec", "ClusterVolumeSpec")
     {
       var spec = try ClusterVolumeSpec(request)
       spec.annotations = Annotations(name: name, labels: labels ?? Labels())
@@ -143,10 +143,10 @@ public enum DiskUsageKind: String, Sendable, CaseIterable {
   case volume
   case buildCache = "build-cache"
 
-  static func kinds(_ query: Query) throws(APIError) -> [DiskUsageKind] {
+  static func parseRequestedKinds(_ query: URLQuery) throws(APIError) -> [DiskUsageKind] {
     if !query.contains("type") { return allCases }
     var kinds: [DiskUsageKind] = []
-    for word in query.all("type") {
+    for word in query.allValues("type") {
       guard let kind = DiskUsageKind(rawValue: word) else {
         throw APIError(.invalidParameter, "unknown object type: \(word)")
       }
@@ -165,9 +165,9 @@ public struct EventsQuery: Sendable, Equatable {
   /// The filters. An unknown filter name matches nothing but is not an error.
   public var filters: FilterArguments
 
-  init(_ query: Query) throws(APIError) {
-    since = try VirtualTime.instant(query["since"])
-    until = try VirtualTime.instant(query["until"])
+  init(_ query: URLQuery) throws(APIError) {
+    since = try TimeParameterParser.parseInstant(query["since"])
+    until = try TimeParameterParser.parseInstant(query["until"])
     if let since, let until, until < since {
       throw APIError(
         .invalidParameter,

@@ -14,7 +14,7 @@ enum JSONDecodingError: Error, Equatable {
 
 /// Decodes the fields of a JSON object as Go does: names match in any case, unknown names are ignored, and `null`
 /// counts as absent.
-struct JSONFields {
+struct JSONObjectDecoder {
   private let json: JSON
   /// The root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
   private let path: String
@@ -25,14 +25,14 @@ struct JSONFields {
   init(_ json: JSON, _ type: String) throws(JSONDecodingError) {
     guard json.isNull || json.fields != nil else {
       throw .malformed(
-        "invalid JSON: json: cannot unmarshal \(JSONFields.kind(of: json)) into Go value of type \(type)")
+        "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: json)) into Go value of type \(type)")
     }
     let parts = type.split(separator: ".")
     self.init(json: json, path: String(parts.last ?? ""), package: String(parts.first ?? ""))
   }
 
   /// Returns an empty object, to stand in for an absent one.
-  static func none(_ type: String) -> JSONFields { JSONFields(json: .null, path: type, package: "swarm") }
+  static func emptyObject(_ type: String) -> JSONObjectDecoder { JSONObjectDecoder(json: .null, path: type, package: "swarm") }
 
   private init(json: JSON, path: String, package: String) {
     self.json = json
@@ -41,7 +41,7 @@ struct JSONFields {
   }
 
   /// These fields, treated as a struct embedded in the root struct. Go's error messages then omit the root's name.
-  var embedded: JSONFields { JSONFields(json: json, path: "", package: package) }
+  var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
   func isPresent(_ key: String) -> Bool {
@@ -50,88 +50,88 @@ struct JSONFields {
   }
 
   /// Returns whether a field is present and not `null`.
-  func has(_ key: String) -> Bool { !json.field(key).isNull }
+  func hasValue(_ key: String) -> Bool { !json.field(key).isNull }
 
   /// Decodes a string; empty if absent. `type` is the field's Go type, for error messages.
-  func text(_ key: String, as type: String = "string") throws(JSONDecodingError) -> String {
+  func decodeString(_ key: String, as type: String = "string") throws(JSONDecodingError) -> String {
     let value = json.field(key)
     if value.isNull { return "" }
-    guard let text = value.string else { throw mismatch(key, value, type) }
+    guard let text = value.string else { throw typeMismatchError(key, value, type) }
     return text
   }
 
   /// Decodes a Boolean; false if absent.
-  func flag(_ key: String) throws(JSONDecodingError) -> Bool { try optionalFlag(key) ?? false }
+  func decodeBool(_ key: String) throws(JSONDecodingError) -> Bool { try decodeOptionalBool(key) ?? false }
 
   /// Decodes a Boolean; nil if absent.
-  func optionalFlag(_ key: String) throws(JSONDecodingError) -> Bool? {
+  func decodeOptionalBool(_ key: String) throws(JSONDecodingError) -> Bool? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard let flag = value.bool else { throw mismatch(key, value, "bool") }
+    guard let flag = value.bool else { throw typeMismatchError(key, value, "bool") }
     return flag
   }
 
   /// Decodes an integer; 0 if absent.
-  func int(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64 {
-    try optionalInt(key, as: type) ?? 0
+  func decodeInt(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64 {
+    try decodeOptionalInt(key, as: type) ?? 0
   }
 
   /// Decodes an integer; nil if absent.
-  func optionalInt(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64? {
+  func decodeOptionalInt(_ key: String, as type: String = "int64") throws(JSONDecodingError) -> Int64? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard case .int(let number) = value else { throw mismatch(key, value, type) }
+    guard case .int(let number) = value else { throw typeMismatchError(key, value, type) }
     return number
   }
 
   /// Decodes an unsigned integer; nil if absent.
-  func optionalUInt(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64? {
+  func decodeOptionalUInt(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64? {
     let value = json.field(key)
     if value.isNull { return nil }
     if case .double(let number) = value, let whole = UInt64(exactly: number) { return whole }
-    guard case .int(let number) = value, let whole = UInt64(exactly: number) else { throw mismatch(key, value, type) }
+    guard case .int(let number) = value, let whole = UInt64(exactly: number) else { throw typeMismatchError(key, value, type) }
     return whole
   }
 
   /// Decodes an unsigned integer; 0 if absent.
-  func uint(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64 {
-    try optionalUInt(key, as: type) ?? 0
+  func decodeUInt(_ key: String, as type: String = "uint64") throws(JSONDecodingError) -> UInt64 {
+    try decodeOptionalUInt(key, as: type) ?? 0
   }
 
   /// Decodes a 32-bit unsigned integer; 0 if absent.
-  func uint32(_ key: String) throws(JSONDecodingError) -> UInt32 {
-    guard let number = UInt32(exactly: try uint(key, as: "uint32")) else {
-      throw mismatch(key, json.field(key), "uint32")
+  func decodeUInt32(_ key: String) throws(JSONDecodingError) -> UInt32 {
+    guard let number = UInt32(exactly: try decodeUInt(key, as: "uint32")) else {
+      throw typeMismatchError(key, json.field(key), "uint32")
     }
     return number
   }
 
   /// Decodes a floating-point number; 0 if absent.
-  func fraction(_ key: String) throws(JSONDecodingError) -> Float {
+  func decodeFloat(_ key: String) throws(JSONDecodingError) -> Float {
     let value = json.field(key)
     if value.isNull { return 0 }
-    guard let number = value.double else { throw mismatch(key, value, "float32") }
+    guard let number = value.double else { throw typeMismatchError(key, value, "float32") }
     return Float(number)
   }
 
   /// Decodes a duration in nanoseconds; zero if absent.
-  func duration(_ key: String) throws(JSONDecodingError) -> Duration { try optionalDuration(key) ?? .zero }
+  func decodeDuration(_ key: String) throws(JSONDecodingError) -> Duration { try decodeOptionalDuration(key) ?? .zero }
 
   /// Decodes a duration in nanoseconds; nil if absent.
-  func optionalDuration(_ key: String) throws(JSONDecodingError) -> Duration? {
-    try optionalInt(key, as: "time.Duration").map(Duration.nanoseconds)
+  func decodeOptionalDuration(_ key: String) throws(JSONDecodingError) -> Duration? {
+    try decodeOptionalInt(key, as: "time.Duration").map(Duration.nanoseconds)
   }
 
   /// Decodes an array of strings; empty if absent.
-  func texts(_ key: String) throws(JSONDecodingError) -> [String] {
+  func decodeStrings(_ key: String) throws(JSONDecodingError) -> [String] {
     let value = json.field(key)
     if value.isNull { return [] }
-    guard let elements = value.array else { throw mismatch(key, value, "[]string") }
+    guard let elements = value.array else { throw typeMismatchError(key, value, "[]string") }
     var texts: [String] = []
     for (index, element) in elements.enumerated() {
       // Go decodes a null element as an empty string.
       guard let text = element.isNull ? "" : element.string else {
-        throw mismatch(key, at: index, element, "string")
+        throw typeMismatchError(key, at: index, element, "string")
       }
       texts.append(text)
     }
@@ -139,14 +139,14 @@ struct JSONFields {
   }
 
   /// Decodes a map from strings to strings; empty if absent.
-  func map(_ key: String) throws(JSONDecodingError) -> Labels {
+  func decodeStringMap(_ key: String) throws(JSONDecodingError) -> Labels {
     let value = json.field(key)
     if value.isNull { return Labels() }
-    guard let fields = value.fields else { throw mismatch(key, value, "map[string]string") }
+    guard let fields = value.fields else { throw typeMismatchError(key, value, "map[string]string") }
     var map = Labels()
     for field in fields {
       guard let text = field.value.isNull ? "" : field.value.string else {
-        throw mismatch("\(key).\(field.key)", field.value, "string")
+        throw typeMismatchError("\(key).\(field.key)", field.value, "string")
       }
       map[field.key] = text
     }
@@ -154,10 +154,10 @@ struct JSONFields {
   }
 
   /// Decodes Base64 data; nil if absent.
-  func bytes(_ key: String) throws(JSONDecodingError) -> [UInt8]? {
+  func decodeBase64(_ key: String) throws(JSONDecodingError) -> [UInt8]? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard let text = value.string else { throw mismatch(key, value, "[]uint8") }
+    guard let text = value.string else { throw typeMismatchError(key, value, "[]uint8") }
     do throws(Base64.CorruptInputError) {
       return try Base64.strictBytes(text)
     } catch {
@@ -168,48 +168,48 @@ struct JSONFields {
   }
 
   /// Returns a nested object; nil if absent.
-  func object(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> JSONFields? {
+  func nestedObject(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> JSONObjectDecoder? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard value.fields != nil else { throw mismatch(key, value, qualified(type)) }
-    return JSONFields(json: value, path: "\(path).\(key)", package: package)
+    guard value.fields != nil else { throw typeMismatchError(key, value, qualifiedTypeName(type)) }
+    return JSONObjectDecoder(json: value, path: "\(path).\(key)", package: package)
   }
 
   /// Returns an array of objects; empty if absent. A `null` element is read as an empty object. `type` starts with `*`
   /// if the Go slice holds pointers.
-  func objects(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> [JSONFields] {
+  func nestedObjects(_ key: String, _ type: String = "struct") throws(JSONDecodingError) -> [JSONObjectDecoder] {
     let value = json.field(key)
     if value.isNull { return [] }
     let isPointer = type.hasPrefix("*")
-    let name = qualified(isPointer ? String(type.dropFirst()) : type)
-    guard let elements = value.array else { throw mismatch(key, value, "[]\(isPointer ? "*" : "")\(name)") }
-    var objects: [JSONFields] = []
+    let name = qualifiedTypeName(isPointer ? String(type.dropFirst()) : type)
+    guard let elements = value.array else { throw typeMismatchError(key, value, "[]\(isPointer ? "*" : "")\(name)") }
+    var objects: [JSONObjectDecoder] = []
     for (index, element) in elements.enumerated() {
       guard element.isNull || element.fields != nil else {
-        throw mismatch(key, at: index, element, name)
+        throw typeMismatchError(key, at: index, element, name)
       }
-      objects.append(JSONFields(json: element, path: "\(path).\(key).\(index)", package: package))
+      objects.append(JSONObjectDecoder(json: element, path: "\(path).\(key).\(index)", package: package))
     }
     return objects
   }
 
   /// Qualifies a Go type name with the root struct's package, unless it already has a package.
-  private func qualified(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
+  private func qualifiedTypeName(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
 
   /// Returns a field's raw JSON value; `null` if absent.
-  func any(_ key: String) -> JSON { json.field(key) }
+  func rawJSON(_ key: String) -> JSON { json.field(key) }
 
   /// Builds Go's type mismatch error. An array element is identified by its index and is not called a struct field.
-  private func mismatch(
+  private func typeMismatchError(
     _ key: String, at index: Int? = nil, _ value: JSON, _ type: String
   ) -> JSONDecodingError {
     let place = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
     return .malformed(
-      "invalid JSON: json: cannot unmarshal \(JSONFields.kind(of: value, for: type)) into \(place) of type \(type)")
+      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, for: type)) into \(place) of type \(type)")
   }
 
   /// Returns Go's name for a JSON value's type. Go includes a number's value only if the target type is numeric.
-  private static func kind(of value: JSON, for type: String = "") -> String {
+  private static func goTypeName(of value: JSON, for type: String = "") -> String {
     let isNumeric = ["int", "uint", "float", "time.Duration"].contains { type.hasPrefix($0) }
     return switch value {
     case .null: "null"

@@ -6,7 +6,7 @@ import SwarmModel
 /// The decoded body of `POST /networks/create`, for a local or a swarm network.
 ///
 /// Source: moby/moby `daemon/network.go` (`createNetwork`), `daemon/cluster/convert/network.go`.
-public struct NetworkCreation: Sendable, Equatable {
+public struct NetworkCreateRequest: Sendable, Equatable {
   /// A requested subnet. Empty strings let IPAM choose.
   public struct Subnet: Sendable, Equatable {
     /// The subnet in CIDR notation.
@@ -55,29 +55,29 @@ public struct NetworkCreation: Sendable, Equatable {
   public init() {}
 
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "network.CreateRequest")
+    let fields = try JSONObjectDecoder(json, "network.CreateRequest")
     self.init()
-    name = try fields.text("Name")
-    driver = try fields.text("Driver")
-    scope = try fields.text("Scope")
-    if version >= APIVersion("1.48") { hasIPv4 = try fields.optionalFlag("EnableIPv4") ?? true }
-    hasIPv6 = try fields.optionalFlag("EnableIPv6")
-    if let ipam = try fields.object("IPAM", "IPAM") {
-      ipamDriver = try ipam.text("Driver")
-      ipamOptions = ipam.has("Options") ? try ipam.map("Options") : nil
-      for subnet in try ipam.objects("Config", "IPAMConfig") { subnets.append(try Subnet(subnet)) }
+    name = try fields.decodeString("Name")
+    driver = try fields.decodeString("Driver")
+    scope = try fields.decodeString("Scope")
+    if version >= APIVersion("1.48") { hasIPv4 = try fields.decodeOptionalBool("EnableIPv4") ?? true }
+    hasIPv6 = try fields.decodeOptionalBool("EnableIPv6")
+    if let ipam = try fields.nestedObject("IPAM", "IPAM") {
+      ipamDriver = try ipam.decodeString("Driver")
+      ipamOptions = ipam.hasValue("Options") ? try ipam.decodeStringMap("Options") : nil
+      for subnet in try ipam.nestedObjects("Config", "IPAMConfig") { subnets.append(try Subnet(subnet)) }
     }
-    _ = try fields.flag("CheckDuplicate")
-    isInternal = try fields.flag("Internal")
-    isAttachable = try fields.flag("Attachable")
-    isIngress = try fields.flag("Ingress")
-    isConfigOnly = try fields.flag("ConfigOnly")
+    _ = try fields.decodeBool("CheckDuplicate")
+    isInternal = try fields.decodeBool("Internal")
+    isAttachable = try fields.decodeBool("Attachable")
+    isIngress = try fields.decodeBool("Ingress")
+    isConfigOnly = try fields.decodeBool("ConfigOnly")
     configFrom =
-      try fields.object("ConfigFrom", "ConfigReference").map { fields throws(JSONDecodingError) in
-        try fields.text("Network")
+      try fields.nestedObject("ConfigFrom", "ConfigReference").map { fields throws(JSONDecodingError) in
+        try fields.decodeString("Network")
       } ?? ""
-    options = try fields.map("Options")
-    labels = try fields.map("Labels")
+    options = try fields.decodeStringMap("Options")
+    labels = try fields.decodeStringMap("Labels")
   }
 
   /// Whether the swarm creates the network, not the local engine. A config-only network is always local.
@@ -109,12 +109,12 @@ public struct NetworkCreation: Sendable, Equatable {
   }
 }
 
-extension NetworkCreation.Subnet {
-  fileprivate init(_ fields: JSONFields) throws(JSONDecodingError) {
+extension NetworkCreateRequest.Subnet {
+  fileprivate init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
-    subnet = try fields.text("Subnet")
-    range = try fields.text("IPRange")
-    gateway = try fields.text("Gateway")
-    auxiliary = try fields.map("AuxiliaryAddresses")
+    subnet = try fields.decodeString("Subnet")
+    range = try fields.decodeString("IPRange")
+    gateway = try fields.decodeString("Gateway")
+    auxiliary = try fields.decodeStringMap("AuxiliaryAddresses")
   }
 }

@@ -8,16 +8,16 @@ extension NodeSpec {
   ///
   /// Source: moby/moby `daemon/cluster/convert/node.go`.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "swarm.NodeSpec")
+    let fields = try JSONObjectDecoder(json, "swarm.NodeSpec")
     self.init()
     annotations = try Annotations(fields)
-    let role = try fields.text("Role", as: "swarm.NodeRole")
+    let role = try fields.decodeString("Role", as: "swarm.NodeRole")
     switch role.lowercased() {
     case "worker": desiredRole = .worker
     case "manager": desiredRole = .manager
     default: throw .conversion("invalid Role: \(role.goQuoted)")
     }
-    let word = try fields.text("Availability")
+    let word = try fields.decodeString("Availability")
     guard let availability = Availability(word: word) else {
       throw .conversion("invalid Availability: \(word.goQuoted)")
     }
@@ -40,14 +40,14 @@ extension Availability {
 extension SecretOrConfigSpec {
   /// Decodes a secret or config spec. `type` is the Go type name; configs have the same fields except `Driver`.
   init(_ json: JSON, _ type: String = "swarm.SecretSpec") throws(JSONDecodingError) {
-    let fields = try JSONFields(json, type)
+    let fields = try JSONObjectDecoder(json, type)
     self.init()
     annotations = try Annotations(fields)
-    data = try fields.bytes("Data")
-    templating = try fields.object("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
+    data = try fields.decodeBase64("Data")
+    templating = try fields.nestedObject("Templating", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields)
     }
     if type == "swarm.SecretSpec" {
-      driver = try fields.object("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
+      driver = try fields.nestedObject("Driver", "Driver").map { fields throws(JSONDecodingError) in try Driver(fields) }
     }
   }
 }
@@ -56,53 +56,53 @@ extension ClusterSettings {
   /// Decodes a cluster spec. The default task log driver is dropped, because the control API has no field for it.
   ///
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
-  init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONFields(json, "swarm.Spec")) }
+  init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONObjectDecoder(json, "swarm.Spec")) }
 
   /// Decodes a cluster spec nested in a larger request. The name is checked first: it must be `default` or empty.
-  init(_ fields: JSONFields) throws(JSONDecodingError) {
+  init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
     let annotations = try Annotations(fields)
     if !["", "default"].contains(annotations.name) { throw .conversion("swarm spec must be named \"default\"") }
     labels = annotations.labels
-    if let orchestration = try fields.object("Orchestration", "OrchestrationConfig") {
-      taskHistoryRetentionLimit = try orchestration.optionalInt("TaskHistoryRetentionLimit")
+    if let orchestration = try fields.nestedObject("Orchestration", "OrchestrationConfig") {
+      taskHistoryRetentionLimit = try orchestration.decodeOptionalInt("TaskHistoryRetentionLimit")
     }
-    if let raft = try fields.object("Raft", "RaftConfig") {
-      snapshotInterval = try raft.uint("SnapshotInterval")
-      keepOldSnapshots = try raft.optionalUInt("KeepOldSnapshots")
-      logEntriesForSlowFollowers = try raft.uint("LogEntriesForSlowFollowers")
-      electionTick = UInt64(clamping: try raft.int("ElectionTick", as: "int"))
-      heartbeatTick = UInt64(clamping: try raft.int("HeartbeatTick", as: "int"))
+    if let raft = try fields.nestedObject("Raft", "RaftConfig") {
+      snapshotInterval = try raft.decodeUInt("SnapshotInterval")
+      keepOldSnapshots = try raft.decodeOptionalUInt("KeepOldSnapshots")
+      logEntriesForSlowFollowers = try raft.decodeUInt("LogEntriesForSlowFollowers")
+      electionTick = UInt64(clamping: try raft.decodeInt("ElectionTick", as: "int"))
+      heartbeatTick = UInt64(clamping: try raft.decodeInt("HeartbeatTick", as: "int"))
     }
-    if let dispatcher = try fields.object("Dispatcher", "DispatcherConfig") {
-      heartbeatPeriod = try dispatcher.duration("HeartbeatPeriod")
+    if let dispatcher = try fields.nestedObject("Dispatcher", "DispatcherConfig") {
+      heartbeatPeriod = try dispatcher.decodeDuration("HeartbeatPeriod")
     }
-    if let authority = try fields.object("CAConfig", "CAConfig") {
-      nodeCertExpiry = try authority.duration("NodeCertExpiry")
-      forceRotate = try authority.uint("ForceRotate")
-      externalCAs = try ClusterSettings.externalAuthorities(of: authority)
-      for external in try authority.objects("ExternalCAs", "ExternalCA") {
-        externalCACerts.append(try external.text("CACert"))
+    if let authority = try fields.nestedObject("CAConfig", "CAConfig") {
+      nodeCertExpiry = try authority.decodeDuration("NodeCertExpiry")
+      forceRotate = try authority.decodeUInt("ForceRotate")
+      externalCAs = try ClusterSettings.normalizedExternalCAsJSON(of: authority)
+      for external in try authority.nestedObjects("ExternalCAs", "ExternalCA") {
+        externalCACerts.append(try external.decodeString("CACert"))
       }
-      signingCACert = try authority.text("SigningCACert")
-      signingCAKey = try authority.text("SigningCAKey")
+      signingCACert = try authority.decodeString("SigningCACert")
+      signingCAKey = try authority.decodeString("SigningCAKey")
     }
-    if let encryption = try fields.object("EncryptionConfig", "EncryptionConfig") {
-      autoLockManagers = try encryption.flag("AutoLockManagers")
+    if let encryption = try fields.nestedObject("EncryptionConfig", "EncryptionConfig") {
+      autoLockManagers = try encryption.decodeBool("AutoLockManagers")
     }
   }
 
-  private static func externalAuthorities(of fields: JSONFields) throws(JSONDecodingError) -> String {
+  private static func normalizedExternalCAsJSON(of fields: JSONObjectDecoder) throws(JSONDecodingError) -> String {
     var authorities: [JSON] = []
-    for authority in try fields.objects("ExternalCAs", "ExternalCA") {
-      let word = try authority.text("Protocol")
+    for authority in try fields.nestedObjects("ExternalCAs", "ExternalCA") {
+      let word = try authority.decodeString("Protocol")
       if word.lowercased() != "cfssl" { throw .conversion("invalid protocol: \(word.goQuoted)") }
-      let options = try authority.map("Options").map { JSON.Field($0.key, .string($0.value)) }
+      let options = try authority.decodeStringMap("Options").map { JSON.Field($0.key, .string($0.value)) }
       authorities.append(
         .object(
-          [JSON.Field("Protocol", "cfssl"), JSON.Field("URL", .string(try authority.text("URL")))]
+          [JSON.Field("Protocol", "cfssl"), JSON.Field("URL", .string(try authority.decodeString("URL")))]
             + (options.isEmpty ? [] : [JSON.Field("Options", .object(options))])
-            + [JSON.Field("CACert", .string(try authority.text("CACert")))]))
+            + [JSON.Field("CACert", .string(try authority.decodeString("CACert")))]))
     }
     return authorities.isEmpty ? "" : JSON.array(authorities).text
   }

@@ -6,7 +6,7 @@ import SwarmModel
 /// The decoded body of `POST /swarm/init`, validated as far as possible without the node's network interfaces.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`), `daemon/cluster/listen_addr.go`.
-public struct SwarmInit: Sendable, Equatable {
+public struct SwarmInitParameters: Sendable, Equatable {
   /// The manager's listen address, with a port: `0.0.0.0:2377`. The host may be an interface's name.
   public var listenAddress: String
   /// The address advertised to other nodes: an IP address or an interface, with an optional port; empty to detect it.
@@ -32,7 +32,7 @@ public struct SwarmInit: Sendable, Equatable {
 /// The decoded body of `POST /swarm/join`, validated as far as possible without the node's network interfaces.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go` (`Join`).
-public struct SwarmJoin: Sendable, Equatable {
+public struct SwarmJoinParameters: Sendable, Equatable {
   /// The address and port on which this node listens if it is a manager.
   public var listenAddress: String
   /// The address advertised to other nodes; if empty, the leader uses the connection's source address.
@@ -47,24 +47,24 @@ public struct SwarmJoin: Sendable, Equatable {
   public var availability: Availability
 }
 
-extension SwarmInit {
+extension SwarmInitParameters {
   /// Decodes the body of `POST /swarm/init`. A node already in a swarm reports that instead of a conversion error.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "swarm.InitRequest")
-    let listen = try fields.text("ListenAddr")
-    let word = try fields.text("Availability")
-    advertiseAddress = try fields.text("AdvertiseAddr")
-    dataPathAddress = try fields.text("DataPathAddr")
-    forceNewCluster = try fields.flag("ForceNewCluster")
-    let spec = try fields.object("Spec", "Spec") ?? .none("Spec")
-    autoLockManagers = try fields.flag("AutoLockManagers")
-    defaultAddressPool = version < APIVersion("1.39") ? nil : try fields.optionalTexts("DefaultAddrPool")
-    subnetSize = version < APIVersion("1.39") ? 0 : try fields.uint32("SubnetSize")
-    dataPathPort = version < APIVersion("1.40") ? 0 : try fields.uint32("DataPathPort")
+    let fields = try JSONObjectDecoder(json, "swarm.InitRequest")
+    let listen = try fields.decodeString("ListenAddr")
+    let word = try fields.decodeString("Availability")
+    advertiseAddress = try fields.decodeString("AdvertiseAddr")
+    dataPathAddress = try fields.decodeString("DataPathAddr")
+    forceNewCluster = try fields.decodeBool("ForceNewCluster")
+    let spec = try fields.nestedObject("Spec", "Spec") ?? .emptyObject("Spec")
+    autoLockManagers = try fields.decodeBool("AutoLockManagers")
+    defaultAddressPool = version < APIVersion("1.39") ? nil : try fields.decodeOptionalStrings("DefaultAddrPool")
+    subnetSize = version < APIVersion("1.39") ? 0 : try fields.decodeUInt32("SubnetSize")
+    dataPathPort = version < APIVersion("1.40") ? 0 : try fields.decodeUInt32("DataPathPort")
     // Type errors are reported before invalid values.
     settings = try ClusterSettings(spec)
-    listenAddress = try NodeAddress.listen(listen)
-    availability = try NodeAddress.availability(word)
+    listenAddress = try SwarmParameterParser.normalizeListenAddress(listen)
+    availability = try SwarmParameterParser.parseAvailability(word)
     if subnetSize == 0 { subnetSize = 24 }
     if dataPathPort == 0 { dataPathPort = 4789 }
   }
@@ -87,39 +87,39 @@ extension SwarmInit {
   }
 }
 
-extension SwarmJoin {
+extension SwarmJoinParameters {
   /// Decodes a join request.
   init(_ json: JSON) throws(JSONDecodingError) {
-    let fields = try JSONFields(json, "swarm.JoinRequest")
-    let listen = try fields.text("ListenAddr")
-    let word = try fields.text("Availability")
-    advertiseAddress = try fields.text("AdvertiseAddr")
-    dataPathAddress = try fields.text("DataPathAddr")
-    remoteAddresses = try fields.texts("RemoteAddrs")
-    token = try fields.text("JoinToken")
-    listenAddress = try NodeAddress.listen(listen)
-    availability = try NodeAddress.availability(word)
+    let fields = try JSONObjectDecoder(json, "swarm.JoinRequest")
+    let listen = try fields.decodeString("ListenAddr")
+    let word = try fields.decodeString("Availability")
+    advertiseAddress = try fields.decodeString("AdvertiseAddr")
+    dataPathAddress = try fields.decodeString("DataPathAddr")
+    remoteAddresses = try fields.decodeStrings("RemoteAddrs")
+    token = try fields.decodeString("JoinToken")
+    listenAddress = try SwarmParameterParser.normalizeListenAddress(listen)
+    availability = try SwarmParameterParser.parseAvailability(word)
     if remoteAddresses.isEmpty { throw .conversion("at least 1 RemoteAddr is required to join") }
     for place in remoteAddresses.indices {
       let address = remoteAddresses[place]
       if address.isEmpty { throw .conversion("invalid remoteAddr \"\": invalid empty address") }
-      remoteAddresses[place] = NodeAddress.withPort(address)
+      remoteAddresses[place] = SwarmParameterParser.addingDefaultPort(address)
     }
   }
 }
 
 /// Normalises the addresses in swarm init and join requests.
-enum NodeAddress {
+enum SwarmParameterParser {
   /// The default port on which managers listen.
   static let defaultPort = "2377"
 
-  static func listen(_ text: String) throws(JSONDecodingError) -> String {
+  static func normalizeListenAddress(_ text: String) throws(JSONDecodingError) -> String {
     if text.isEmpty { throw .conversion("invalid ListenAddr \"\": invalid empty address") }
-    return withPort(text)
+    return addingDefaultPort(text)
   }
 
   /// Appends the default manager port to an address without a port. A non-TCP address is returned unchanged.
-  static func withPort(_ text: String) -> String {
+  static func addingDefaultPort(_ text: String) -> String {
     var address = text
     if address.hasPrefix("tcp://") { address = String(address.dropFirst(6)) }
     if address.includes("://") { return text }
@@ -134,7 +134,7 @@ enum NodeAddress {
   }
 
   /// Parses a node availability; the default is `active`.
-  static func availability(_ word: String) throws(JSONDecodingError) -> Availability {
+  static func parseAvailability(_ word: String) throws(JSONDecodingError) -> Availability {
     if word.isEmpty { return .active }
     guard let availability = Availability(word: word) else {
       throw .conversion("invalid Availability: \(word.goQuoted)")

@@ -35,19 +35,19 @@ extension JSONWriter {
     writeAnnotations(spec.annotations)
     object("Orchestration") { $0.field("TaskHistoryRetentionLimit", spec.taskHistoryRetentionLimit) }
     object("Raft") { writer in
-      writer.fieldUnlessZero("SnapshotInterval", spec.snapshotInterval)
+      writer.writeUnlessZero("SnapshotInterval", spec.snapshotInterval)
       writer.field("KeepOldSnapshots", spec.keepOldSnapshots)
-      writer.fieldUnlessZero("LogEntriesForSlowFollowers", spec.logEntriesForSlowFollowers)
+      writer.writeUnlessZero("LogEntriesForSlowFollowers", spec.logEntriesForSlowFollowers)
       writer.field("ElectionTick", spec.electionTick)
       writer.field("HeartbeatTick", spec.heartbeatTick)
     }
-    object("Dispatcher") { $0.fieldUnlessZero("HeartbeatPeriod", spec.heartbeatPeriod ?? .zero) }
+    object("Dispatcher") { $0.writeUnlessZero("HeartbeatPeriod", spec.heartbeatPeriod ?? .zero) }
     object("CAConfig") { writer in
-      writer.fieldUnlessZero("NodeCertExpiry", spec.nodeCertExpiry ?? .zero)
+      writer.writeUnlessZero("NodeCertExpiry", spec.nodeCertExpiry ?? .zero)
       if !spec.externalCAs.isEmpty { writer.field("ExternalCAs") { $0.raw(spec.externalCAs) } }
-      writer.fieldUnlessZero("ForceRotate", spec.forceRotate)
+      writer.writeUnlessZero("ForceRotate", spec.forceRotate)
     }
-    object("TaskDefaults") { $0.fieldIfPresent("LogDriver", spec.taskLogDriver) { $0.writeDriver($1) } }
+    object("TaskDefaults") { $0.writeIfPresent("LogDriver", spec.taskLogDriver) { $0.writeDriver($1) } }
     object("EncryptionConfig") { $0.field("AutoLockManagers", spec.autoLockManagers) }
   }
 }

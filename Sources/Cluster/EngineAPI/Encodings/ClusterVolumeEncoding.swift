@@ -22,27 +22,27 @@ extension JSONWriter {
   }
 
   private mutating func writeClusterVolumeSpec(_ spec: ClusterVolumeSpec) {
-    fieldUnlessEmpty("Group", spec.group)
-    fieldIfPresent("AccessMode", spec.accessMode) { writer, mode in
+    writeUnlessEmpty("Group", spec.group)
+    writeIfPresent("AccessMode", spec.accessMode) { writer, mode in
       writer.field("Scope", mode.isMultiNode ? "multi" : "single")
       writer.field("Sharing", mode.sharing.word)
       if mode.form == .mount {
         writer.object("MountVolume") { writer in
-          writer.fieldUnlessEmpty("FsType", mode.fileSystem)
-          writer.fieldUnlessEmpty("MountFlags", mode.mountFlags)
+          writer.writeUnlessEmpty("FsType", mode.fileSystem)
+          writer.writeUnlessEmpty("MountFlags", mode.mountFlags)
         }
       }
       if mode.form == .block { writer.object("BlockVolume") { _ in } }
     }
-    fieldIfPresent("AccessibilityRequirements", spec.topology) { writer, topology in
-      writer.fieldUnlessEmpty("Requisite", topology.requisite) { $0.fieldUnlessEmpty("Segments", $1.segments) }
-      writer.fieldUnlessEmpty("Preferred", topology.preferred) { $0.fieldUnlessEmpty("Segments", $1.segments) }
+    writeIfPresent("AccessibilityRequirements", spec.topology) { writer, topology in
+      writer.writeUnlessEmpty("Requisite", topology.requisite) { $0.writeUnlessEmpty("Segments", $1.segments) }
+      writer.writeUnlessEmpty("Preferred", topology.preferred) { $0.writeUnlessEmpty("Segments", $1.segments) }
     }
-    fieldIfPresent("CapacityRange", spec.capacity) { writer, capacity in
+    writeIfPresent("CapacityRange", spec.capacity) { writer, capacity in
       writer.field("RequiredBytes", capacity.requiredBytes)
       writer.field("LimitBytes", capacity.limitBytes)
     }
-    fieldUnlessEmpty("Secrets", spec.secrets) { writer, credential in
+    writeUnlessEmpty("Secrets", spec.secrets) { writer, credential in
       writer.field("Key", credential.key)
       writer.field("Secret", credential.secret)
     }

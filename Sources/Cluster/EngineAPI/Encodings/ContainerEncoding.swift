@@ -115,8 +115,8 @@ extension JSONWriter {
       writer.field("Created") { $0.date(container.created, as: .unixSeconds) }
       writer.field("Ports") { $0.writePortSummary(view) }
       if let sizes {
-        writer.fieldUnlessZero("SizeRw", sizes.own)
-        writer.fieldUnlessZero("SizeRootFs", sizes.all)
+        writer.writeUnlessZero("SizeRw", sizes.own)
+        writer.writeUnlessZero("SizeRootFs", sizes.all)
       }
       writer.field("Labels", container.labels)
       writer.field("State", container.state.status.text)
@@ -125,7 +125,7 @@ extension JSONWriter {
       writer.object("NetworkSettings") { writer in
         writer.object("Networks") { $0.writeEndpoints(view, inList: true) }
       }
-      writer.objectArrayField("Mounts", view.mounts) { $0.writeMountPoint($1) }
+      writer.writeObjectArray("Mounts", view.mounts) { $0.writeMountPoint($1) }
     }
   }
 
@@ -173,13 +173,13 @@ extension JSONWriter {
     if let settings, settings.hasAddresses {
       object("IPAMConfig") { writer in
         if let asked = settings.address { writer.field("IPv4Address", asked.description) }
-        writer.fieldUnlessEmpty("IPv6Address", settings.address6)
-        writer.fieldUnlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
+        writer.writeUnlessEmpty("IPv6Address", settings.address6)
+        writer.writeUnlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
       }
     } else {
       null("IPAMConfig")
     }
-    fieldOrNull("Links", settings?.links)
+    writeFieldOrNull("Links", settings?.links)
     // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
@@ -205,11 +205,11 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.ipv6Address(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    fieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: networkEndpoint))
+    writeFieldOrNull("DNSNames", inList ? nil : view.dnsNames(on: networkEndpoint))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.
-  mutating func fieldOrNull(_ key: StaticString, _ texts: [String]?) {
+  mutating func writeFieldOrNull(_ key: StaticString, _ texts: [String]?) {
     if let texts, !texts.isEmpty { field(key, texts) } else { null(key) }
   }
 

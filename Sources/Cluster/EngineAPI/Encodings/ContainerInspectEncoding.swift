@@ -30,7 +30,7 @@ extension JSONWriter {
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
       writer.field("AppArmorProfile", "")
-      writer.fieldOrNull("ExecIDs", view.engine.runningExecIDs(in: container.id).map(\.description))
+      writer.writeFieldOrNull("ExecIDs", view.engine.runningExecIDs(in: container.id).map(\.description))
       let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
       writer.object("GraphDriver") { $0.writeGraphDriver(container.id.description, isContainer: true) }
@@ -38,7 +38,7 @@ extension JSONWriter {
         writer.field("SizeRw", sizes.own)
         writer.field("SizeRootFs", sizes.all)
       }
-      writer.objectArrayField("Mounts", view.mounts) { $0.writeMountPoint($1) }
+      writer.writeObjectArray("Mounts", view.mounts) { $0.writeMountPoint($1) }
       writer.object("Config") { $0.writeContainerConfig(container) }
       writer.object("NetworkSettings") { $0.writeNetworkSettings(view) }
     }
@@ -55,13 +55,13 @@ extension JSONWriter {
     field("Pid", state.pid)
     field("ExitCode", Int(state.exitCode))
     field("Error", state.error)
-    dateFieldOrZero("StartedAt", state.startedAt)
-    dateFieldOrZero("FinishedAt", state.finishedAt)
+    writeDateOrZeroTime("StartedAt", state.startedAt)
+    writeDateOrZeroTime("FinishedAt", state.finishedAt)
     guard let health = container.health else { return }
     object("Health") { writer in
       writer.field("Status", health.status.text)
       writer.field("FailingStreak", health.failingStreak)
-      writer.objectArrayField("Log", health.log) { writer, result in
+      writer.writeObjectArray("Log", health.log) { writer, result in
         writer.field("Start", result.start)
         writer.field("End", result.end)
         writer.field("ExitCode", Int(result.exitCode))
@@ -71,7 +71,7 @@ extension JSONWriter {
   }
 
   /// Writes a date field, using Go's zero time for nil.
-  mutating func dateFieldOrZero(_ key: StaticString, _ instant: Instant?) {
+  mutating func writeDateOrZeroTime(_ key: StaticString, _ instant: Instant?) {
     if let instant { field(key, instant) } else { field(key, "0001-01-01T00:00:00Z") }
   }
 
@@ -103,15 +103,15 @@ extension JSONWriter {
     field("OpenStdin", config.openStdin)
     field("StdinOnce", config.stdinOnce)
     field("Env", config.env)
-    fieldOrNull("Cmd", config.command)
+    writeFieldOrNull("Cmd", config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", config.image)
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    fieldOrNull("Entrypoint", config.entrypoint)
+    writeFieldOrNull("Entrypoint", config.entrypoint)
     null("OnBuild")
     field("Labels", container.labels)
-    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
+    writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let seconds = config.stopTimeoutSeconds { field("StopTimeout", seconds) }
   }
 
@@ -133,12 +133,12 @@ extension JSONWriter {
 
   /// Writes a health check, omitting zero values.
   mutating func writeHealthCheck(_ check: HealthCheck) {
-    fieldUnlessEmpty("Test", check.test)
-    fieldUnlessZero("Interval", check.interval)
-    fieldUnlessZero("Timeout", check.timeout)
-    fieldUnlessZero("StartPeriod", check.startPeriod)
-    fieldUnlessZero("StartInterval", check.startInterval)
-    fieldUnlessZero("Retries", Int64(check.retries))
+    writeUnlessEmpty("Test", check.test)
+    writeUnlessZero("Interval", check.interval)
+    writeUnlessZero("Timeout", check.timeout)
+    writeUnlessZero("StartPeriod", check.startPeriod)
+    writeUnlessZero("StartInterval", check.startInterval)
+    writeUnlessZero("Retries", Int64(check.retries))
   }
 
   private mutating func writeNetworkSettings(_ view: ContainerView) {

@@ -38,7 +38,7 @@ public struct EventView: Sendable, Equatable {
       if type == "container" || type == "image" {
         writer.field("status", action)
         writer.field("id", id)
-        if type == "container" { writer.fieldUnlessEmpty("from", attributes["image"] ?? "") }
+        if type == "container" { writer.writeUnlessEmpty("from", attributes["image"] ?? "") }
       }
       writer.field("Type", type)
       writer.field("Action", action)
@@ -65,11 +65,11 @@ extension EventView {
       guard let node = (new ?? old)?.value else { return nil }
       let name = node.spec.annotations.name
       self.init("node", node.id, node.meta, name.isEmpty ? node.hostname : name, old == nil, new == nil, now)
-      if let old, new != nil { recordChanges(old.value, node) }
+      if let old, new != nil { addChangeAttributes(old.value, node) }
     case .service(let old, let new):
       guard let service = (new ?? old)?.value else { return nil }
       self.init("service", service.id, service.meta, service.name, old == nil, new == nil, now)
-      if let old, new != nil { recordChanges(old.value, service) }
+      if let old, new != nil { addChangeAttributes(old.value, service) }
     case .network(let old, let new):
       guard let network = (new ?? old)?.value else { return nil }
       self.init("network", network.id, network.meta, network.spec.annotations.name, old == nil, new == nil, now)
@@ -102,29 +102,29 @@ extension EventView {
       type: type, action: action, id: id.description, attributes: ["name": name], scope: "swarm", at: instant)
   }
 
-  private mutating func recordChanges(_ old: Node, _ new: Node) {
-    recordChange("availability", old.spec.availability.word, new.spec.availability.word)
-    recordChange("role", old.role.word, new.role.word)
-    recordChange("state", old.status.state.word, new.status.state.word)
+  private mutating func addChangeAttributes(_ old: Node, _ new: Node) {
+    addAttributesIfChanged("availability", old.spec.availability.word, new.spec.availability.word)
+    addAttributesIfChanged("role", old.role.word, new.role.word)
+    addAttributesIfChanged("state", old.status.state.word, new.status.state.word)
   }
 
-  private mutating func recordChanges(_ old: Service, _ new: Service) {
+  private mutating func addChangeAttributes(_ old: Service, _ new: Service) {
     let before = old.spec.value
     let after = new.spec.value
-    if let was = before.task.container?.image, let now = after.task.container?.image { recordChange("image", was, now) }
+    if let was = before.task.container?.image, let now = after.task.container?.image { addAttributesIfChanged("image", was, now) }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
-      recordChange("replicas", String(was), String(now))
+      addAttributesIfChanged("replicas", String(was), String(now))
     }
     if let status = new.updateStatus {
       if let was = old.updateStatus {
-        recordChange("updatestate", was.state.word, status.state.word)
+        addAttributesIfChanged("updatestate", was.state.word, status.state.word)
       } else {
         attributes["updatestate.new"] = status.state.word
       }
     }
   }
 
-  private mutating func recordChange(_ name: String, _ old: String, _ new: String) {
+  private mutating func addAttributesIfChanged(_ name: String, _ old: String, _ new: String) {
     if old == new { return }
     attributes["\(name).old"] = old
     attributes["\(name).new"] = new
@@ -143,15 +143,15 @@ extension EventsQuery {
     let image = event.type == "image" ? name : event.attributes["image"] ?? ""
     let repository = image.split(separator: ":").first.map(String.init) ?? image
     return anyValueMatches("type") { $0 == event.type } && anyValueMatches("scope") { $0 == event.scope }
-      && anyValueMatches("event") { isAction($0, of: event) }
+      && anyValueMatches("event") { matchesAction($0, of: event) }
       && anyValueMatches("image") { [event.id, image, repository].contains($0) }
-      && filters.labels("label").allSatisfy { key, value in
+      && filters.parseLabels("label").allSatisfy { key, value in
         event.attributes[key].map { value.isEmpty || $0 == value } ?? false
       }
   }
 
   /// Matches an `event` filter value. Actions that carry extra text are matched by prefix.
-  private func isAction(_ word: String, of event: EventView) -> Bool {
+  private func matchesAction(_ word: String, of event: EventView) -> Bool {
     if ["health_status", "exec_create", "exec_start"].contains(word) { return event.action.hasPrefix(word) }
     return word == event.action
   }

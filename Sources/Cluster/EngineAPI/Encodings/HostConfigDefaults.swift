@@ -8,7 +8,7 @@ extension JSONWriter {
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`.
   mutating func writeHostConfig(_ host: HostConfig, links: [String]) {
-    fieldOrNull("Binds", host.binds)
+    writeFieldOrNull("Binds", host.binds)
     field("ContainerIDFile", host.notes.idFile)
     object("LogConfig") { writer in
       writer.field("Type", host.logDriver)
@@ -26,36 +26,36 @@ extension JSONWriter {
     }
     field("AutoRemove", host.autoRemove)
     field("VolumeDriver", host.volumeDriver)
-    fieldOrNull("VolumesFrom", host.volumesFrom)
+    writeFieldOrNull("VolumesFrom", host.volumesFrom)
     field("ConsoleSize") { $0.array(host.consoleSize) { $0.int(Int64($1)) } }
-    fieldUnlessEmpty("Annotations", host.notes.annotations)
-    fieldOrNull("CapAdd", host.capAdd)
-    fieldOrNull("CapDrop", host.capDrop)
+    writeUnlessEmpty("Annotations", host.notes.annotations)
+    writeFieldOrNull("CapAdd", host.capAdd)
+    writeFieldOrNull("CapDrop", host.capDrop)
     // Simulated machines use cgroup v1.
     field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
-    nullableArrayField("Dns", host.dns)
-    nullableArrayField("DnsOptions", host.dnsOptions)
-    nullableArrayField("DnsSearch", host.dnsSearch)
-    fieldOrNull("ExtraHosts", host.extraHosts)
-    fieldOrNull("GroupAdd", host.groupAdd)
+    writeNullableArray("Dns", host.dns)
+    writeNullableArray("DnsOptions", host.dnsOptions)
+    writeNullableArray("DnsSearch", host.dnsSearch)
+    writeFieldOrNull("ExtraHosts", host.extraHosts)
+    writeFieldOrNull("GroupAdd", host.groupAdd)
     field("IpcMode", host.ipcMode.isEmpty ? "private" : host.ipcMode)
     field("Cgroup", "")
-    fieldOrNull("Links", links)
+    writeFieldOrNull("Links", links)
     field("OomScoreAdj", host.oomScoreAdjustment)
     field("PidMode", host.pidMode)
     field("Privileged", host.isPrivileged)
     field("PublishAllPorts", host.publishesAllPorts)
     field("ReadonlyRootfs", host.isReadOnly)
-    fieldOrNull("SecurityOpt", host.securityOptions)
-    fieldUnlessEmpty("Tmpfs", host.tmpfs)
+    writeFieldOrNull("SecurityOpt", host.securityOptions)
+    writeUnlessEmpty("Tmpfs", host.tmpfs)
     field("UTSMode", host.utsMode)
     field("UsernsMode", host.usernsMode)
     field("ShmSize", host.shmSize == 0 ? 64 << 20 : host.shmSize)
-    fieldUnlessEmpty("Sysctls", host.sysctls)
+    writeUnlessEmpty("Sysctls", host.sysctls)
     field("Runtime", host.runtime.isEmpty ? "runc" : host.runtime)
     field("Isolation", host.isolation)
     writeResources(host)
-    if let mounts = host.mounts, !mounts.isEmpty { objectArrayField("Mounts", mounts) { $0.writeMountOption($1) } }
+    if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeMountOption($1) } }
     writeProtectedPaths("MaskedPaths", host.notes.maskedPaths ?? HostConfigDefaults.maskedPaths, host)
     writeProtectedPaths("ReadonlyPaths", host.notes.readonlyPaths ?? HostConfigDefaults.readonlyPaths, host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
@@ -71,7 +71,7 @@ extension JSONWriter {
     field("NanoCpus", host.nanoCPUs)
     field("CgroupParent", host.cgroupParent)
     field("BlkioWeight", 0)
-    nullableArrayField("BlkioWeightDevice", host.blockIO.hasWeights ? [] : nil)
+    writeNullableArray("BlkioWeightDevice", host.blockIO.hasWeights ? [] : nil)
     writeDeviceRates("BlkioDeviceReadBps", host.blockIO.readBytes)
     writeDeviceRates("BlkioDeviceWriteBps", host.blockIO.writtenBytes)
     writeDeviceRates("BlkioDeviceReadIOps", host.blockIO.reads)
@@ -82,16 +82,16 @@ extension JSONWriter {
     field("CpuRealtimeRuntime", 0)
     field("CpusetCpus", host.cpusetCpus)
     field("CpusetMems", host.cpusetMems)
-    objectArrayFieldOrNull("Devices", host.devices) { writer, device in
+    writeObjectArrayOrNull("Devices", host.devices) { writer, device in
       writer.field("PathOnHost", device.hostPath)
       writer.field("PathInContainer", device.containerPath)
       writer.field("CgroupPermissions", device.permissions)
     }
-    fieldOrNull("DeviceCgroupRules", host.deviceRules)
-    objectArrayFieldOrNull("DeviceRequests", host.deviceRequests) { writer, request in
+    writeFieldOrNull("DeviceCgroupRules", host.deviceRules)
+    writeObjectArrayOrNull("DeviceRequests", host.deviceRequests) { writer, request in
       writer.field("Driver", request.driver)
       writer.field("Count", request.count)
-      writer.fieldOrNull("DeviceIDs", request.deviceIDs)
+      writer.writeFieldOrNull("DeviceIDs", request.deviceIDs)
       writer.field("Capabilities") { writer in
         writer.array(request.capabilities) { writer, all in writer.array(all) { $0.string($1) } }
       }
@@ -106,7 +106,7 @@ extension JSONWriter {
     }
     field("OomKillDisable", host.isOOMKillDisabled)
     if let limit = host.pidsLimit { field("PidsLimit", limit) } else { null("PidsLimit") }
-    objectArrayFieldOrNull("Ulimits", host.limits) { writer, limit in
+    writeObjectArrayOrNull("Ulimits", host.limits) { writer, limit in
       writer.field("Name", limit.name)
       writer.field("Hard", limit.hard)
       writer.field("Soft", limit.soft)
@@ -115,12 +115,12 @@ extension JSONWriter {
   }
 
   /// Writes a string array field as it was given, keeping `null` and an empty array distinct.
-  private mutating func nullableArrayField(_ key: StaticString, _ texts: [String]?) {
+  private mutating func writeNullableArray(_ key: StaticString, _ texts: [String]?) {
     if let texts { field(key, texts) } else { null(key) }
   }
 
   private mutating func writeDeviceRates(_ key: StaticString, _ rates: [DeviceRateLimit]?) {
-    objectArrayFieldOrNull(key, rates) { writer, device in
+    writeObjectArrayOrNull(key, rates) { writer, device in
       writer.field("Path", device.path)
       writer.field("Rate", device.rate)
     }
@@ -148,14 +148,14 @@ extension JSONWriter {
   /// Writes a mount as the client requested it.
   private mutating func writeMountOption(_ mount: EngineMount) {
     field("Type", mount.kind.text)
-    fieldUnlessEmpty("Source", mount.source)
-    fieldUnlessEmpty("Target", mount.target)
-    fieldIfTrue("ReadOnly", mount.isReadOnly)
+    writeUnlessEmpty("Source", mount.source)
+    writeUnlessEmpty("Target", mount.target)
+    writeIfTrue("ReadOnly", mount.isReadOnly)
     let details = mount.details
-    fieldUnlessEmpty("Consistency", details.consistency)
+    writeUnlessEmpty("Consistency", details.consistency)
     if !mount.propagation.isEmpty || !details.switches.isEmpty {
       object("BindOptions") { writer in
-        writer.fieldUnlessEmpty("Propagation", mount.propagation)
+        writer.writeUnlessEmpty("Propagation", mount.propagation)
         for name in details.switches { writer.field(named: name) { $0.raw("true") } }
       }
     }
@@ -164,21 +164,21 @@ extension JSONWriter {
     }
     if let size = mount.memorySize {
       object("TmpfsOptions") { writer in
-        writer.fieldUnlessZero("SizeBytes", size)
-        writer.fieldUnlessZero("Mode", mount.memoryMode)
+        writer.writeUnlessZero("SizeBytes", size)
+        writer.writeUnlessZero("Mode", mount.memoryMode)
         writer.writeTmpfsOptions(details)
       }
     }
     let hasDriver = mount.hasDriverConfig || !mount.driver.isEmpty || !mount.options.isEmpty
     if mount.labels.isEmpty && !hasDriver && !mount.isNoCopy && details.subpath.isEmpty { return }
     object("VolumeOptions") { writer in
-      writer.fieldIfTrue("NoCopy", mount.isNoCopy)
-      writer.fieldUnlessEmpty("Labels", mount.labels)
-      writer.fieldUnlessEmpty("Subpath", details.subpath)
+      writer.writeIfTrue("NoCopy", mount.isNoCopy)
+      writer.writeUnlessEmpty("Labels", mount.labels)
+      writer.writeUnlessEmpty("Subpath", details.subpath)
       if !hasDriver { return }
       writer.object("DriverConfig") { writer in
-        writer.fieldUnlessEmpty("Name", mount.driver)
-        writer.fieldUnlessEmpty("Options", mount.options)
+        writer.writeUnlessEmpty("Name", mount.driver)
+        writer.writeUnlessEmpty("Options", mount.options)
       }
     }
   }

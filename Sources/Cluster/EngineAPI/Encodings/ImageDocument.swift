@@ -11,25 +11,25 @@ import Workloads
 /// **Differs from Docker:** dates are written as if the simulation began in 2026, because the digest covers them.
 ///
 /// Source: OCI image specification `config.md`; moby/moby `image/image.go`.
-enum ImageDocument {
+enum ImageConfigCodec {
   /// The name of swarmlab's extra field.
   static let extensionFieldName: StaticString = "swarmlab"
 
   /// Encodes an image's config document. All of the image's layers must have their content.
-  static func bytes(of image: Image) -> [UInt8] {
+  static func encodeDocument(of image: Image) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
       writer.field("architecture", "amd64")
-      writer.fieldUnlessEmpty("author", image.author)
+      writer.writeUnlessEmpty("author", image.author)
       writer.object("config") { $0.writeDocumentConfig(image.config) }
       writer.field("created", image.created)
-      writer.fieldUnlessEmpty("docker_version", image.dockerVersion)
-      writer.objectArrayField("history", image.history) { writer, step in
+      writer.writeUnlessEmpty("docker_version", image.dockerVersion)
+      writer.writeObjectArray("history", image.history) { writer, step in
         writer.field("created", step.created)
-        writer.fieldUnlessEmpty("created_by", step.createdBy)
-        writer.fieldUnlessEmpty("author", step.author)
-        writer.fieldUnlessEmpty("comment", step.comment)
-        writer.fieldIfTrue("empty_layer", step.isEmpty)
+        writer.writeUnlessEmpty("created_by", step.createdBy)
+        writer.writeUnlessEmpty("author", step.author)
+        writer.writeUnlessEmpty("comment", step.comment)
+        writer.writeIfTrue("empty_layer", step.isEmpty)
       }
       writer.field("os", "linux")
       writer.object("rootfs") { writer in
@@ -41,7 +41,7 @@ enum ImageDocument {
         if let tag = image.personaTag { writer.field("tag", tag) }
         if !image.isLocallyCreated && !image.digest.isEmpty { writer.field("digest", image.digest) }
         // Layers from a registry keep the registry's digests and sizes.
-        writer.objectArrayField("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
+        writer.writeObjectArray("layers", image.layers.filter { $0.content?.digest != $0.digest }) { writer, layer in
           writer.field("digest", layer.digest)
           writer.field("size", layer.size)
           writer.field("wire", layer.downloadSize)
@@ -58,7 +58,7 @@ extension Image {
     var image = self
     // An image derived from a persona's image no longer has the registry's digest.
     image.setConfigDocument(with: [])
-    image.setConfigDocument(with: ImageDocument.bytes(of: image))
+    image.setConfigDocument(with: ImageConfigCodec.encodeDocument(of: image))
     return image
   }
 }
@@ -71,20 +71,20 @@ extension JSONWriter {
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }
     writeExposedPorts(config.exposedPorts)
     for key in ["Tty", "OpenStdin", "StdinOnce"] as [StaticString] { field(key, false) }
-    fieldOrNull("Env", config.env.isEmpty ? nil : config.env)
-    fieldOrNull("Cmd", config.command)
+    writeFieldOrNull("Env", config.env.isEmpty ? nil : config.env)
+    writeFieldOrNull("Cmd", config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", "")
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    fieldOrNull("Entrypoint", config.entrypoint)
-    fieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    writeFieldOrNull("Entrypoint", config.entrypoint)
+    writeFieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
     if config.labels.isEmpty {
       null("Labels")
     } else {
       field("Labels", SortedMap(config.labels.map { ($0.key, $0.value) }))
     }
-    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
+    writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let shell = config.shell { field("Shell", shell) }
   }
 }

@@ -45,7 +45,7 @@ extension Image {
   /// The creation date of an image made by a real engine, from its config. This date is independent of the lab's clock.
   fileprivate var foreignDate: String? {
     guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes),
-      ImageDocument.PersonaMetadata(json) == nil
+      ImageConfigCodec.PersonaMetadata(json) == nil
     else { return nil }
     return json["created"].string
   }
@@ -98,7 +98,7 @@ extension JSONWriter {
         writer.field("Type", "layers")
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })
       }
-      writer.object("Metadata") { $0.dateFieldOrZero("LastTagTime", view.taggedAt) }
+      writer.object("Metadata") { $0.writeDateOrZeroTime("LastTagTime", view.taggedAt) }
       // Older API versions also get unused container fields. Docker builds this object from a map, so keys are sorted.
       writer.field("Config") { writer in
         writer.sortedObject { writer in
@@ -133,15 +133,15 @@ extension JSONWriter {
   /// Writes the image's default container settings, sorted by key.
   private mutating func writeImageConfig(_ view: ImageView) {
     let config = view.image.config
-    fieldOrNull("Cmd", config.command)
-    fieldOrNull("Entrypoint", config.entrypoint)
-    fieldOrNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
+    writeFieldOrNull("Cmd", config.command)
+    writeFieldOrNull("Entrypoint", config.entrypoint)
+    writeFieldOrNull("Env", view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
     writeExposedPorts(config.exposedPorts)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     if view.labels.isEmpty { null("Labels") } else { field("Labels", view.labels) }
-    fieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
+    writeFieldOrNull("OnBuild", config.triggers.isEmpty ? nil : config.triggers)
     if let shell = config.shell { field("Shell", shell) }
-    fieldUnlessEmpty("StopSignal", config.stopSignal ?? "")
+    writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     field("User", config.user)
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)

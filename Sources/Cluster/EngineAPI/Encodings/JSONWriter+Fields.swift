@@ -6,42 +6,42 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes a string field, unless it is empty.
-  mutating func fieldUnlessEmpty(_ key: StaticString, _ value: String) { if !value.isEmpty { field(key, value) } }
+  mutating func writeUnlessEmpty(_ key: StaticString, _ value: String) { if !value.isEmpty { field(key, value) } }
   /// Writes a string array field, unless it is empty.
-  mutating func fieldUnlessEmpty(_ key: StaticString, _ values: [String]) { if !values.isEmpty { field(key, values) } }
+  mutating func writeUnlessEmpty(_ key: StaticString, _ values: [String]) { if !values.isEmpty { field(key, values) } }
   /// Writes a string map field, unless it is empty.
-  mutating func fieldUnlessEmpty(_ key: StaticString, _ values: Labels) { if !values.isEmpty { field(key, values) } }
+  mutating func writeUnlessEmpty(_ key: StaticString, _ values: Labels) { if !values.isEmpty { field(key, values) } }
   /// Writes an integer field, unless it is 0.
-  mutating func fieldUnlessZero(_ key: StaticString, _ value: Int64) { if value != 0 { field(key, value) } }
+  mutating func writeUnlessZero(_ key: StaticString, _ value: Int64) { if value != 0 { field(key, value) } }
   /// Writes an unsigned integer field, unless it is 0.
-  mutating func fieldUnlessZero(_ key: StaticString, _ value: UInt64) { if value != 0 { field(key, value) } }
+  mutating func writeUnlessZero(_ key: StaticString, _ value: UInt64) { if value != 0 { field(key, value) } }
   /// Writes a duration field in nanoseconds, unless it is zero.
-  mutating func fieldUnlessZero(_ key: StaticString, _ value: Duration) {
+  mutating func writeUnlessZero(_ key: StaticString, _ value: Duration) {
     if value != .zero { field(key, value.nanoseconds) }
   }
   /// Writes a Boolean field, unless it is false.
-  mutating func fieldIfTrue(_ key: StaticString, _ value: Bool) { if value { field(key, true) } }
+  mutating func writeIfTrue(_ key: StaticString, _ value: Bool) { if value { field(key, true) } }
   /// Writes a duration field in nanoseconds, unless it is nil.
-  mutating func fieldIfPresent(_ key: StaticString, _ value: Duration?) {
+  mutating func writeIfPresent(_ key: StaticString, _ value: Duration?) {
     if let value { field(key, value.nanoseconds) }
   }
   /// Writes a date field, unless it is nil.
-  mutating func fieldIfPresent(_ key: StaticString, _ value: Instant?) { if let value { field(key, value) } }
+  mutating func writeIfPresent(_ key: StaticString, _ value: Instant?) { if let value { field(key, value) } }
   /// Writes an object field using `write`, unless the value is nil.
-  mutating func fieldIfPresent<T>(_ key: StaticString, _ value: T?, _ write: (inout JSONWriter, T) -> Void) {
+  mutating func writeIfPresent<T>(_ key: StaticString, _ value: T?, _ write: (inout JSONWriter, T) -> Void) {
     if let value { field(key) { $0.object { write(&$0, value) } } }
   }
   /// Writes a field with an array of objects, unless the array is empty.
-  mutating func fieldUnlessEmpty<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
-    if !values.isEmpty { objectArrayField(key, values, write) }
+  mutating func writeUnlessEmpty<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
+    if !values.isEmpty { writeObjectArray(key, values, write) }
   }
   /// Writes a field with an array of objects.
-  mutating func objectArrayField<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
+  mutating func writeObjectArray<T>(_ key: StaticString, _ values: [T], _ write: (inout JSONWriter, T) -> Void) {
     field(key) { writer in writer.array(values) { writer, value in writer.object { write(&$0, value) } } }
   }
   /// Writes a field with an array of objects, or `null` for nil.
-  mutating func objectArrayFieldOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
-    if let values { objectArrayField(key, values, write) } else { null(key) }
+  mutating func writeObjectArrayOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
+    if let values { writeObjectArray(key, values, write) } else { null(key) }
   }
   /// Writes an object field whose contents `write` provides.
   mutating func object(_ key: StaticString, _ write: (inout JSONWriter) -> Void) { field(key) { $0.object(write) } }
@@ -51,7 +51,7 @@ extension JSONWriter {
   }
   /// Writes a swarm object version as `{"Index": n}`, or `{}` for 0.
   mutating func writeVersion(_ key: StaticString, _ index: UInt64) {
-    object(key) { $0.fieldUnlessZero("Index", index) }
+    object(key) { $0.writeUnlessZero("Index", index) }
   }
   /// Writes the ID, version and timestamps that every swarm object begins with.
   mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: Meta) {
@@ -66,12 +66,12 @@ extension JSONWriter {
   }
   /// Writes a name and labels. `Labels` is written even if it is empty.
   mutating func writeAnnotations(_ annotations: Annotations) {
-    fieldUnlessEmpty("Name", annotations.name)
+    writeUnlessEmpty("Name", annotations.name)
     field("Labels", annotations.labels)
   }
   /// Writes a driver's name and options.
   mutating func writeDriver(_ driver: Driver) {
-    fieldUnlessEmpty("Name", driver.name)
-    fieldUnlessEmpty("Options", driver.options ?? Labels())
+    writeUnlessEmpty("Name", driver.name)
+    writeUnlessEmpty("Options", driver.options ?? Labels())
   }
 }

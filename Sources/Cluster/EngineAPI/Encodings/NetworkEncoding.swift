@@ -99,7 +99,7 @@ public struct NetworkView: Sendable, Equatable {
   /// Other nodes that have the network; left out where there are none.
   public var peers: [Peer] = []
   /// The services on the network, by name; left out where there are none.
-  var services: [NetworkService] = []
+  var services: [NetworkServiceView] = []
 
   /// Creates the view of an unnamed local network.
   public init() {}
@@ -149,9 +149,9 @@ extension JSONWriter {
       writer.object("ConfigFrom") { $0.field("Network", network.configFrom) }
       writer.field("ConfigOnly", network.isConfigOnly)
       writer.writeEndpoints(network.containers)
-      writer.fieldOrNull("Options", network.options)
-      writer.fieldOrNull("Labels", network.labels)
-      writer.fieldUnlessEmpty("Peers", network.peers) { writer, peer in
+      writer.writeFieldOrNull("Options", network.options)
+      writer.writeFieldOrNull("Labels", network.labels)
+      writer.writeUnlessEmpty("Peers", network.peers) { writer, peer in
         writer.field("Name", peer.name)
         writer.field("IP", peer.address)
       }
@@ -159,14 +159,14 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeServices(_ services: [NetworkService]) {
+  private mutating func writeServices(_ services: [NetworkServiceView]) {
     for service in services {
       field(named: service.name) { writer in
         writer.object { writer in
           writer.field("VIP", service.virtualIP)
           writer.field("Ports", service.ports)
           writer.field("LocalLBIndex", service.mark)
-          writer.objectArrayField("Tasks", service.tasks) { writer, task in
+          writer.writeObjectArray("Tasks", service.tasks) { writer, task in
             writer.field("Name", task.name)
             writer.field("EndpointID", task.endpoint)
             writer.field("EndpointIP", task.address)
@@ -179,13 +179,13 @@ extension JSONWriter {
 
   private mutating func writeIPAM(_ network: NetworkView) {
     field("Driver", network.ipamDriver)
-    fieldOrNull("Options", network.ipamOptions)
+    writeFieldOrNull("Options", network.ipamOptions)
     guard let subnets = network.subnets else { return null("Config") }
-    objectArrayField("Config", subnets) { writer, subnet in
-      writer.fieldUnlessEmpty("Subnet", subnet.subnet)
-      writer.fieldUnlessEmpty("IPRange", subnet.range)
-      writer.fieldUnlessEmpty("Gateway", subnet.gateway)
-      writer.fieldUnlessEmpty("AuxiliaryAddresses", subnet.auxiliary)
+    writeObjectArray("Config", subnets) { writer, subnet in
+      writer.writeUnlessEmpty("Subnet", subnet.subnet)
+      writer.writeUnlessEmpty("IPRange", subnet.range)
+      writer.writeUnlessEmpty("Gateway", subnet.gateway)
+      writer.writeUnlessEmpty("AuxiliaryAddresses", subnet.auxiliary)
     }
   }
 
@@ -206,7 +206,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func fieldOrNull(_ key: StaticString, _ map: Labels?) {
+  private mutating func writeFieldOrNull(_ key: StaticString, _ map: Labels?) {
     if let map { field(key, map) } else { null(key) }
   }
 
@@ -216,27 +216,27 @@ extension JSONWriter {
     object("Spec") { writer in
       writer.writeAnnotations(network.spec.annotations)
       // The control plane's own ingress network has a driver without a name.
-      writer.fieldIfPresent("DriverConfiguration", network.spec.driver) { $0.writeDriver($1) }
-      writer.fieldIfTrue("IPv6Enabled", network.spec.ipv6Enabled)
-      writer.fieldIfTrue("Internal", network.spec.isInternal)
-      writer.fieldIfTrue("Attachable", network.spec.isAttachable)
-      writer.fieldIfTrue("Ingress", network.spec.isIngress)
-      writer.fieldIfPresent("IPAMOptions", network.spec.ipam) { $0.writeIPAMOptions($1) }
+      writer.writeIfPresent("DriverConfiguration", network.spec.driver) { $0.writeDriver($1) }
+      writer.writeIfTrue("IPv6Enabled", network.spec.ipv6Enabled)
+      writer.writeIfTrue("Internal", network.spec.isInternal)
+      writer.writeIfTrue("Attachable", network.spec.isAttachable)
+      writer.writeIfTrue("Ingress", network.spec.isIngress)
+      writer.writeIfPresent("IPAMOptions", network.spec.ipam) { $0.writeIPAMOptions($1) }
       if !network.spec.configFrom.isEmpty {
         writer.object("ConfigFrom") { $0.field("Network", network.spec.configFrom) }
       }
       writer.field("Scope", "swarm")
     }
     object("DriverState") { $0.writeDriver(network.driverState ?? Driver()) }
-    fieldIfPresent("IPAMOptions", network.ipam) { $0.writeIPAMOptions($1) }
+    writeIfPresent("IPAMOptions", network.ipam) { $0.writeIPAMOptions($1) }
   }
 
   private mutating func writeIPAMOptions(_ options: IPAMOptions) {
     object("Driver") { $0.writeDriver(options.driver) }
-    fieldUnlessEmpty("Configs", options.configs) { writer, config in
-      writer.fieldUnlessEmpty("Subnet", config.subnet)
-      writer.fieldUnlessEmpty("Range", config.range)
-      writer.fieldUnlessEmpty("Gateway", config.gateway)
+    writeUnlessEmpty("Configs", options.configs) { writer, config in
+      writer.writeUnlessEmpty("Subnet", config.subnet)
+      writer.writeUnlessEmpty("Range", config.range)
+      writer.writeUnlessEmpty("Gateway", config.gateway)
     }
   }
 }

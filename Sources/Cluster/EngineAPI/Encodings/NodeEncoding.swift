@@ -17,30 +17,30 @@ extension JSONWriter {
       writer.object("Description") { $0.writeNodeDescription(node.description ?? NodeDescription()) }
       writer.object("Status") { writer in
         writer.field("State", node.status.state.word)
-        writer.fieldUnlessEmpty("Message", node.status.message)
-        writer.fieldUnlessEmpty("Addr", node.status.addr)
+        writer.writeUnlessEmpty("Message", node.status.message)
+        writer.writeUnlessEmpty("Addr", node.status.addr)
       }
-      writer.fieldIfPresent("ManagerStatus", report.manager) { writer, manager in
-        writer.fieldIfTrue("Leader", manager.isLeader)
+      writer.writeIfPresent("ManagerStatus", report.manager) { writer, manager in
+        writer.writeIfTrue("Leader", manager.isLeader)
         writer.field("Reachability", manager.isReachable ? "reachable" : "unreachable")
-        writer.fieldUnlessEmpty("Addr", manager.address)
+        writer.writeUnlessEmpty("Addr", manager.address)
       }
     }
   }
 
   private mutating func writeNodeDescription(_ description: NodeDescription) {
-    fieldUnlessEmpty("Hostname", description.hostname)
+    writeUnlessEmpty("Hostname", description.hostname)
     object("Platform") { writer in
-      writer.fieldUnlessEmpty("Architecture", description.architecture)
-      writer.fieldUnlessEmpty("OS", description.os)
+      writer.writeUnlessEmpty("Architecture", description.architecture)
+      writer.writeUnlessEmpty("OS", description.os)
     }
     object("Resources") { $0.writeResources(description.resources) }
     object("Engine") { writer in
-      writer.fieldUnlessEmpty("EngineVersion", description.engineVersion)
-      writer.fieldUnlessEmpty("Labels", description.engineLabels)
-      writer.fieldUnlessEmpty("Plugins", description.plugins) { writer, plugin in
-        writer.fieldUnlessEmpty("Type", plugin.type)
-        writer.fieldUnlessEmpty("Name", plugin.name)
+      writer.writeUnlessEmpty("EngineVersion", description.engineVersion)
+      writer.writeUnlessEmpty("Labels", description.engineLabels)
+      writer.writeUnlessEmpty("Plugins", description.plugins) { writer, plugin in
+        writer.writeUnlessEmpty("Type", plugin.type)
+        writer.writeUnlessEmpty("Name", plugin.name)
       }
     }
     object("TLSInfo") { $0.writeTLSInfo(description.trust) }
@@ -48,32 +48,32 @@ extension JSONWriter {
 
   /// Writes `TLSInfo`: the trust root and the issuer of the certificate.
   mutating func writeTLSInfo(_ trust: TrustInfo) {
-    fieldUnlessEmpty("TrustRoot", trust.trustRoot)
-    fieldUnlessEmpty("CertIssuerSubject", Base64.text(trust.issuerSubject))
-    fieldUnlessEmpty("CertIssuerPublicKey", Base64.text(trust.issuerPublicKey))
+    writeUnlessEmpty("TrustRoot", trust.trustRoot)
+    writeUnlessEmpty("CertIssuerSubject", Base64.text(trust.issuerSubject))
+    writeUnlessEmpty("CertIssuerPublicKey", Base64.text(trust.issuerPublicKey))
   }
 
   /// Writes CPU, memory, PID and generic resources.
   mutating func writeResources(_ resources: Resources) {
-    fieldUnlessZero("NanoCPUs", resources.nanoCPUs)
-    fieldUnlessZero("MemoryBytes", resources.memoryBytes)
-    fieldUnlessZero("Pids", resources.pids)
+    writeUnlessZero("NanoCPUs", resources.nanoCPUs)
+    writeUnlessZero("MemoryBytes", resources.memoryBytes)
+    writeUnlessZero("Pids", resources.pids)
     writeGenericResources(resources.generic)
   }
 
   /// Writes generic resources, unless there are none.
   mutating func writeGenericResources(_ resources: [GenericResource]) {
-    fieldUnlessEmpty("GenericResources", resources) { writer, resource in
+    writeUnlessEmpty("GenericResources", resources) { writer, resource in
       switch resource {
       case .discrete(let kind, let value):
         writer.object("DiscreteResourceSpec") { writer in
-          writer.fieldUnlessEmpty("Kind", kind)
-          writer.fieldUnlessZero("Value", value)
+          writer.writeUnlessEmpty("Kind", kind)
+          writer.writeUnlessZero("Value", value)
         }
       case .named(let kind, let value):
         writer.object("NamedResourceSpec") { writer in
-          writer.fieldUnlessEmpty("Kind", kind)
-          writer.fieldUnlessEmpty("Value", value)
+          writer.writeUnlessEmpty("Kind", kind)
+          writer.writeUnlessEmpty("Value", value)
         }
       }
     }

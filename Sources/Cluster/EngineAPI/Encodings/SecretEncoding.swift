@@ -9,8 +9,8 @@ extension JSONWriter {
       writer.writeIDAndMeta(secret.id, secret.meta)
       writer.object("Spec") { writer in
         writer.writeAnnotations(secret.annotations)
-        writer.fieldIfPresent("Driver", secret.driver) { $0.writeDriver($1) }
-        writer.fieldIfPresent("Templating", secret.templating) { $0.writeDriver($1) }
+        writer.writeIfPresent("Driver", secret.driver) { $0.writeDriver($1) }
+        writer.writeIfPresent("Templating", secret.templating) { $0.writeDriver($1) }
       }
     }
   }
@@ -21,8 +21,8 @@ extension JSONWriter {
       writer.writeIDAndMeta(config.id, config.meta)
       writer.object("Spec") { writer in
         writer.writeAnnotations(config.annotations)
-        writer.fieldUnlessEmpty("Data", Base64.text(config.data))
-        writer.fieldIfPresent("Templating", config.templating) { $0.writeDriver($1) }
+        writer.writeUnlessEmpty("Data", Base64.text(config.data))
+        writer.writeIfPresent("Templating", config.templating) { $0.writeDriver($1) }
       }
     }
   }

@@ -10,15 +10,15 @@ extension JSONWriter {
     object { writer in
       writer.writeIDAndMeta(service.id, service.meta)
       writer.object("Spec") { $0.writeServiceSpec(service.spec.value) }
-      writer.fieldIfPresent("PreviousSpec", service.previousSpec) { $0.writeServiceSpec($1.value) }
+      writer.writeIfPresent("PreviousSpec", service.previousSpec) { $0.writeServiceSpec($1.value) }
       writer.object("Endpoint") { $0.writeEndpoint(service.endpoint) }
-      writer.fieldIfPresent("UpdateStatus", service.updateStatus) { $0.writeUpdateStatus($1) }
-      writer.fieldIfPresent("ServiceStatus", report.status) { writer, status in
+      writer.writeIfPresent("UpdateStatus", service.updateStatus) { $0.writeUpdateStatus($1) }
+      writer.writeIfPresent("ServiceStatus", report.status) { writer, status in
         writer.field("RunningTasks", status.running)
         writer.field("DesiredTasks", status.desired)
         writer.field("CompletedTasks", status.completed)
       }
-      writer.fieldIfPresent("JobStatus", service.jobStatus) { writer, status in
+      writer.writeIfPresent("JobStatus", service.jobStatus) { writer, status in
         writer.writeVersion("JobIteration", status.iteration)
         writer.field("LastExecution", status.lastExecution)
       }
@@ -27,9 +27,9 @@ extension JSONWriter {
 
   private mutating func writeUpdateStatus(_ status: UpdateStatus) {
     if status.state != .unknown { field("State", status.state.word) }
-    fieldIfPresent("StartedAt", status.startedAt)
-    fieldIfPresent("CompletedAt", status.completedAt)
-    fieldUnlessEmpty("Message", status.message)
+    writeIfPresent("StartedAt", status.startedAt)
+    writeIfPresent("CompletedAt", status.completedAt)
+    writeUnlessEmpty("Message", status.message)
   }
 
   /// Writes the fields of a service spec.
@@ -37,10 +37,10 @@ extension JSONWriter {
     writeAnnotations(spec.annotations)
     object("TaskTemplate") { $0.writeTaskSpec(spec.task, withRuntime: true) }
     object("Mode") { $0.writeMode(spec.mode) }
-    fieldIfPresent("UpdateConfig", spec.update) { $0.writeUpdateConfig($1) }
-    fieldIfPresent("RollbackConfig", spec.rollback) { $0.writeUpdateConfig($1) }
+    writeIfPresent("UpdateConfig", spec.update) { $0.writeUpdateConfig($1) }
+    writeIfPresent("RollbackConfig", spec.rollback) { $0.writeUpdateConfig($1) }
     writeNetworks(spec.networks)
-    fieldIfPresent("EndpointSpec", spec.endpoint) { $0.writeEndpointSpec($1) }
+    writeIfPresent("EndpointSpec", spec.endpoint) { $0.writeEndpointSpec($1) }
   }
 
   private mutating func writeMode(_ mode: ServiceMode) {
@@ -58,16 +58,16 @@ extension JSONWriter {
 
   private mutating func writeUpdateConfig(_ config: UpdateConfig) {
     field("Parallelism", config.parallelism)
-    fieldUnlessZero("Delay", config.delay)
+    writeUnlessZero("Delay", config.delay)
     field("FailureAction", config.failureAction.word)
-    fieldIfPresent("Monitor", config.monitor)
+    writeIfPresent("Monitor", config.monitor)
     field("MaxFailureRatio", config.maxFailureRatio)
     field("Order", config.order.word)
   }
 
   private mutating func writeEndpointSpec(_ spec: EndpointSpec) {
     field("Mode", spec.mode.word)
-    fieldUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
+    writeUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
   }
 
   /// Writes a service's endpoint. A service that needs no addresses shows an empty endpoint spec, whatever it
@@ -76,19 +76,19 @@ extension JSONWriter {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }
     }
-    fieldUnlessEmpty("Ports", endpoint?.ports ?? []) { $0.writePort($1) }
-    fieldUnlessEmpty("VirtualIPs", endpoint?.virtualIPs ?? []) { writer, address in
+    writeUnlessEmpty("Ports", endpoint?.ports ?? []) { $0.writePort($1) }
+    writeUnlessEmpty("VirtualIPs", endpoint?.virtualIPs ?? []) { writer, address in
       writer.field("NetworkID", address.network.description)
-      writer.fieldUnlessEmpty("Addr", address.addr)
+      writer.writeUnlessEmpty("Addr", address.addr)
     }
   }
 
   /// Writes the fields of a published port.
   mutating func writePort(_ port: PortConfig) {
-    fieldUnlessEmpty("Name", port.name)
+    writeUnlessEmpty("Name", port.name)
     field("Protocol", port.protocol.word)
-    fieldUnlessZero("TargetPort", UInt64(port.targetPort))
-    fieldUnlessZero("PublishedPort", UInt64(port.publishedPort))
+    writeUnlessZero("TargetPort", UInt64(port.targetPort))
+    writeUnlessZero("PublishedPort", UInt64(port.publishedPort))
     field("PublishMode", port.mode.word)
   }
 }

@@ -126,7 +126,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
 
 extension EngineAnswer {
   /// Returns the `/_ping` response, without a body for HEAD. `swarm` is `EngineSwarmInfo.pingHeaderValue`.
-  public static func ping(swarm: String, isHead: Bool) -> EngineAnswer {
+  public static func pingResponse(swarm: String, isHead: Bool) -> EngineAnswer {
     EngineAnswer(
       status: 200,
       headers: [
@@ -138,8 +138,8 @@ extension EngineAnswer {
   }
 
   /// Returns the `GET /version` response. `architecture` is Go's name for it: `amd64`.
-  public static func version(architecture: String = "amd64") -> EngineAnswer {
-    .json { writer in
+  public static func versionResponse(architecture: String = "amd64") -> EngineAnswer {
+    .jsonResponse { writer in
       writer.object { writer in
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
@@ -170,8 +170,8 @@ extension EngineAnswer {
   }
 
   /// Returns the `GET /info` response. Before API 1.50, Docker adds legacy fields through a map, so keys are sorted.
-  public static func info(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
-    .json(sortingKeys: version < APIVersion("1.50")) { $0.writeInfo(info, version) }
+  public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> EngineAnswer {
+    .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeInfo(info, version) }
   }
 }
 
@@ -323,7 +323,7 @@ extension JSONWriter {
   private mutating func writeComponentCommit(_ key: StaticString, _ id: String, _ version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
-      if version < APIVersion("1.49") { writer.fieldUnlessEmpty("Expected", id) }
+      if version < APIVersion("1.49") { writer.writeUnlessEmpty("Expected", id) }
     }
   }
 
@@ -355,7 +355,7 @@ extension JSONWriter {
     if info.remoteManagers.isEmpty {
       null("RemoteManagers")
     } else {
-      objectArrayField("RemoteManagers", info.remoteManagers) { writer, peer in
+      writeObjectArray("RemoteManagers", info.remoteManagers) { writer, peer in
         writer.field("NodeID", peer.node?.description ?? "")
         writer.field("Addr", peer.address)
       }
@@ -365,9 +365,9 @@ extension JSONWriter {
       if info.isManager { field("Cluster") { $0.raw(EngineSwarmInfo.noCluster) } }
       return
     }
-    fieldUnlessZero("Nodes", Int64(summary.nodes))
-    fieldUnlessZero("Managers", Int64(summary.managers))
+    writeUnlessZero("Nodes", Int64(summary.nodes))
+    writeUnlessZero("Managers", Int64(summary.managers))
     object("Cluster") { $0.writeClusterInfo(summary.cluster.value) }
-    fieldUnlessEmpty("Warnings", info.warnings)
+    writeUnlessEmpty("Warnings", info.warnings)
   }
 }

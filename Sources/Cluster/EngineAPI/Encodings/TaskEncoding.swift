@@ -10,13 +10,13 @@ extension JSONWriter {
       writer.field("Labels", Labels())
       writer.object("Spec") { $0.writeTaskSpec(task.spec, withRuntime: false) }
       if let service = task.serviceID { writer.field("ServiceID", service.description) }
-      writer.fieldUnlessZero("Slot", task.slot)
+      writer.writeUnlessZero("Slot", task.slot)
       if let node = task.nodeID { writer.field("NodeID", node.description) }
       writer.object("Status") { $0.writeTaskStatus(task.status) }
       writer.field("DesiredState", task.desiredState.word)
-      writer.fieldUnlessEmpty("NetworksAttachments", task.networks) { writer, attachment in
+      writer.writeUnlessEmpty("NetworksAttachments", task.networks) { writer, attachment in
         writer.object("Network") { $0.writeSwarmNetwork(attachment.network.value) }
-        writer.fieldUnlessEmpty("Addresses", attachment.addresses)
+        writer.writeUnlessEmpty("Addresses", attachment.addresses)
       }
       writer.writeGenericResources(task.assignedGenericResources)
       if let iteration = task.jobIteration { writer.writeVersion("JobIteration", iteration) }
@@ -27,14 +27,14 @@ extension JSONWriter {
   private mutating func writeTaskStatus(_ status: TaskStatus) {
     field("Timestamp", status.timestamp)
     field("State", status.state.word)
-    fieldUnlessEmpty("Message", status.message)
-    fieldUnlessEmpty("Err", status.error)
-    fieldIfPresent("ContainerStatus", status.container) { writer, container in
+    writeUnlessEmpty("Message", status.message)
+    writeUnlessEmpty("Err", status.error)
+    writeIfPresent("ContainerStatus", status.container) { writer, container in
       writer.field("ContainerID", container.containerID)
       writer.field("PID", container.pid)
       writer.field("ExitCode", container.exitCode)
     }
-    object("PortStatus") { $0.fieldUnlessEmpty("Ports", status.hostPorts) { $0.writePort($1) } }
+    object("PortStatus") { $0.writeUnlessEmpty("Ports", status.hostPorts) { $0.writePort($1) } }
   }
 
   /// Writes the fields of a task spec. `Runtime` appears in a service's template, but not in a container task.
@@ -43,19 +43,19 @@ extension JSONWriter {
     case .container(let container): object("ContainerSpec") { $0.writeContainerSpec(container) }
     case .attachment(let container): object("NetworkAttachmentSpec") { $0.field("ContainerID", container) }
     }
-    fieldIfPresent("Resources", spec.resources) { writer, resources in
-      writer.fieldIfPresent("Limits", resources.limits) { $0.writeResources($1) }
-      writer.fieldIfPresent("Reservations", resources.reservations) { $0.writeResources($1) }
+    writeIfPresent("Resources", spec.resources) { writer, resources in
+      writer.writeIfPresent("Limits", resources.limits) { $0.writeResources($1) }
+      writer.writeIfPresent("Reservations", resources.reservations) { $0.writeResources($1) }
     }
-    fieldIfPresent("RestartPolicy", spec.restart) { writer, policy in
+    writeIfPresent("RestartPolicy", spec.restart) { writer, policy in
       writer.field("Condition", policy.condition.word)
-      writer.fieldIfPresent("Delay", policy.delay)
+      writer.writeIfPresent("Delay", policy.delay)
       writer.field("MaxAttempts", policy.maxAttempts ?? 0)
-      writer.fieldIfPresent("Window", policy.window)
+      writer.writeIfPresent("Window", policy.window)
     }
-    fieldIfPresent("Placement", spec.placement) { $0.writePlacement($1) }
+    writeIfPresent("Placement", spec.placement) { $0.writePlacement($1) }
     writeNetworks(spec.networks)
-    fieldIfPresent("LogDriver", spec.logDriver) { $0.writeDriver($1) }
+    writeIfPresent("LogDriver", spec.logDriver) { $0.writeDriver($1) }
     field("ForceUpdate", spec.forceUpdate)
     switch spec.runtime {
     case .container: if withRuntime { field("Runtime", "container") }
@@ -65,22 +65,22 @@ extension JSONWriter {
 
   /// Writes the requested network attachments.
   mutating func writeNetworks(_ networks: [NetworkAttachmentConfig]) {
-    fieldUnlessEmpty("Networks", networks) { writer, network in
-      writer.fieldUnlessEmpty("Target", network.target)
-      writer.fieldUnlessEmpty("Aliases", network.aliases)
-      writer.fieldUnlessEmpty("DriverOpts", network.driverOptions)
+    writeUnlessEmpty("Networks", networks) { writer, network in
+      writer.writeUnlessEmpty("Target", network.target)
+      writer.writeUnlessEmpty("Aliases", network.aliases)
+      writer.writeUnlessEmpty("DriverOpts", network.driverOptions)
     }
   }
 
   private mutating func writePlacement(_ placement: Placement) {
-    fieldUnlessEmpty("Constraints", placement.constraints)
-    fieldUnlessEmpty("Preferences", placement.preferences) { writer, descriptor in
+    writeUnlessEmpty("Constraints", placement.constraints)
+    writeUnlessEmpty("Preferences", placement.preferences) { writer, descriptor in
       writer.object("Spread") { $0.field("SpreadDescriptor", descriptor) }
     }
-    fieldUnlessZero("MaxReplicas", placement.maxReplicas)
-    fieldUnlessEmpty("Platforms", placement.platforms) { writer, platform in
-      writer.fieldUnlessEmpty("Architecture", platform.architecture)
-      writer.fieldUnlessEmpty("OS", platform.os)
+    writeUnlessZero("MaxReplicas", placement.maxReplicas)
+    writeUnlessEmpty("Platforms", placement.platforms) { writer, platform in
+      writer.writeUnlessEmpty("Architecture", platform.architecture)
+      writer.writeUnlessEmpty("OS", platform.os)
     }
   }
 }

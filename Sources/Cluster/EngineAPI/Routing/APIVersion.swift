@@ -22,8 +22,8 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Compares two versions component by component.
   public static func < (a: APIVersion, b: APIVersion) -> Bool {
     for place in 0..<max(a.parts.count, b.parts.count) {
-      let left = a.part(place)
-      let right = b.part(place)
+      let left = a.component(place)
+      let right = b.component(place)
       if left != right { return left < right }
     }
     return false
@@ -32,10 +32,10 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Returns whether all components are equal; a missing component counts as 0.
   public static func == (a: APIVersion, b: APIVersion) -> Bool { !(a < b) && !(b < a) }
 
-  private func part(_ place: Int) -> Int { place < parts.count ? parts[place] : 0 }
+  private func component(_ place: Int) -> Int { place < parts.count ? parts[place] : 0 }
 
   /// Throws if this API version is not supported.
-  func check() throws(APIError) {
+  func checkSupported() throws(APIError) {
     if self < .oldest {
       throw APIError(
         .invalidParameter,

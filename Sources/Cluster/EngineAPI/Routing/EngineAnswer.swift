@@ -23,7 +23,7 @@ public struct EngineAnswer: Sendable, Equatable {
   ]
 
   /// Returns a JSON response, whose body ends with a newline.
-  public static func json(
+  public static func jsonResponse(
     _ status: Int = 200, sortingKeys: Bool = false, _ write: (inout JSONWriter) -> Void
   ) -> EngineAnswer {
     var writer = JSONWriter(sortingKeys: sortingKeys)
@@ -34,31 +34,31 @@ public struct EngineAnswer: Sendable, Equatable {
   }
 
   /// Returns a response without a body: 200 for most changes, or 204 where Docker uses that.
-  public static func empty(_ status: Int = 200) -> EngineAnswer { EngineAnswer(status: status) }
+  public static func emptyResponse(_ status: Int = 200) -> EngineAnswer { EngineAnswer(status: status) }
 
   /// Returns an error response. A 304 response has no body.
-  public static func refusal(_ error: APIError) -> EngineAnswer {
-    if error.cause == .notModified { return empty(error.status) }
-    return json(error.status) { $0.object { $0.field("message", error.message) } }
+  public static func errorResponse(_ error: APIError) -> EngineAnswer {
+    if error.cause == .notModified { return emptyResponse(error.status) }
+    return jsonResponse(error.status) { $0.object { $0.field("message", error.message) } }
   }
 
   /// The response to an unknown route. Docker's router sends it before the common headers are set.
   public static let pageNotFound: EngineAnswer = {
-    var answer = json(404) { $0.object { $0.field("message", "page not found") } }
+    var answer = jsonResponse(404) { $0.object { $0.field("message", "page not found") } }
     answer.headers.removeAll { field in common.contains { $0.name == field.name } }
     return answer
   }()
 
   /// Returns the response to an unsupported API version. It has no `Docker-Experimental` header, and is plain text for
   /// clients that are too old.
-  static func badVersion(_ version: APIVersion, _ error: APIError) -> EngineAnswer {
-    var answer = version < .oldest ? plainText(error.status, error.message) : refusal(error)
+  static func unsupportedVersionResponse(_ version: APIVersion, _ error: APIError) -> EngineAnswer {
+    var answer = version < .oldest ? plainTextResponse(error.status, error.message) : errorResponse(error)
     answer.headers.removeAll { $0.name == "Docker-Experimental" }
     return answer
   }
 
   /// Returns a plain-text response of one line.
-  private static func plainText(_ status: Int, _ text: String) -> EngineAnswer {
+  private static func plainTextResponse(_ status: Int, _ text: String) -> EngineAnswer {
     EngineAnswer(
       status: status,
       headers: [
@@ -67,7 +67,7 @@ public struct EngineAnswer: Sendable, Equatable {
   }
 
   /// Returns the value of the first header with this name, ignoring case.
-  public func header(_ name: String) -> String? { headers.value(of: name) }
+  public func headerValue(_ name: String) -> String? { headers.value(of: name) }
 
   /// Returns the response as sent to the client, with instants converted to dates using `epoch`.
   public func rendered(with epoch: Epoch) -> EngineResponse {

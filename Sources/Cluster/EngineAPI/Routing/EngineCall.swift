@@ -35,7 +35,7 @@ public enum EngineCall: Sendable {
   /// An operation on volumes.
   case volume(VolumeCall)
   /// An engine-wide operation.
-  case system(SystemCall)
+  case system(EngineSystemCall)
 }
 
 /// How a control API reply is encoded as an HTTP response.
@@ -59,9 +59,9 @@ public enum ReplyEncoding: Sendable, Equatable {
 /// An Engine API call that changes the node's own swarm membership.
 public enum SwarmCall: Sendable {
   /// Initialises a swarm. A failure is the error to return if the node is not already in a swarm.
-  case initialize(Result<SwarmInit, APIError>)
+  case initialize(Result<SwarmInitParameters, APIError>)
   /// Joins a swarm. A failure is the error to return if the node is not already in a swarm.
-  case join(Result<SwarmJoin, APIError>)
+  case join(Result<SwarmJoinParameters, APIError>)
   /// Leaves the swarm.
   case leave(force: Bool)
   /// Unlocks a manager.
@@ -75,7 +75,7 @@ public enum NetworkCall: Sendable {
   /// Inspects a network. `scope` is `swarm`, `local` or empty.
   case inspect(String, scope: String, isVerbose: Bool)
   /// Creates a network.
-  case create(NetworkCreation)
+  case create(NetworkCreateRequest)
   /// Removes a network.
   case remove(String)
   /// Connects a container to a network. `settings` are the endpoint settings as sent, or `null`.
@@ -179,9 +179,9 @@ public enum ImageCall: Sendable {
   /// Returns an image's layer history.
   case history(String)
   /// Pulls an image from a registry.
-  case pull(ImagePull)
+  case pull(ImagePullRequest)
   /// Imports an image from an archive: the request body if the source is `-`, otherwise a URL.
-  case importArchive(ImageImport)
+  case importArchive(ImageImportRequest)
   /// Pushes an image to its registry.
   case push(String, tag: String, registryAuth: String)
   /// Adds a tag to an image.
@@ -193,17 +193,17 @@ public enum ImageCall: Sendable {
   /// Fetches an image's descriptor from its registry.
   case distribution(String, registryAuth: String)
   /// Builds an image from the build context in the body.
-  case build(ImageBuild)
+  case build(ImageBuildRequest)
   /// Builds an image as BuildKit does, from the solve request in the body.
   case solve([UInt8])
   /// Creates an image from a container.
-  case commit(ImageCommit)
+  case commit(ImageCommitRequest)
   /// Returns images as a tar archive.
   case save([String])
   /// Loads images from a tar archive.
   case load([UInt8])
   /// Searches Docker Hub for images.
-  case search(ImageSearch)
+  case search(ImageSearchRequest)
 }
 
 /// An Engine API call on volumes. `knowsSwarm` is false for older clients, which do not see cluster volumes.
@@ -213,7 +213,7 @@ public enum VolumeCall: Sendable {
   /// Inspects a volume.
   case inspect(String, knowsSwarm: Bool)
   /// Creates a volume.
-  case create(VolumeCreation)
+  case create(VolumeCreateRequest)
   /// Changes a cluster volume's availability; nil leaves it unchanged. `version` is passed as sent.
   case update(String, version: String, Availability?)
   /// Removes a volume.
@@ -223,7 +223,7 @@ public enum VolumeCall: Sendable {
 }
 
 /// An engine-wide Engine API call.
-public enum SystemCall: Sendable {
+public enum EngineSystemCall: Sendable {
   /// Streams engine events.
   case events(EventsQuery)
   /// Reports the disk usage of these object types.

@@ -30,11 +30,11 @@ public enum EngineRouter {
   public static func route(_ request: EngineRequest) -> RoutedRequest {
     let target = RequestTarget(request.target)
     let version = target.version ?? .newest
-    return RoutedRequest(version: version, call: call(request, target, version))
+    return RoutedRequest(version: version, call: decodeCall(request, target, version))
   }
 
-  private static func call(_ request: EngineRequest, _ target: RequestTarget, _ version: APIVersion) -> EngineCall {
-    if request.method == "OPTIONS" { return .answered(.empty()) }
+  private static func decodeCall(_ request: EngineRequest, _ target: RequestTarget, _ version: APIVersion) -> EngineCall {
+    if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
       var answer = EngineAnswer.pageNotFound
       answer.status = 301
@@ -44,14 +44,14 @@ public enum EngineRouter {
     }
     let segments = target.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
-      guard let names = route.match(Array(segments)) else { continue }
-      do throws(APIError) { try version.check() } catch { return .answered(.badVersion(version, error)) }
+      guard let names = route.matchPath(Array(segments)) else { continue }
+      do throws(APIError) { try version.checkSupported() } catch { return .answered(.unsupportedVersionResponse(version, error)) }
       do throws(RouteError) {
         return try route.makeCall(
           RouteInput(names: names, query: target.query, request: request, version: version))
       } catch {
         switch error {
-        case .refused(let error): return .answered(.refusal(error))
+        case .refused(let error): return .answered(.errorResponse(error))
         case .refusedByManager(let error): return .managerRefusal(error)
         }
       }

@@ -45,12 +45,12 @@ public struct FilterArguments: Sendable, Equatable {
   public func contains(_ name: String) -> Bool { fields.contains(name) }
 
   /// Throws if any filter name is not in `accepted`.
-  func validate(_ accepted: String...) throws(APIError) {
+  func validateNames(_ accepted: String...) throws(APIError) {
     for name in names where !accepted.contains(name) { throw APIError(.invalidParameter, "invalid filter '\(name)'") }
   }
 
   /// Parses a filter's values as labels: `key` requires the label to exist, `key=value` requires that value.
-  public func labels(_ name: String) -> Labels {
+  public func parseLabels(_ name: String) -> Labels {
     Labels(
       self[name].map { text in
         let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -59,7 +59,7 @@ public struct FilterArguments: Sendable, Equatable {
   }
 
   /// Parses a Boolean filter such as `dangling=true`; nil if the filter is not used.
-  func flag(_ name: String) throws(APIError) -> Bool? {
+  func parseBool(_ name: String) throws(APIError) -> Bool? {
     guard contains(name) else { return nil }
     let values = self[name]
     if values.count == 1 {

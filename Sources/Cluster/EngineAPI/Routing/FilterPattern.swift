@@ -26,16 +26,16 @@ extension FilterArguments {
   }
 
   /// Returns whether `labels` match every value of a label filter (`key` or `key=value`).
-  func hasLabels(_ name: String = "label", _ labels: SortedMap<String, String>) -> Bool {
-    self[name].allSatisfy { FilterArguments.has($0, labels) }
+  func matchesLabels(_ name: String = "label", _ labels: SortedMap<String, String>) -> Bool {
+    self[name].allSatisfy { FilterArguments.matchesLabelCondition($0, labels) }
   }
 
   /// Returns whether `labels` match none of the values of the `label!` filter.
-  func lacksLabels(_ labels: SortedMap<String, String>) -> Bool {
-    !self["label!"].contains { FilterArguments.has($0, labels) }
+  func passesNegatedLabelFilter(_ labels: SortedMap<String, String>) -> Bool {
+    !self["label!"].contains { FilterArguments.matchesLabelCondition($0, labels) }
   }
 
-  private static func has(_ text: String, _ labels: SortedMap<String, String>) -> Bool {
+  private static func matchesLabelCondition(_ text: String, _ labels: SortedMap<String, String>) -> Bool {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard let value = labels[String(parts[0])] else { return false }
     return parts.count == 1 || value == parts[1]

@@ -14,7 +14,7 @@ public struct NetworkListFilter: Sendable, Equatable {
 
   /// Validates and stores the filters of a request.
   init(_ filters: FilterArguments) throws(APIError) {
-    try filters.validate("dangling", "driver", "id", "label", "name", "scope", "type")
+    try filters.validateNames("dangling", "driver", "id", "label", "name", "scope", "type")
     for word in filters["type"] where !["builtin", "custom"].contains(word) {
       throw APIError(.system, "invalid filter: 'type'='\(word)'")
     }
@@ -22,7 +22,7 @@ public struct NetworkListFilter: Sendable, Equatable {
     if filters["dangling"].count > 1 {
       throw APIError(.invalidParameter, "got more than one value for filter key \"dangling\"")
     }
-    do { isDangling = try filters.flag("dangling") } catch {
+    do { isDangling = try filters.parseBool("dangling") } catch {
       throw APIError(
         .invalidParameter,
         "invalid value for filter 'dangling', must be \"true\" (or \"1\"), or \"false\" (or \"0\")")

@@ -4,7 +4,7 @@ import SimBase
 /// A parsed URL query such as `all=1&filters=%7B%7D`. If a parameter is repeated, its first value is used.
 ///
 /// Source: Go `net/url` (`ParseQuery`); moby/moby `daemon/server/httputils/form.go`.
-public struct Query: Sendable, Equatable {
+public struct URLQuery: Sendable, Equatable {
   private struct Pair: Sendable, Equatable {
     let name: String
     let value: String
@@ -17,34 +17,34 @@ public struct Query: Sendable, Equatable {
       let equals = part.firstIndex(of: "=")
       let value = equals.map { part[part.index(after: $0)...] } ?? ""
       return Pair(
-        name: Query.decoded(part[..<(equals ?? part.endIndex)], plusIsBlank: true),
-        value: Query.decoded(value, plusIsBlank: true))
+        name: URLQuery.percentDecode(part[..<(equals ?? part.endIndex)], plusIsBlank: true),
+        value: URLQuery.percentDecode(value, plusIsBlank: true))
     }
   }
 
   /// The first value of a parameter; empty if it is absent.
   public subscript(name: String) -> String { pairs.first { $0.name == name }?.value ?? "" }
   /// Returns all values of a parameter, in order.
-  public func all(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
+  public func allValues(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
   /// Returns whether a parameter is present.
   public func contains(_ name: String) -> Bool { pairs.contains { $0.name == name } }
 
   /// Parses a Boolean parameter as most routes do: anything but empty, `0`, `no`, `false` and `none` is true.
-  public func flag(_ name: String) -> Bool {
+  public func boolValue(_ name: String) -> Bool {
     !["", "0", "no", "false", "none"].contains(self[name].trimmed().lowercased())
   }
 
   /// Parses a Boolean parameter, returning `absent` if it is not present.
-  public func flag(_ name: String, absent: Bool) -> Bool { contains(name) ? flag(name) : absent }
+  public func boolValue(_ name: String, absent: Bool) -> Bool { contains(name) ? boolValue(name) : absent }
 
   /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.
-  func strictFlag(_ name: String) -> Bool? {
+  func strictBoolValue(_ name: String) -> Bool? {
     self[name].isEmpty ? false : Bool(go: self[name])
   }
 
   /// Parses a Boolean parameter strictly. The error message includes that of Go's `ParseBool`.
-  func parsedFlag(_ name: String) throws(APIError) -> Bool {
-    if let flag = strictFlag(name) { return flag }
+  func parseStrictBool(_ name: String) throws(APIError) -> Bool {
+    if let flag = strictBoolValue(name) { return flag }
     let value = self[name]
     throw APIError(
       .invalidParameter,
@@ -52,19 +52,19 @@ public struct Query: Sendable, Equatable {
   }
 
   /// Parses the object version that an update is based on. `kind` names the object in the error: `service`.
-  func version(of kind: String) throws(APIError) -> UInt64 { try Query.version(self["version"], of: kind) }
+  func parseObjectVersion(of kind: String) throws(APIError) -> UInt64 { try URLQuery.parseObjectVersion(self["version"], of: kind) }
 
   /// Parses an object version number. `kind` names the object in the error.
-  static func version(_ text: String, of kind: String) throws(APIError) -> UInt64 {
-    switch GoNumber.parseUInt(text) {
+  static func parseObjectVersion(_ text: String, of kind: String) throws(APIError) -> UInt64 {
+    switch GoNumberParser.parseUInt(text) {
     case .success(let number): return number
     case .failure(let error):
-      throw APIError(.invalidParameter, "invalid \(kind) version '\(text)': \(error.message(of: "ParseUint", text))")
+      throw APIError(.invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(of: "ParseUint", text))")
     }
   }
 
   /// Percent-decodes a string. An invalid escape is left unchanged.
-  static func decoded(_ text: some StringProtocol, plusIsBlank: Bool) -> String {
+  static func percentDecode(_ text: some StringProtocol, plusIsBlank: Bool) -> String {
     var bytes: [UInt8] = []
     var rest = Array(text.utf8)[...]
     while let byte = rest.popFirst() {
@@ -82,14 +82,14 @@ public struct Query: Sendable, Equatable {
 }
 
 /// Parses integers as Go's `strconv` package does.
-enum GoNumber {
+enum GoNumberParser {
   /// The reason why a string is not a valid number.
   enum ParseError: Error {
     case syntax
     case range
 
     /// Returns Go's error message for this failure, such as `strconv.ParseUint: parsing "": invalid syntax`.
-    func message(of function: String, _ text: String) -> String {
+    func goErrorMessage(of function: String, _ text: String) -> String {
       let reason = self == .syntax ? "invalid syntax" : "value out of range"
       return "strconv.\(function): parsing \(text.goQuoted): \(reason)"
     }

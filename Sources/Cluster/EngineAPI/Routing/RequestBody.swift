@@ -2,9 +2,9 @@ import EngineTypes
 import SimBase
 
 /// Parses a request's body as JSON. Source: moby/moby `daemon/server/httputils/httputils.go` (`ReadJSON`).
-enum RequestBody {
+enum RequestBodyParser {
   /// Parses the body. Returns `null`, in which every field is absent, if the body is empty and optional.
-  static func json(of request: EngineRequest, isNeeded: Bool = false) throws(APIError) -> JSON {
+  static func parseJSON(of request: EngineRequest, isNeeded: Bool = false) throws(APIError) -> JSON {
     let contentType = request.header("Content-Type") ?? ""
     if !(contentType.isEmpty && request.body.isEmpty) { try checkContentType(contentType) }
     if request.body.isEmpty && !isNeeded { return .null }
@@ -18,7 +18,7 @@ enum RequestBody {
   }
 
   /// Parses the first JSON document of a body, whatever its content type. Used for credentials.
-  static func anyJSON(of request: EngineRequest) throws(APIError) -> JSON {
+  static func parseFirstJSONDocument(of request: EngineRequest) throws(APIError) -> JSON {
     do { return try JSON.parse(request.body) } catch {
       // Anything after the first document is ignored.
       if error == .trailing, let first = JSON.parseStream(request.body).first { return first }

@@ -11,7 +11,7 @@ package struct RequestTarget: Sendable {
   /// The query as sent, with its question mark.
   private let rawQuery: String
   /// The parsed query.
-  package let query: Query
+  package let query: URLQuery
 
   package init(_ asked: String) {
     // A client that uses a proxy sends an absolute URL.
@@ -20,13 +20,13 @@ package struct RequestTarget: Sendable {
     let mark = target.firstIndex(of: "?")
     rawPath = String(target[..<(mark ?? target.endIndex)])
     rawQuery = String(target[(mark ?? target.endIndex)...])
-    query = Query(String(rawQuery.dropFirst()))
-    let decoded = Query.decoded(rawPath, plusIsBlank: false)
-    (version, path) = RequestTarget.split(decoded)
+    query = URLQuery(String(rawQuery.dropFirst()))
+    let decoded = URLQuery.percentDecode(rawPath, plusIsBlank: false)
+    (version, path) = RequestTarget.splitVersionPrefix(decoded)
   }
 
   /// Splits a version prefix such as `/v1.51` from the path.
-  private static func split(_ path: String) -> (APIVersion?, String) {
+  private static func splitVersionPrefix(_ path: String) -> (APIVersion?, String) {
     guard path.hasPrefix("/v") else { return (nil, path) }
     let rest = path.dropFirst(2)
     let number = rest.prefix { $0.isASCII && $0.isNumber || $0 == "." }
@@ -39,7 +39,7 @@ package struct RequestTarget: Sendable {
   ///
   /// Source: gorilla/mux `mux.go` (`cleanPath`); Go `path.Clean`.
   var cleanTarget: String? {
-    let decoded = Query.decoded(rawPath, plusIsBlank: false)
+    let decoded = URLQuery.percentDecode(rawPath, plusIsBlank: false)
     var clean: [Substring] = []
     for segment in decoded.split(separator: "/") {
       switch segment {

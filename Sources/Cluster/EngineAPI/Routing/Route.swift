@@ -38,7 +38,7 @@ struct Route: Sendable {
   }
 
   /// Matches a path and returns the values of the pattern's placeholders; nil if the path does not match.
-  func match(_ segments: [Substring]) -> [String]? {
+  func matchPath(_ segments: [Substring]) -> [String]? {
     var names: [String] = []
     var place = 0
     for (index, piece) in pieces.enumerated() {
@@ -76,7 +76,7 @@ enum RouteError: Error {
 struct RouteInput {
   /// The values of the placeholders in the path pattern.
   let names: [String]
-  let query: Query
+  let query: URLQuery
   let request: EngineRequest
   let version: APIVersion
 
@@ -84,13 +84,13 @@ struct RouteInput {
   var name: String { names[0] }
 
   /// Parses the body as JSON.
-  func json(isNeeded: Bool = false) throws(RouteError) -> JSON {
-    do { return try RequestBody.json(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
+  func parseJSONBody(isNeeded: Bool = false) throws(RouteError) -> JSON {
+    do { return try RequestBodyParser.parseJSON(of: request, isNeeded: isNeeded) } catch { throw .refused(error) }
   }
 
   /// Decodes the body. Only managers report a conversion error.
-  func body<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
-    let json = try json()
+  func decodeBody<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
+    let json = try parseJSONBody()
     do { return try decode(json) } catch {
       switch error {
       case .malformed(let text): throw .refused(APIError(.invalidParameter, text))
@@ -101,48 +101,48 @@ struct RouteInput {
   }
 
   /// Decodes the body, returning a conversion error as a result so that other errors can be reported first.
-  func bodyDeferringErrors<Value>(
+  func decodeBodyDeferringErrors<Value>(
     _ decode: (JSON) throws(JSONDecodingError) -> Value
   ) throws(RouteError) -> Result<Value, APIError> {
-    do { return .success(try body(decode)) } catch {
+    do { return .success(try decodeBody(decode)) } catch {
       if case .refusedByManager(let error) = error { return .failure(error) }
       throw error
     }
   }
 
   /// Runs `body` and rethrows its error as one that every node returns.
-  func checked<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
+  func withRouteError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refused(error) }
   }
 
   /// Runs `body` and rethrows its error as one that only managers return.
-  func checkedByManager<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
+  func withManagerOnlyError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
     do { return try body() } catch { throw .refusedByManager(error) }
   }
 
   /// Parses the `filters` parameter.
-  func filters() throws(RouteError) -> FilterArguments {
-    try checked { () throws(APIError) in try FilterArguments(query["filters"]) }
+  func parseFilters() throws(RouteError) -> FilterArguments {
+    try withRouteError { () throws(APIError) in try FilterArguments(query["filters"]) }
   }
 
   /// Parses the `version` parameter: the version of the swarm object that an update is based on.
-  func version(of kind: String) throws(RouteError) -> UInt64 {
-    try checked { () throws(APIError) in try query.version(of: kind) }
+  func parseObjectVersion(of kind: String) throws(RouteError) -> UInt64 {
+    try withRouteError { () throws(APIError) in try query.parseObjectVersion(of: kind) }
   }
 
   /// Parses a required terminal height or width parameter.
-  func terminalDimension(_ name: String) throws(RouteError) -> UInt32 {
+  func parseTerminalDimension(_ name: String) throws(RouteError) -> UInt32 {
     let text = query[name]
-    switch GoNumber.parseUInt(text) {
+    switch GoNumberParser.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)
-    case .success: throw .refused(RouteInput.badSize(name, text, "value out of range"))
+    case .success: throw .refused(RouteInput.invalidResizeError(name, text, "value out of range"))
     case .failure:
-      let isNegative = text.hasPrefix("-") && (try? GoNumber.parseInt(text).get()) != nil
-      throw .refused(RouteInput.badSize(name, text, isNegative ? "value out of range" : "invalid syntax"))
+      let isNegative = text.hasPrefix("-") && (try? GoNumberParser.parseInt(text).get()) != nil
+      throw .refused(RouteInput.invalidResizeError(name, text, isNegative ? "value out of range" : "invalid syntax"))
     }
   }
 
-  private static func badSize(_ name: String, _ text: String, _ reason: String) -> APIError {
+  private static func invalidResizeError(_ name: String, _ text: String, _ reason: String) -> APIError {
     APIError(.invalidParameter, "invalid resize \(name == "h" ? "height" : "width") \(text.goQuoted): \(reason)")
   }
 }

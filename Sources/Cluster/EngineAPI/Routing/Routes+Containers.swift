@@ -9,13 +9,13 @@ extension EngineRouter {
 
   private static let containerReads = [
     Route("GET", "/containers/json") { input throws(RouteError) in
-      .container(.list(try input.checked { () throws(APIError) in try ContainerListOptions(input.query) }))
+      .container(.list(try input.withRouteError { () throws(APIError) in try ContainerListOptions(input.query) }))
     },
     Route("GET", "/containers/{*}/json") { input throws(RouteError) in
-      .container(.inspect(input.name, withSize: input.query.flag("size")))
+      .container(.inspect(input.name, withSize: input.query.boolValue("size")))
     },
     Route("GET", "/containers/{*}/logs") { input throws(RouteError) in
-      let options = try input.checked { () throws(APIError) in try LogOptions(input.query) }
+      let options = try input.withRouteError { () throws(APIError) in try LogOptions(input.query) }
       if !options.stdout && !options.stderr {
         throw .refused(APIError(.invalidParameter, "Bad parameters: you must choose at least one stream"))
       }
@@ -28,12 +28,12 @@ extension EngineRouter {
     Route("GET", "/containers/{*}/stats") { input throws(RouteError) in
       .container(
         .stats(
-          input.name, isStream: input.query.flag("stream", absent: true), isOneShot: input.query.flag("one-shot")))
+          input.name, isStream: input.query.boolValue("stream", absent: true), isOneShot: input.query.boolValue("one-shot")))
     },
     Route("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
     Route("GET", "/containers/{*}/attach/ws") { input throws(RouteError) in
       let options = AttachOptions(input.query, input.request)
-      return .container(.attachWebSocket(input.name, options, handshake: WebSocket.headers(for: input.request)))
+      return .container(.attachWebSocket(input.name, options, handshake: WebSocket.handshakeHeaders(for: input.request)))
     },
     Route("GET", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
     Route("POST", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
@@ -42,20 +42,20 @@ extension EngineRouter {
 
   private static let containerLifecycle = [
     Route("POST", "/containers/create") { input throws(RouteError) in
-      let config = try input.json(isNeeded: true)
-      try input.checked { () throws(APIError) in
-        do throws(JSONDecodingError) { try ContainerCreation.check(config) } catch { throw APIError(error) }
+      let config = try input.parseJSONBody(isNeeded: true)
+      try input.withRouteError { () throws(APIError) in
+        do throws(JSONDecodingError) { try ContainerCreateRequest.checkHasConfig(config) } catch { throw APIError(error) }
       }
       return .container(
         .create(name: input.query["name"], platform: input.query["platform"], config: config))
     },
-    Route("POST", "/containers/prune") { input throws(RouteError) in .container(.prune(try input.filters())) },
+    Route("POST", "/containers/prune") { input throws(RouteError) in .container(.prune(try input.parseFilters())) },
     Route("POST", "/containers/{*}/start") { input throws(RouteError) in .container(.start(input.name)) },
     Route("POST", "/containers/{*}/stop") { input throws(RouteError) in
-      .container(.stop(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
+      .container(.stop(input.name, signal: input.signal, seconds: try input.parseStopTimeoutSeconds()))
     },
     Route("POST", "/containers/{*}/restart") { input throws(RouteError) in
-      .container(.restart(input.name, signal: input.signal, seconds: try input.stopTimeoutSeconds()))
+      .container(.restart(input.name, signal: input.signal, seconds: try input.parseStopTimeoutSeconds()))
     },
     Route("POST", "/containers/{*}/kill") { input throws(RouteError) in
       .container(.kill(input.name, signal: input.query["signal"]))
@@ -67,50 +67,50 @@ extension EngineRouter {
     },
     Route("POST", "/containers/{*}/wait") { input throws(RouteError) in
       .container(
-        .wait(input.name, try input.checked { () throws(APIError) in try WaitCondition(input.query) }))
+        .wait(input.name, try input.withRouteError { () throws(APIError) in try WaitCondition(input.query) }))
     },
     Route("POST", "/containers/{*}/attach") { input throws(RouteError) in
       .container(.attach(input.name, AttachOptions(input.query, input.request)))
     },
     Route("POST", "/containers/{*}/resize") { input throws(RouteError) in
-      .container(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
+      .container(.resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w")))
     },
     Route("POST", "/containers/{*}/update") { input throws(RouteError) in
-      .container(.update(input.name, config: try input.json()))
+      .container(.update(input.name, config: try input.parseJSONBody()))
     },
     Route("DELETE", "/containers/{*}") { input throws(RouteError) in
       let query = input.query
       return .container(
-        .remove(input.name, force: query.flag("force"), volumes: query.flag("v"), link: query.flag("link")))
+        .remove(input.name, force: query.boolValue("force"), volumes: query.boolValue("v"), link: query.boolValue("link")))
     },
   ]
 
   private static let containerFiles = [
     Route("HEAD", "/containers/{*}/archive") { input throws(RouteError) in
-      .container(.statPath(input.name, path: try input.path()))
+      .container(.statPath(input.name, path: try input.requiredPathParameter()))
     },
     Route("GET", "/containers/{*}/archive") { input throws(RouteError) in
-      .container(.getArchive(input.name, path: try input.path()))
+      .container(.getArchive(input.name, path: try input.requiredPathParameter()))
     },
     Route("PUT", "/containers/{*}/archive") { input throws(RouteError) in
-      .container(.putArchive(input.name, path: try input.path(), archive: input.request.body))
+      .container(.putArchive(input.name, path: try input.requiredPathParameter(), archive: input.request.body))
     },
   ]
 
   private static let execRoutes = [
     Route("POST", "/containers/{*}/exec") { input throws(RouteError) in
-      .container(.exec(input.name, try input.body { json throws(JSONDecodingError) in try ExecConfig(json) }))
+      .container(.exec(input.name, try input.decodeBody { json throws(JSONDecodingError) in try ExecConfig(json) }))
     },
     Route("POST", "/exec/{*}/start") { input throws(RouteError) in
-      let (detach, tty) = try input.body { json throws(JSONDecodingError) in
-        let fields = try JSONFields(json, "container.ExecStartOptions")
-        return (try fields.flag("Detach"), try fields.flag("Tty"))
+      let (detach, tty) = try input.decodeBody { json throws(JSONDecodingError) in
+        let fields = try JSONObjectDecoder(json, "container.ExecStartOptions")
+        return (try fields.decodeBool("Detach"), try fields.decodeBool("Tty"))
       }
       let upgrades = input.request.header("Upgrade") != nil
       return .exec(.start(input.name, detach: detach, tty: tty, upgrades: upgrades))
     },
     Route("POST", "/exec/{*}/resize") { input throws(RouteError) in
-      .exec(.resize(input.name, height: try input.terminalDimension("h"), width: try input.terminalDimension("w")))
+      .exec(.resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w")))
     },
     Route("GET", "/exec/{*}/json") { input throws(RouteError) in .exec(.inspect(input.name)) },
   ]
@@ -121,17 +121,17 @@ extension RouteInput {
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 
   /// Parses the stop timeout in seconds; nil for the container's own timeout.
-  fileprivate func stopTimeoutSeconds() throws(RouteError) -> Int? {
+  fileprivate func parseStopTimeoutSeconds() throws(RouteError) -> Int? {
     let text = query["t"]
     if text.isEmpty { return nil }
-    switch GoNumber.parseInt(text) {
+    switch GoNumberParser.parseInt(text) {
     case .success(let number): return Int(number)
-    case .failure(let failure): throw .refused(APIError(.system, failure.message(of: "Atoi", text)))
+    case .failure(let failure): throw .refused(APIError(.system, failure.goErrorMessage(of: "Atoi", text)))
     }
   }
 
   /// Returns the required `path` parameter.
-  fileprivate func path() throws(RouteError) -> String {
+  fileprivate func requiredPathParameter() throws(RouteError) -> String {
     let path = query["path"]
     // Docker's own message lacks the space.
     if path.isEmpty { throw .refused(APIError(.invalidParameter, "bad parameter: pathcannot be empty")) }

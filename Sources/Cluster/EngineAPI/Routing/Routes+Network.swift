@@ -6,30 +6,30 @@ import SimBase
 extension EngineRouter {
   /// The Engine API routes under `/networks`.
   static let networkRoutes = [
-    Route("GET", "/networks") { input throws(RouteError) in try input.networkList() },
-    Route("GET", "/networks/") { input throws(RouteError) in try input.networkList() },
+    Route("GET", "/networks") { input throws(RouteError) in try input.makeNetworkListCall() },
+    Route("GET", "/networks/") { input throws(RouteError) in try input.makeNetworkListCall() },
     Route("POST", "/networks/create") { input throws(RouteError) in
       let version = input.version
       return .network(
-        .create(try input.body { json throws(JSONDecodingError) in try NetworkCreation(json, version: version) }))
+        .create(try input.decodeBody { json throws(JSONDecodingError) in try NetworkCreateRequest(json, version: version) }))
     },
-    Route("POST", "/networks/prune") { input throws(RouteError) in .network(.prune(try input.filters())) },
+    Route("POST", "/networks/prune") { input throws(RouteError) in .network(.prune(try input.parseFilters())) },
     Route("POST", "/networks/{*}/connect") { input throws(RouteError) in
-      let (container, settings) = try input.body { json throws(JSONDecodingError) in
-        let fields = try JSONFields(json, "network.ConnectOptions")
-        return (try fields.text("Container"), fields.any("EndpointConfig"))
+      let (container, settings) = try input.decodeBody { json throws(JSONDecodingError) in
+        let fields = try JSONObjectDecoder(json, "network.ConnectOptions")
+        return (try fields.decodeString("Container"), fields.rawJSON("EndpointConfig"))
       }
       return .network(.connect(input.name, container: container, settings: settings))
     },
     Route("POST", "/networks/{*}/disconnect") { input throws(RouteError) in
-      let (container, force) = try input.body { json throws(JSONDecodingError) in
-        let fields = try JSONFields(json, "network.DisconnectOptions")
-        return (try fields.text("Container"), try fields.flag("Force"))
+      let (container, force) = try input.decodeBody { json throws(JSONDecodingError) in
+        let fields = try JSONObjectDecoder(json, "network.DisconnectOptions")
+        return (try fields.decodeString("Container"), try fields.decodeBool("Force"))
       }
       return .network(.disconnect(input.name, container: container, force: force))
     },
     Route("GET", "/networks/{*}") { input throws(RouteError) in
-      let isVerbose = try input.checked { () throws(APIError) in try input.query.parsedFlag("verbose") }
+      let isVerbose = try input.withRouteError { () throws(APIError) in try input.query.parseStrictBool("verbose") }
       return .network(.inspect(input.name, scope: input.query["scope"], isVerbose: isVerbose))
     },
     Route("DELETE", "/networks/{*}") { input throws(RouteError) in .network(.remove(input.name)) },
@@ -37,8 +37,8 @@ extension EngineRouter {
 }
 
 extension RouteInput {
-  fileprivate func networkList() throws(RouteError) -> EngineCall {
-    let filters = try filters()
-    return .network(.list(try checked { () throws(APIError) in try NetworkListFilter(filters) }))
+  fileprivate func makeNetworkListCall() throws(RouteError) -> EngineCall {
+    let filters = try parseFilters()
+    return .network(.list(try withRouteError { () throws(APIError) in try NetworkListFilter(filters) }))
   }
 }

@@ -8,20 +8,20 @@ extension EngineRouter {
   /// The Engine API routes under `/plugins`. Simulated engines and registries have no plugins.
   static let pluginRoutes: [Route] = [
     Route("GET", "/plugins") { input throws(RouteError) in
-      let filters = try input.filters()
-      try input.checked { () throws(APIError) in
-        try filters.validate("capability", "enabled")
-        _ = try filters.flag("enabled")
+      let filters = try input.parseFilters()
+      try input.withRouteError { () throws(APIError) in
+        try filters.validateNames("capability", "enabled")
+        _ = try filters.parseBool("enabled")
       }
-      return .answered(.json { $0.array { _ in } })
+      return .answered(.jsonResponse { $0.array { _ in } })
     },
     Route("GET", "/plugins/privileges") { input throws(RouteError) in
-      try input.checkRemote()
-      return .answered(.json { $0.array { _ in } })
+      try input.validateRemoteReference()
+      return .answered(.jsonResponse { $0.array { _ in } })
     },
     Route("GET", "/plugins/{*}/json") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
     Route("POST", "/plugins/pull") { input throws(RouteError) in
-      try input.checkRemote()
+      try input.validateRemoteReference()
       throw .refused(APIError(.notImplemented, "installing a plugin is not supported by this engine"))
     },
     Route("POST", "/plugins/create") { input throws(RouteError) in
@@ -33,19 +33,19 @@ extension EngineRouter {
     },
     Route("POST", "/plugins/{*}/enable") { input throws(RouteError) in
       let timeout = input.query["timeout"]
-      if case .failure(let failure) = GoNumber.parseInt(timeout) {
-        throw .refused(APIError(.system, failure.message(of: "Atoi", timeout)))
+      if case .failure(let failure) = GoNumberParser.parseInt(timeout) {
+        throw .refused(APIError(.system, failure.goErrorMessage(of: "Atoi", timeout)))
       }
       throw .refused(input.noSuchPlugin)
     },
     Route("POST", "/plugins/{*}/upgrade") { input throws(RouteError) in
-      try input.checkRemote()
+      try input.validateRemoteReference()
       throw .refused(input.noSuchPlugin)
     },
     Route("POST", "/plugins/{*}/disable") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
     Route("POST", "/plugins/{*}/push") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
     Route("POST", "/plugins/{*}/set") { input throws(RouteError) in
-      _ = try input.json()
+      _ = try input.parseJSONBody()
       throw .refused(input.noSuchPlugin)
     },
     Route("DELETE", "/plugins/{*}") { input throws(RouteError) in throw .refused(input.noSuchPlugin) },
@@ -56,7 +56,7 @@ extension RouteInput {
   fileprivate var noSuchPlugin: APIError { APIError(.notFound, "plugin \(name.goQuoted) not found") }
 
   /// Throws if the `remote` parameter is not a valid image reference.
-  fileprivate func checkRemote() throws(RouteError) {
+  fileprivate func validateRemoteReference() throws(RouteError) {
     do throws(ImageReference.ParseError) { _ = try ImageReference(query["remote"]) } catch {
       throw .refused(APIError(.system, error.message))
     }

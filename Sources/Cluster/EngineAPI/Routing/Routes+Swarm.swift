@@ -15,27 +15,27 @@ extension EngineRouter {
       let version = input.version
       return .swarm(
         .initialize(
-          try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInit(json, version: version) }))
+          try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmInitParameters(json, version: version) }))
     },
     Route("POST", "/swarm/join") { input throws(RouteError) in
-      .swarm(.join(try input.bodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoin(json) }))
+      .swarm(.join(try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
     },
-    Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.flag("force"))) },
+    Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.boolValue("force"))) },
     Route("POST", "/swarm/unlock") { input throws(RouteError) in
-      let key = try input.body { json throws(JSONDecodingError) in
-        try JSONFields(json, "swarm.UnlockRequest").text("UnlockKey")
+      let key = try input.decodeBody { json throws(JSONDecodingError) in
+        try JSONObjectDecoder(json, "swarm.UnlockRequest").decodeString("UnlockKey")
       }
       return .swarm(.unlock(key: key))
     },
     Route("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
     Route("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
     Route("POST", "/swarm/update") { input throws(RouteError) in
-      let later = try input.bodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
-      let version = try input.version(of: "swarm")
+      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
+      let version = try input.parseObjectVersion(of: "swarm")
       var rotation = KeyRotation()
-      rotation.workerToken = try input.rotationFlag("rotateWorkerToken")
-      rotation.managerToken = try input.rotationFlag("rotateManagerToken")
-      rotation.unlockKey = try input.rotationFlag("rotateManagerUnlockKey")
+      rotation.workerToken = try input.parseRotationFlag("rotateWorkerToken")
+      rotation.managerToken = try input.parseRotationFlag("rotateManagerToken")
+      rotation.unlockKey = try input.parseRotationFlag("rotateManagerUnlockKey")
       switch later {
       case .success(let settings): return .control(.updateCluster(version: version, settings, rotation), .empty)
       case .failure(let error): return .managerRefusal(error)
@@ -45,46 +45,46 @@ extension EngineRouter {
 
   private static let nodeRoutes = [
     Route("GET", "/nodes") { input throws(RouteError) in
-      let filters = try input.filters()
+      let filters = try input.parseFilters()
       return .control(
-        .listNodes(try input.checkedByManager { () throws(APIError) in try NodeFilter(filters) }), .object)
+        .listNodes(try input.withManagerOnlyError { () throws(APIError) in try NodeFilter(filters) }), .object)
     },
     Route("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
     Route("POST", "/nodes/{}/update") { input throws(RouteError) in
-      let later = try input.bodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
-      let version = try input.version(of: "node")
+      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
+      let version = try input.parseObjectVersion(of: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
       case .failure(let error): return .managerRefusal(error)
       }
     },
     Route("DELETE", "/nodes/{}") { input throws(RouteError) in
-      .control(.removeNode(input.name, force: input.query.flag("force")), .empty)
+      .control(.removeNode(input.name, force: input.query.boolValue("force")), .empty)
     },
   ]
 
   private static let serviceRoutes = [
     Route("GET", "/services") { input throws(RouteError) in
-      let filters = try input.filters()
+      let filters = try input.parseFilters()
       let withStatus =
         input.version >= APIVersion("1.41")
-        ? try input.checked { () throws(APIError) in try input.query.parsedFlag("status") } : false
-      let filter = try input.checkedByManager { () throws(APIError) in try ServiceFilter(filters) }
+        ? try input.withRouteError { () throws(APIError) in try input.query.parseStrictBool("status") } : false
+      let filter = try input.withManagerOnlyError { () throws(APIError) in try ServiceFilter(filters) }
       return .control(.listServices(filter, withStatus: withStatus), .object)
     },
     Route("POST", "/services/create") { input throws(RouteError) in
-      switch try input.serviceSubmission() {
+      switch try input.decodeServiceSubmission() {
       case .success(let submission): return .control(.createService(submission), .serviceCreated)
       case .failure(let error): return .managerRefusal(error)
       }
     },
     Route("GET", "/services/{}") { input throws(RouteError) in
-      let insertDefaults = try input.checked { () throws(APIError) in try input.query.parsedFlag("insertDefaults") }
+      let insertDefaults = try input.withRouteError { () throws(APIError) in try input.query.parseStrictBool("insertDefaults") }
       return .control(.getService(input.name, insertDefaults: insertDefaults), .object)
     },
     Route("POST", "/services/{}/update") { input throws(RouteError) in
-      let later = try input.serviceSubmission()
-      let version = try input.version(of: "service")
+      let later = try input.decodeServiceSubmission()
+      let version = try input.parseObjectVersion(of: "service")
       switch later {
       case .success(let submission):
         var update = ServiceUpdate(version: version, submission)
@@ -95,37 +95,37 @@ extension EngineRouter {
       }
     },
     Route("DELETE", "/services/{}") { input throws(RouteError) in .control(.removeService(input.name), .empty) },
-    Route("GET", "/services/{}/logs") { input throws(RouteError) in try input.swarmLogs(.service(input.name)) },
+    Route("GET", "/services/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.service(input.name)) },
   ]
 
   private static let taskRoutes = [
     Route("GET", "/tasks") { input throws(RouteError) in
-      let filters = try input.filters()
+      let filters = try input.parseFilters()
       return .control(
-        .listTasks(try input.checkedByManager { () throws(APIError) in try TaskFilter(filters) }), .object)
+        .listTasks(try input.withManagerOnlyError { () throws(APIError) in try TaskFilter(filters) }), .object)
     },
     Route("GET", "/tasks/{}") { input throws(RouteError) in .control(.getTask(input.name), .object) },
-    Route("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.swarmLogs(.task(input.name)) },
+    Route("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.task(input.name)) },
   ]
 
   private static let secretRoutes = [
     Route("GET", "/secrets") { input throws(RouteError) in
-      let filters = try input.filters()
-      let filter = try input.checkedByManager { () throws(APIError) in
-        try filters.validate("names", "name", "id", "label")
+      let filters = try input.parseFilters()
+      let filter = try input.withManagerOnlyError { () throws(APIError) in
+        try filters.validateNames("names", "name", "id", "label")
         return SecretOrConfigFilter(filters)
       }
       return .control(.listSecrets(filter), .object)
     },
     Route("POST", "/secrets/create") { input throws(RouteError) in
       .control(
-        .createSecret(try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
+        .createSecret(try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created)
     },
     Route("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
     Route("POST", "/secrets/{}/update") { input throws(RouteError) in
-      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
-      let version = try input.checked { () throws(APIError) in
-        try input.query.plainVersion(of: "secret")
+      let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
+      let version = try input.withRouteError { () throws(APIError) in
+        try input.query.parseSecretOrConfigVersion(of: "secret")
       }
       return .control(.updateSecret(input.name, version: version, draft), .empty)
     },
@@ -134,22 +134,22 @@ extension EngineRouter {
 
   private static let configRoutes = [
     Route("GET", "/configs") { input throws(RouteError) in
-      let filters = try input.filters()
-      let filter = try input.checkedByManager { () throws(APIError) in
-        try filters.validate("name", "id", "label")
+      let filters = try input.parseFilters()
+      let filter = try input.withManagerOnlyError { () throws(APIError) in
+        try filters.validateNames("name", "id", "label")
         return SecretOrConfigFilter(filters)
       }
       return .control(.listConfigs(filter), .object)
     },
     Route("POST", "/configs/create") { input throws(RouteError) in
-      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+      let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
       return .control(.createConfig(draft), .created)
     },
     Route("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
     Route("POST", "/configs/{}/update") { input throws(RouteError) in
-      let draft = try input.body { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
-      let version = try input.checked { () throws(APIError) in
-        try input.query.plainVersion(of: "config")
+      let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json, "swarm.ConfigSpec") }
+      let version = try input.withRouteError { () throws(APIError) in
+        try input.query.parseSecretOrConfigVersion(of: "config")
       }
       return .control(.updateConfig(input.name, version: version, draft), .empty)
     },
@@ -159,8 +159,8 @@ extension EngineRouter {
 
 extension RouteInput {
   /// Decodes a service spec and adds the client's registry credentials to it.
-  fileprivate func serviceSubmission() throws(RouteError) -> Result<ServiceSubmission, APIError> {
-    try bodyDeferringErrors { json throws(JSONDecodingError) in
+  fileprivate func decodeServiceSubmission() throws(RouteError) -> Result<ServiceSubmission, APIError> {
+    try decodeBodyDeferringErrors { json throws(JSONDecodingError) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
@@ -170,7 +170,7 @@ extension RouteInput {
     }
   }
 
-  fileprivate func swarmLogs(_ subject: SwarmLogsCall.Subject) throws(RouteError) -> EngineCall {
+  fileprivate func makeSwarmLogsCall(_ subject: SwarmLogsCall.Subject) throws(RouteError) -> EngineCall {
     let options = LogOptions(streamsOf: query)
     if !options.stdout && !options.stderr {
       throw .refused(APIError(.system, "Bad parameters: you must choose at least one stream"))
@@ -179,34 +179,34 @@ extension RouteInput {
       return .swarmLogs(SwarmLogsCall(subject: subject, options: try LogOptions(query)))
     } catch {
       // An invalid time is reported only after the service or task has been found.
-      let name = (try? VirtualTime.instant(query["since"])) == nil ? "since" : "until"
+      let name = (try? TimeParameterParser.parseInstant(query["since"])) == nil ? "since" : "until"
       let parseError = APIError(error.cause, "could not parse \(name) timestamp: \(error.message)")
       return .swarmLogs(SwarmLogsCall(subject: subject, options: options, timeParseError: parseError))
     }
   }
 
-  fileprivate func rotationFlag(_ name: String) throws(RouteError) -> Bool {
-    if let flag = query.strictFlag(name) { return flag }
+  fileprivate func parseRotationFlag(_ name: String) throws(RouteError) -> Bool {
+    if let flag = query.strictBoolValue(name) { return flag }
     throw .refused(APIError(.invalidParameter, "invalid value for \(name): \(query[name])"))
   }
 }
 
-extension Query {
+extension URLQuery {
   /// Parses the version of a secret or config. The error message omits the invalid value.
-  fileprivate func plainVersion(of kind: String) throws(APIError) -> UInt64 {
-    if case .success(let number) = GoNumber.parseUInt(self["version"]) { return number }
+  fileprivate func parseSecretOrConfigVersion(of kind: String) throws(APIError) -> UInt64 {
+    if case .success(let number) = GoNumberParser.parseUInt(self["version"]) { return number }
     throw APIError(.invalidParameter, "invalid \(kind) version")
   }
 }
 
 extension NodeFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
-    try filters.validate("name", "id", "label", "role", "membership", "node.label")
+    try filters.validateNames("name", "id", "label", "role", "membership", "node.label")
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    engineLabels = filters.labels("label")
-    nodeLabels = filters.labels("node.label")
+    engineLabels = filters.parseLabels("label")
+    nodeLabels = filters.parseLabels("node.label")
     for word in filters["role"] where !word.isEmpty {
       switch word.lowercased() {
       case "worker": roles.append(.worker)
@@ -226,11 +226,11 @@ extension NodeFilter {
 
 extension ServiceFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
-    try filters.validate("name", "id", "label", "mode", "runtime")
+    try filters.validateNames("name", "id", "label", "mode", "runtime")
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.labels("label")
+    labels = filters.parseLabels("label")
     modes = filters["mode"]
     if !filters["runtime"].isEmpty { runtimes = filters["runtime"] }
   }
@@ -238,11 +238,11 @@ extension ServiceFilter {
 
 extension TaskFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
-    try filters.validate("name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime")
+    try filters.validateNames("name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime")
     self.init()
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.labels("label")
+    labels = filters.parseLabels("label")
     services = filters["service"]
     nodes = filters["node"]
     isUpToDate = !filters["_up-to-date"].isEmpty
@@ -262,6 +262,6 @@ extension SecretOrConfigFilter {
     names = filters["names"]
     namePrefixes = filters["name"]
     idPrefixes = filters["id"]
-    labels = filters.labels("label")
+    labels = filters.parseLabels("label")
   }
 }

@@ -11,20 +11,20 @@ extension EngineRouter {
     Route("GET", "/version") { input throws(RouteError) in .version },
     Route("GET", "/info") { input throws(RouteError) in .info },
     Route("GET", "/events") { input throws(RouteError) in
-      .system(.events(try input.checked { () throws(APIError) in try EventsQuery(input.query) }))
+      .system(.events(try input.withRouteError { () throws(APIError) in try EventsQuery(input.query) }))
     },
     Route("GET", "/system/df") { input throws(RouteError) in
-      .system(.diskUsage(try input.checked { () throws(APIError) in try DiskUsageKind.kinds(input.query) }))
+      .system(.diskUsage(try input.withRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }))
     },
     Route("POST", "/auth") { input throws(RouteError) in
-      try input.checked { () throws(APIError) in
-        let json = try RequestBody.anyJSON(of: input.request)
+      try input.withRouteError { () throws(APIError) in
+        let json = try RequestBodyParser.parseFirstJSONDocument(of: input.request)
         do throws(JSONDecodingError) {
-          let fields = try JSONFields(json, "registry.AuthConfig")
+          let fields = try JSONObjectDecoder(json, "registry.AuthConfig")
           return .system(
             .login(
-              user: try fields.text("username"), password: try fields.text("password"),
-              server: try fields.text("serveraddress")))
+              user: try fields.decodeString("username"), password: try fields.decodeString("password"),
+              server: try fields.decodeString("serveraddress")))
         } catch {
           // This route returns only the message of Go's decoder, as an uncategorised error.
           let text = APIError(error).message
@@ -37,10 +37,10 @@ extension EngineRouter {
       .system(.showFiles(input.query["path"], archive: input.request.body))
     },
     Route("POST", "/build/prune") { input throws(RouteError) in
-      let filters = try input.filters()
-      try input.checked { () throws(APIError) in
+      let filters = try input.parseFilters()
+      try input.withRouteError { () throws(APIError) in
         do throws(APIError) {
-          try filters.validate(
+          try filters.validateNames(
             "description", "id", "inuse", "label", "label!", "parent", "private", "shared", "type", "until",
             "unused-for")
         } catch {

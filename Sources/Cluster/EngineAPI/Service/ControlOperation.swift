@@ -5,7 +5,7 @@ import SwarmManager
 import SwarmNode
 
 /// A control API request in progress, which the node passes to the leader.
-struct ControlOperation: EngineOperation {
+struct ControlAPIOperation: EngineOperation {
   private let request: ControlRequest
   private let shape: ReplyEncoding
 
@@ -16,7 +16,7 @@ struct ControlOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
-      context.respond(.refusal(refusal))
+      context.respond(.errorResponse(refusal))
     } else {
       let networks = node.engine.networks.filter { !$0.isSwarm }.map { record in
         ServiceSubmission.LocalNetwork(
@@ -26,7 +26,7 @@ struct ControlOperation: EngineOperation {
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }

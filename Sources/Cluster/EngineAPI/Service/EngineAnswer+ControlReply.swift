@@ -9,33 +9,33 @@ extension EngineAnswer {
   /// Traps if the reply does not fit the encoding, because the router chose both the request and the encoding.
   public init(_ result: Result<ControlReply, APIError>, as shape: ReplyEncoding) {
     switch result {
-    case .failure(let error): self = .refusal(error)
-    case .success(let reply): self = EngineAnswer.answer(reply, as: shape)
+    case .failure(let error): self = .errorResponse(error)
+    case .success(let reply): self = EngineAnswer.encodeControlReply(reply, as: shape)
     }
   }
 
-  private static func answer(_ reply: ControlReply, as shape: ReplyEncoding) -> EngineAnswer {
+  private static func encodeControlReply(_ reply: ControlReply, as shape: ReplyEncoding) -> EngineAnswer {
     switch (shape, reply) {
-    case (.empty, _): return .empty()
-    case (.noContent, _): return .empty(204)
-    case (.created, .created(let id, _)): return .json(201) { $0.object { $0.field("ID", id) } }
+    case (.empty, _): return .emptyResponse()
+    case (.noContent, _): return .emptyResponse(204)
+    case (.created, .created(let id, _)): return .jsonResponse(201) { $0.object { $0.field("ID", id) } }
     case (.networkCreated, .created(let id, let warnings)):
-      return .json(201) { writer in
+      return .jsonResponse(201) { writer in
         writer.object { writer in
           writer.field("Id", id)
           writer.field("Warning", warnings.joined(separator: "\n"))
         }
       }
     case (.serviceCreated, .created(let id, let warnings)):
-      return .json(201) { writer in
+      return .jsonResponse(201) { writer in
         writer.object { writer in
           writer.field("ID", id)
           writer.writeWarnings(warnings)
         }
       }
     case (.serviceUpdated, .serviceUpdated(let warnings)):
-      return .json { writer in writer.object { $0.writeWarnings(warnings) } }
-    case (.object, _): return .json { $0.writeControlReply(reply) }
+      return .jsonResponse { writer in writer.object { $0.writeWarnings(warnings) } }
+    case (.object, _): return .jsonResponse { $0.writeControlReply(reply) }
     case (.created, _), (.networkCreated, _), (.serviceCreated, _), (.serviceUpdated, _):
       preconditionFailure("\(reply) cannot be encoded as \(shape)")
     }

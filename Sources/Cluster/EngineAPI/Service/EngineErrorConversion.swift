@@ -41,9 +41,9 @@ extension SwarmNode {
   }
 }
 
-extension CallOutcome {
+extension APICallOutcome {
   /// Returns the result of `body`, or an error response if it throws.
-  static func catching(_ body: () throws(APIError) -> CallOutcome) -> CallOutcome {
-    do { return try body() } catch { return .refusal(error) }
+  static func catchingAPIError(_ body: () throws(APIError) -> APICallOutcome) -> APICallOutcome {
+    do { return try body() } catch { return .errorResponse(error) }
   }
 }

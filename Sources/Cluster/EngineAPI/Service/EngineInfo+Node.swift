@@ -24,7 +24,7 @@ extension EngineInfo {
     images = node.engine.images.count
     cpus = node.engine.config.cpus
     labels = node.engine.config.daemon.labels
-    genericResources = node.describe().resources.generic
+    genericResources = node.makeNodeDescription().resources.generic
     memory = Int64(node.engine.config.memory)
     eventListeners = node.isManager ? 1 : 0
     self.now = now + node.engine.condition.clockSkew

@@ -12,7 +12,7 @@ protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
   /// Advances the operation in response to an event from the node, the client or its own deadline.
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
   /// Releases what the operation holds on the node (followed logs, an exec's input) after its client has disconnected.
   mutating func abandon(at now: Instant, on node: inout SwarmNode)
@@ -50,7 +50,7 @@ struct OperationContext {
   /// The current simulated time.
   let now: Instant
   /// The response data produced in this step.
-  var out: Outbox<EngineOutput>
+  var out: Outbox<EngineResponsePart>
   /// Whether the operation is over.
   private(set) var isFinished = false
 
@@ -73,17 +73,17 @@ struct OperationContext {
   }
 
   /// Starts a hijacked stream with exactly these headers; the common headers are not added.
-  mutating func hijack(status: Int, headers: [HTTPHeader]) {
+  mutating func hijackConnection(status: Int, headers: [HTTPHeader]) {
     out.post(.head(id, EngineResponse(status: status, headers: headers)))
   }
 
   /// Sends more of a streaming response's body.
-  mutating func send(_ bytes: DatedBytes) {
+  mutating func sendBody(_ bytes: DatedBytes) {
     if !bytes.isEmpty { out.post(.bytes(id, bytes)) }
   }
 
   /// Ends a streaming response and finishes the operation.
-  mutating func finish() {
+  mutating func finishStream() {
     out.post(.end(id))
     isFinished = true
   }

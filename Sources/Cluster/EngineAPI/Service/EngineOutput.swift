@@ -4,7 +4,7 @@ import SwarmNode
 import Workloads
 
 /// A part of an engine's response to a request, as it leaves the simulation.
-public enum EngineOutput: Sendable {
+public enum EngineResponsePart: Sendable {
   /// A complete response.
   case answer(RequestID, EngineResponse, DatedBytes)
   /// The status and headers of a streaming response.

@@ -3,40 +3,40 @@ import SimBase
 import SwarmNode
 
 /// The outcome of dispatching an API call: an immediate response, or an operation that responds later.
-enum CallOutcome {
+enum APICallOutcome {
   case answer(EngineAnswer)
   case operation(any EngineOperation)
 
-  static func refusal(_ error: APIError) -> CallOutcome { .answer(.refusal(error)) }
+  static func errorResponse(_ error: APIError) -> APICallOutcome { .answer(.errorResponse(error)) }
 }
 
 extension EngineService {
   /// Dispatches a routed call to its handler.
-  static func resolve(
+  static func dispatchCall(
     _ routed: RoutedRequest, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant
-  ) -> CallOutcome {
+  ) -> APICallOutcome {
     switch routed.call {
     case .answered(let answer): .answer(answer)
-    case .ping: .answer(.ping(swarm: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
-    case .version: .answer(.version())
-    case .info: .operation(InfoOperation(version: routed.version))
-    case .control(let request, let shape): .operation(ControlOperation(request, shape))
-    case .managerRefusal(let error): .refusal(node.swarmStatus.notManagerError ?? error)
-    case .swarm(let call): .operation(SwarmOperation(call))
+    case .ping: .answer(.pingResponse(swarm: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
+    case .version: .answer(.versionResponse())
+    case .info: .operation(SystemInfoOperation(version: routed.version))
+    case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))
+    case .managerRefusal(let error): .errorResponse(node.swarmStatus.notManagerError ?? error)
+    case .swarm(let call): .operation(SwarmMembershipOperation(call))
     case .swarmLogs(let call): .operation(SwarmLogsOperation(call, for: routed.version))
-    case .network(let call): call.resolve(for: routed.version)
+    case .network(let call): call.makeOperation(for: routed.version)
     case .container(let call):
-      .catching { () throws(APIError) in
-        try call.resolve(for: routed.version, on: &node, at: now)
+      .catchingAPIError { () throws(APIError) in
+        try call.execute(for: routed.version, on: &node, at: now)
       }
-    case .exec(let call): .catching { () throws(APIError) in try call.resolve(for: routed.version, on: node) }
+    case .exec(let call): .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: node) }
     case .image(let call):
-      .catching { () throws(APIError) in
-        try call.resolve(for: routed.version, on: &node, at: now)
+      .catchingAPIError { () throws(APIError) in
+        try call.execute(for: routed.version, on: &node, at: now)
       }
-    case .volume(let call): .catching { () throws(APIError) in try call.resolve(on: &node, at: now) }
+    case .volume(let call): .catchingAPIError { () throws(APIError) in try call.execute(on: &node, at: now) }
     case .system(let call):
-      .catching { () throws(APIError) in try call.resolve(for: routed.version, on: &node, at: now) }
+      .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: &node, at: now) }
     }
   }
 }

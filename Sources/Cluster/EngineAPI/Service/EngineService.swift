@@ -33,9 +33,9 @@ public struct EngineService: Sendable {
   public func canServeQueuedRequests(_ node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
   /// Routes a new request and responds or starts an operation. The request is queued while the engine is starting.
-  public mutating func begin(
+  public mutating func beginRequest(
     _ id: RequestID, _ request: EngineRequest, on node: inout SwarmNode, at now: Instant,
-    into out: inout Outbox<EngineOutput>
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if node.isStarting {
       queuedRequests[id] = QueuedRequest(request: request)
@@ -43,66 +43,66 @@ public struct EngineService: Sendable {
     }
     let routed = EngineRouter.route(request)
     var context = OperationContext(id: id, now: now)
-    switch EngineService.resolve(routed, request, on: &node, at: now) {
+    switch EngineService.dispatchCall(routed, request, on: &node, at: now) {
     case .answer(let answer): context.respond(answer)
     case .operation(var operation):
       operation.begin(&context, on: &node)
       if !context.isFinished { operations[id] = operation }
     }
-    flush(&context, into: &out)
+    flushOutput(&context, into: &out)
   }
 
   /// Delivers bytes from a client to its operation.
-  public mutating func received(
-    _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
+  public mutating func receiveInput(
+    _ bytes: [UInt8], for id: RequestID, on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineResponsePart>
   ) {
     if queuedRequests.contains(id) { queuedRequests[existing: id].bytes += bytes }
-    deliver(id, .input(bytes), on: &node, at: now, into: &out)
+    deliverEvent(id, .input(bytes), on: &node, at: now, into: &out)
   }
 
   /// Notifies an operation that its client has closed its input.
-  public mutating func inputEnded(
+  public mutating func endInput(
     _ id: RequestID, on node: inout SwarmNode, at now: Instant,
-    into out: inout Outbox<EngineOutput>
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if queuedRequests.contains(id) { queuedRequests[existing: id].hasEnded = true }
-    deliver(id, .inputEnded, on: &node, at: now, into: &out)
+    deliverEvent(id, .inputEnded, on: &node, at: now, into: &out)
   }
 
   /// Handles a client disconnect. Work already started continues, but its result is discarded.
-  public mutating func hangUp(
+  public mutating func handleDisconnect(
     _ id: RequestID, on node: inout SwarmNode, at now: Instant
   ) {
     queuedRequests[id] = nil
     guard var operation = operations.removeValue(id) else { return }
     operation.abandon(at: now, on: &node)
-    node.cancel(id, at: now)
+    node.cancelRequest(id, at: now)
   }
 
   /// Resumes the operations whose deadline has arrived.
-  public mutating func wake(
+  public mutating func resumeDueOperations(
     on node: inout SwarmNode, at now: Instant,
-    into out: inout Outbox<EngineOutput>
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     if operations.isEmpty { return }
     for (id, operation) in operations {
       if let due = operation.nextDeadline, due <= now {
-        deliver(id, .due, on: &node, at: now, into: &out)
+        deliverEvent(id, .due, on: &node, at: now, into: &out)
       }
     }
   }
 
   /// Delivers the node's pending completions, engine events and store changes to the operations.
-  public mutating func resume(
+  public mutating func deliverNodeEvents(
     on node: inout SwarmNode, at now: Instant,
-    into out: inout Outbox<EngineOutput>
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if canServeQueuedRequests(node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     for (id, completion) in node.drainCompletions() {
-      deliver(id, .completion(completion), on: &node, at: now, into: &out)
+      deliverEvent(id, .completion(completion), on: &node, at: now, into: &out)
     }
-    let notices = node.drainNotices()
+    let notices = node.drainEngineNotices()
     let changes = node.drainStoreEvents()
     for change in changes {
       // Events are recorded even without subscribers, for later `docker events --since` requests.
@@ -111,38 +111,38 @@ public struct EngineService: Sendable {
     }
     if operations.isEmpty { return }
     for notice in notices {
-      for id in operations.keys { deliver(id, .notice(notice), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliverEvent(id, .notice(notice), on: &node, at: now, into: &out) }
     }
     for change in changes {
-      for id in operations.keys { deliver(id, .store(change), on: &node, at: now, into: &out) }
+      for id in operations.keys { deliverEvent(id, .store(change), on: &node, at: now, into: &out) }
     }
   }
 
   /// Serves the requests that were queued while the engine started, in order of arrival.
   private mutating func serveQueuedRequests(
-    on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineOutput>
+    on node: inout SwarmNode, at now: Instant, into out: inout Outbox<EngineResponsePart>
   ) {
     let waiting = queuedRequests
     queuedRequests = SortedMap()
     for (id, one) in waiting {
-      begin(id, one.request, on: &node, at: now, into: &out)
-      if !one.bytes.isEmpty { received(one.bytes, for: id, on: &node, at: now, into: &out) }
-      if one.hasEnded { inputEnded(id, on: &node, at: now, into: &out) }
+      beginRequest(id, one.request, on: &node, at: now, into: &out)
+      if !one.bytes.isEmpty { receiveInput(one.bytes, for: id, on: &node, at: now, into: &out) }
+      if one.hasEnded { endInput(id, on: &node, at: now, into: &out) }
     }
   }
 
-  private mutating func deliver(
+  private mutating func deliverEvent(
     _ id: RequestID, _ event: OperationEvent, on node: inout SwarmNode, at now: Instant,
-    into out: inout Outbox<EngineOutput>
+    into out: inout Outbox<EngineResponsePart>
   ) {
     if !operations.contains(id) { return }
     var context = OperationContext(id: id, now: now)
-    operations[existing: id].handle(event, &context, on: &node)
+    operations[existing: id].handleEvent(event, &context, on: &node)
     if context.isFinished { operations[id] = nil }
-    flush(&context, into: &out)
+    flushOutput(&context, into: &out)
   }
 
-  private func flush(_ context: inout OperationContext, into out: inout Outbox<EngineOutput>) {
+  private func flushOutput(_ context: inout OperationContext, into out: inout Outbox<EngineResponsePart>) {
     for output in context.out.drain() { out.post(output) }
   }
 }

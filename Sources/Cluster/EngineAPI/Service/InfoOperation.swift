@@ -6,7 +6,7 @@ import SwarmNode
 ///
 /// Without a leader, a manager still responds and reports the reason as its error. Source: moby/moby `daemon/info.go`,
 /// `daemon/cluster/swarm.go` (`Info`).
-struct InfoOperation: EngineOperation {
+struct SystemInfoOperation: EngineOperation {
   /// The client's API version.
   let version: APIVersion
 
@@ -14,20 +14,20 @@ struct InfoOperation: EngineOperation {
     if node.swarmStatus == .manager {
       node.sendControlRequest(.summarize, for: context.id, at: context.now)
     } else {
-      context.respond(.info(EngineInfo(node, summary: nil, at: context.now), for: version))
+      context.respond(.infoResponse(EngineInfo(node, summary: nil, at: context.now), for: version))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
     switch completion.controlResult {
     case .success(.summary(let summary)):
-      context.respond(.info(EngineInfo(node, summary: .success(summary), at: context.now), for: version))
+      context.respond(.infoResponse(EngineInfo(node, summary: .success(summary), at: context.now), for: version))
     case .success: preconditionFailure("a summary was asked for")
     case .failure(let error):
-      context.respond(.info(EngineInfo(node, summary: .failure(error), at: context.now), for: version))
+      context.respond(.infoResponse(EngineInfo(node, summary: .failure(error), at: context.now), for: version))
     }
   }
 }

@@ -18,7 +18,7 @@ struct NodeInterfaces {
   }
 
   /// Resolves an interface name or IP address to the form that `NetAddress` uses; nil for anything else.
-  private func ip(of text: String) -> String? {
+  private func resolveIP(of text: String) -> String? {
     if let ip = interfaces[text] { return ip }
     if IPv4Address(text) != nil { return text }
     let bare = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
@@ -33,9 +33,9 @@ struct NodeInterfaces {
         throw APIError(
           .system, "manager stopped: failed to listen on remote API address: listen tcp: address \(port): invalid port")
       }
-      throw .unparsableListenAddress(text)
+      throw .unparsableListenAddressError(text)
     }
-    guard let ip = ip(of: address.ip) else { throw .badListenAddress }
+    guard let ip = resolveIP(of: address.ip) else { throw .badListenAddress }
     return NetAddress(ip: ip, port: address.port)
   }
 
@@ -51,9 +51,9 @@ struct NodeInterfaces {
     return NetAddress(ip: ip, port: address.port)
   }
 
-  func checkDataPath(_ text: String) throws(APIError) {
+  func validateDataPathAddress(_ text: String) throws(APIError) {
     if !text.isEmpty && reachableIP(of: text) == nil { throw .badDataPathAddress }
   }
 
-  private func reachableIP(of text: String) -> String? { ip(of: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 } }
+  private func reachableIP(of text: String) -> String? { resolveIP(of: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 } }
 }

@@ -24,7 +24,7 @@ struct SwarmLogsOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
-      context.respond(.refusal(refusal))
+      context.respond(.errorResponse(refusal))
       return
     }
     let request: ControlRequest =
@@ -35,7 +35,7 @@ struct SwarmLogsOperation: EngineOperation {
     node.sendControlRequest(request, for: context.id, at: context.now)
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
@@ -44,24 +44,24 @@ struct SwarmLogsOperation: EngineOperation {
       return
     }
     if case .success = completion.controlResult {
-      if let error = call.timeParseError { return context.respond(.refusal(error)) }
-      do { try call.options.checkTail() } catch { return context.respond(.refusal(error)) }
+      if let error = call.timeParseError { return context.respond(.errorResponse(error)) }
+      do { try call.options.checkTail() } catch { return context.respond(.errorResponse(error)) }
     }
     switch completion.controlResult {
-    case .failure(let error): context.respond(.refusal(error))
+    case .failure(let error): context.respond(.errorResponse(error))
     case .success(.service(let service)):
-      subscribe(service.value.spec.value.task, &context, on: &node) { $0.services = [service.value.id] }
+      subscribeToLogs(service.value.spec.value.task, &context, on: &node) { $0.services = [service.value.id] }
     case .success(.task(let task)):
-      subscribe(task.value.spec, &context, on: &node) { $0.tasks = [task.value.id] }
+      subscribeToLogs(task.value.spec, &context, on: &node) { $0.tasks = [task.value.id] }
     case .success: preconditionFailure("a service or a task was asked for")
     }
   }
 
-  private mutating func subscribe(
+  private mutating func subscribeToLogs(
     _ spec: TaskSpec, _ context: inout OperationContext, on node: inout SwarmNode,
     _ choose: (inout LogSelector) -> Void
   ) {
-    do throws(APIError) { try call.options.checkTail() } catch { return context.respond(.refusal(error)) }
+    do throws(APIError) { try call.options.checkTail() } catch { return context.respond(.errorResponse(error)) }
     var selector = LogSelector()
     choose(&selector)
     selector.follow = call.options.follow
@@ -77,16 +77,16 @@ struct SwarmLogsOperation: EngineOperation {
 
   private func forwardLogs(_ reply: LogReply, _ context: inout OperationContext) {
     switch reply {
-    case .lines(let lines): for line in lines { context.send(frame(line)) }
+    case .lines(let lines): for line in lines { context.sendBody(encodeLogFrame(line)) }
     case .ended(let complaint):
       if !complaint.isEmpty {
-        context.send(StreamFrame.systemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
+        context.sendBody(StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
       }
-      context.finish()
+      context.finishStream()
     }
   }
 
-  private func frame(_ line: TaskLogLine) -> DatedBytes {
+  private func encodeLogFrame(_ line: TaskLogLine) -> DatedBytes {
     var content = DatedBytes()
     if call.options.timestamps {
       content.append(line.instant, as: .plain)
@@ -97,30 +97,30 @@ struct SwarmLogsOperation: EngineOperation {
       attributes["com.docker.swarm.node.id"] = line.node.description
       attributes["com.docker.swarm.service.id"] = line.service?.description ?? ""
       attributes["com.docker.swarm.task.id"] = line.task.description
-      content.append("\(logDetails(attributes)) ".utf8)
+      content.append("\(formatLogDetails(attributes)) ".utf8)
     }
     content.append(line.text.utf8)
     if isRaw { return content }
-    return StreamFrame.frame(content, stream: line.isError ? 2 : 1, dates: call.options.timestamps ? 1 : 0)
+    return StreamFrameEncoder.encodeFrame(content, stream: line.isError ? 2 : 1, dates: call.options.timestamps ? 1 : 0)
   }
 }
 
 /// Formats a log line's attributes, sorted by key, as `--details` shows them.
 ///
 /// Source: moby/moby `api/server/httputils/write_log_stream.go` (`stringAttrs`).
-func logDetails(_ attributes: Labels) -> String {
+func formatLogDetails(_ attributes: Labels) -> String {
   attributes.map { "\(queryEscaped($0.key))=\(queryEscaped($0.value))" }.joined(separator: ",")
 }
 
 /// Encodes the frames of a multiplexed stream: a stream byte, three zero bytes, the length, then the content.
 ///
 /// Source: moby/moby `pkg/stdcopy/stdcopy.go`.
-enum StreamFrame {
+enum StreamFrameEncoder {
   /// The width of a date in a log line: RFC 3339 with nine decimals.
   private static let dateWidth = 30
 
   /// Wraps content in a frame. `dates` is the number of timestamps in it, which count towards the length.
-  static func frame(_ content: DatedBytes, stream: UInt8, dates: Int) -> DatedBytes {
+  static func encodeFrame(_ content: DatedBytes, stream: UInt8, dates: Int) -> DatedBytes {
     let length = UInt32(content.bytes.count + dates * dateWidth)
     var frame = DatedBytes([stream, 0, 0, 0])
     for shift in [24, 16, 8, 0] { frame.append(UInt8(truncatingIfNeeded: length >> UInt32(shift))) }
@@ -129,5 +129,5 @@ enum StreamFrame {
   }
 
   /// Encodes a frame on the system error stream, which the client reports as an error.
-  static func systemError(_ text: String) -> DatedBytes { frame(DatedBytes(text), stream: 3, dates: 0) }
+  static func encodeSystemError(_ text: String) -> DatedBytes { encodeFrame(DatedBytes(text), stream: 3, dates: 0) }
 }

@@ -11,7 +11,7 @@ import SwarmNode
 /// As in Docker, `init` ends by writing the requested cluster spec once the cluster object exists.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go`.
-struct SwarmOperation: EngineOperation {
+struct SwarmMembershipOperation: EngineOperation {
   private enum Phase: Sendable {
     case begun
     case settling(NodeID)
@@ -28,38 +28,38 @@ struct SwarmOperation: EngineOperation {
       case .initialize(let parameters):
         let wants = try? parameters.get()
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
-        let request = try InitRequest(try parameters.get(), node)
+        let request = try SwarmInitRequest(try parameters.get(), node)
         if node.engine.config.daemon.restoresLive { throw .restoresLive }
         node.initSwarm(request, for: context.id, at: context.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
-        let request = try JoinRequest(try parameters.get(), node)
+        let request = try SwarmJoinRequest(try parameters.get(), node)
         if node.engine.config.daemon.restoresLive { throw .restoresLive }
         node.joinSwarm(request, for: context.id, at: context.now)
       case .leave(let force): node.leaveSwarm(force: force, for: context.id, at: context.now)
-      case .unlock(let key): node.unlock(key, for: context.id, at: context.now)
+      case .unlock(let key): node.unlockSwarm(key, for: context.id, at: context.now)
       }
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
     switch (phase, completion) {
-    case (_, .swarm(.failure(let error))): context.respond(.refusal(error))
+    case (_, .swarm(.failure(let error))): context.respond(.errorResponse(error))
     case (.begun, .swarm(.success(let id))):
-      guard case .initialize(.success(let parameters)) = call else { return context.respond(.empty()) }
+      guard case .initialize(.success(let parameters)) = call else { return context.respond(.emptyResponse()) }
       phase = .settling(id)
       var settings = parameters.settings
       if parameters.autoLockManagers { settings.autoLockManagers = true }
       node.sendControlRequest(.initializeCluster(settings), for: context.id, at: context.now)
-    case (.settling(let id), .control(.success)): context.respond(.nodeID(id))
+    case (.settling(let id), .control(.success)): context.respond(.nodeIDResponse(id))
     case (.settling, _):
       if case .failure(let error) = completion.controlResult {
-        context.respond(.refusal(APIError(.system, "error updating cluster settings: \(error.message)")))
+        context.respond(.errorResponse(APIError(.system, "error updating cluster settings: \(error.message)")))
       }
     case (.begun, _): break
     }
@@ -68,21 +68,21 @@ struct SwarmOperation: EngineOperation {
 
 extension EngineAnswer {
   /// Returns a response whose body is a node's ID as a JSON string.
-  static func nodeID(_ id: NodeID) -> EngineAnswer { .json { $0.string(id.description) } }
+  static func nodeIDResponse(_ id: NodeID) -> EngineAnswer { .jsonResponse { $0.string(id.description) } }
 }
 
-extension InitRequest {
+extension SwarmInitRequest {
   /// Creates the node's init request from the API parameters, resolving addresses against the machine's interfaces.
   ///
   /// Source: moby/moby `daemon/cluster/listen_addr.go`.
-  init(_ parameters: SwarmInit, _ node: SwarmNode) throws(APIError) {
+  init(_ parameters: SwarmInitParameters, _ node: SwarmNode) throws(APIError) {
     self.init()
     let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     listenPort = listen.port
     if node.hosted != nil { listenIP = listen.ip }
-    if !NodeInterfaces(node).canBind(listen) { throw .cannotListen(on: listen, "cannot assign requested address") }
+    if !NodeInterfaces(node).canBind(listen) { throw .listenError(on: listen, "cannot assign requested address") }
     advertiseAddr = try NodeInterfaces(node).resolveAdvertiseAddress(parameters.advertiseAddress, port: listen.port)
-    try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
+    try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     try parameters.validatePoolsAndPort()
     availability = parameters.availability
     addressPool = parameters.defaultAddressPool
@@ -92,14 +92,14 @@ extension InitRequest {
   }
 }
 
-extension JoinRequest {
+extension SwarmJoinRequest {
   /// Creates the node's join request from the API parameters, resolving addresses against the machine's interfaces.
-  init(_ parameters: SwarmJoin, _ node: SwarmNode) throws(APIError) {
+  init(_ parameters: SwarmJoinParameters, _ node: SwarmNode) throws(APIError) {
     let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     // If the address cannot be resolved, the leader uses the source address of the join request.
     let given = parameters.advertiseAddress
     let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).resolveAdvertiseAddress(given, port: listen.port)
-    try NodeInterfaces(node).checkDataPath(parameters.dataPathAddress)
+    try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     guard let first = parameters.remoteAddresses.first,
       var remote = NetAddress(first, defaultPort: SwarmNode.managerPort)
     else { throw APIError(.invalidParameter, "at least 1 RemoteAddr is required to join") }

@@ -28,9 +28,9 @@ public struct EngineJournal: Sendable {
 
   init() {}
 
-  public init(startedAt now: Instant) { add(.started, at: now) }
+  public init(startedAt now: Instant) { appendEntry(.started, at: now) }
 
-  mutating func add(_ event: Event, at now: Instant) {
+  mutating func appendEntry(_ event: Event, at now: Instant) {
     if entries.count >= 2 * Self.limit { entries.removeFirst(Self.limit) }
     entries.append(Entry(number: (entries.last?.number ?? 0) + 1, instant: now, event: event))
     switch event {
@@ -39,7 +39,7 @@ public struct EngineJournal: Sendable {
     }
   }
 
-  mutating func add(_ error: LoggedError, at now: Instant) {
-    add(.error("msg=\(error.message.goQuoted)\(error.fields) error=\(error.cause.goQuoted)"), at: now)
+  mutating func appendEntry(_ error: LoggedError, at now: Instant) {
+    appendEntry(.error("msg=\(error.message.goQuoted)\(error.fields) error=\(error.cause.goQuoted)"), at: now)
   }
 }

@@ -8,7 +8,7 @@ import SwarmModel
 import SwarmWorker
 
 /// The paths in `/var/lib/docker/swarm`. The names are Docker's, but record files use swarmlab's own format.
-enum SwarmFolder {
+enum SwarmDirectoryLayout {
   static let root: String = "/var/lib/docker/swarm"
   static let log: String = root + "/raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"
   static let settings: String = root + "/docker-state.json"
@@ -27,7 +27,7 @@ enum SwarmFolder {
 
   private static let header: String = "swarmlab records 1"
 
-  static func bytes(of records: [[UInt8]]) -> [UInt8] {
+  static func encodeRecordFile(of records: [[UInt8]]) -> [UInt8] {
     var a = Archive()
     var header = header
     var records = records
@@ -37,7 +37,7 @@ enum SwarmFolder {
   }
 
   /// Decodes the records of a file; nil if the bytes were not produced by `encodeRecordFile(of:)`.
-  static func records(in bytes: [UInt8]) -> [[UInt8]]? {
+  static func decodeRecords(in bytes: [UInt8]) -> [[UInt8]]? {
     var a = Archive(reading: bytes)
     var found = ""
     var records = [[UInt8]]()
@@ -63,14 +63,14 @@ extension SwarmNode {
 
   /// Applies writes to the machine's files. It is the only way in which a shell, `docker cp` or the editor changes a
   /// node.
-  public mutating func write(_ changes: FileChanges) {
-    guard changes.overlaps(SwarmFolder.root) else { return engine.applyFileChanges(changes) }
+  public mutating func applyFileChanges(_ changes: FileChanges) {
+    guard changes.overlaps(SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
     let edited = editedPaths
     let own = engine.machineFiles
     let before = addingSwarmFolder(to: own)
     engine.machineFiles = before
     engine.applyFileChanges(changes)
-    for path in SwarmFolder.files where !edited.contains(path) {
+    for path in SwarmDirectoryLayout.files where !edited.contains(path) {
       // A file rewritten with identical bytes is not an edit, and keeps tracking the running engine's state.
       if engine.machineFiles.entry(path)?.content != before.entry(path)?.content {
         disk.append(Array(path.utf8), to: Self.editsFile)
@@ -79,7 +79,7 @@ extension SwarmNode {
         try? engine.machineFiles.remove(path)
       }
     }
-    for path in SwarmFolder.folders where before.exists(path) && !own.exists(path) {
+    for path in SwarmDirectoryLayout.folders where before.exists(path) && !own.exists(path) {
       try? engine.machineFiles.remove(path)
     }
   }
@@ -88,8 +88,8 @@ extension SwarmNode {
     guard let identity = storedIdentity else { return machineFiles }
     var files = machineFiles
     let edited = editedPaths
-    for path in SwarmFolder.files where !edited.contains(path) {
-      guard let bytes = contents(of: path, identity) else { continue }
+    for path in SwarmDirectoryLayout.files where !edited.contains(path) {
+      guard let bytes = swarmFileContents(of: path, identity) else { continue }
       try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
       try? files.write(path, bytes, mode: 0o600, at: .zero)
     }
@@ -97,22 +97,22 @@ extension SwarmNode {
   }
 
   /// Loads the edited swarm files as the node's state. Nothing changes if one of them is damaged.
-  mutating func adoptFolderEdits(at now: Instant) throws(DaemonFlags.ConfigurationError) {
+  mutating func loadEditedSwarmFiles(at now: Instant) throws(DaemonFlags.ConfigurationError) {
     let edited = editedPaths
     let files = engine.machineFiles
     if edited.isEmpty { return }
     var fresh = disk
-    for (path, name) in SwarmFolder.recordFiles where edited.contains(path) {
+    for (path, name) in SwarmDirectoryLayout.recordFiles where edited.contains(path) {
       fresh.remove(name)
       guard let bytes = try? files.read(path) else { continue }
-      guard let records = SwarmFolder.records(in: bytes) else { throw Self.damagedFileError(in: path) }
+      guard let records = SwarmDirectoryLayout.decodeRecords(in: bytes) else { throw Self.damagedFileError(in: path) }
       fresh.replace(name, with: records)
       fresh.sync(name)
     }
     var identity = fresh.records(Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
-    for path in [SwarmFolder.settings, SwarmFolder.managers] where edited.contains(path) {
+    for path in [SwarmDirectoryLayout.settings, SwarmDirectoryLayout.managers] where edited.contains(path) {
       if !files.exists(path) {
-        if path == SwarmFolder.settings { identity = nil }
+        if path == SwarmDirectoryLayout.settings { identity = nil }
         continue
       }
       guard let document = try? JSON.parse(files.read(path)) else { throw Self.damagedFileError(in: path) }
@@ -125,20 +125,20 @@ extension SwarmNode {
       disk.sync(Self.identityFile)
       saveAddress()
     } else {
-      for name in SwarmFolder.recordFiles.values { disk.remove(name) }
+      for name in SwarmDirectoryLayout.recordFiles.values { disk.remove(name) }
     }
     if !isSameNode {
       disk.remove(Self.attachmentsFile)
       removeTaskContainers(at: now)
       for network in engine.networks where network.isSwarm { engine.removeSwarmNetwork(network.id) }
     }
-    discardFolderEdits()
+    discardEditedSwarmFiles()
   }
 
-  mutating func discardFolderEdits() {
+  mutating func discardEditedSwarmFiles() {
     if !hasFolderEdits { return }
-    for path in editedPaths + SwarmFolder.folders { try? engine.machineFiles.remove(path) }
-    try? engine.machineFiles.makeDirectory(SwarmFolder.root, parents: true, at: .zero)
+    for path in editedPaths + SwarmDirectoryLayout.folders { try? engine.machineFiles.remove(path) }
+    try? engine.machineFiles.makeDirectory(SwarmDirectoryLayout.root, parents: true, at: .zero)
     disk.remove(Self.editsFile)
   }
 
@@ -148,13 +148,13 @@ extension SwarmNode {
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
   }
 
-  func contents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
-    if let name = SwarmFolder.recordFiles[path] {
-      return disk.count(name) > 0 || name == Self.tasksFile ? SwarmFolder.bytes(of: disk.records(name)) : nil
+  func swarmFileContents(of path: String, _ identity: NodeIdentity) -> [UInt8]? {
+    if let name = SwarmDirectoryLayout.recordFiles[path] {
+      return disk.count(name) > 0 || name == Self.tasksFile ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(name)) : nil
     }
-    if path == SwarmFolder.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
+    if path == SwarmDirectoryLayout.rootCertificate { return Array(identity.trust.trustRoot.utf8) }
     let document: JSON =
-      path == SwarmFolder.settings
+      path == SwarmDirectoryLayout.settings
       ? ["ListenAddr": .string(identity.listenAddr), "AdvertiseAddr": .string(identity.advertiseAddr)]
       : .array(
         identity.remotes.peers.map { ["node_id": .string($0.node?.description ?? ""), "addr": .string($0.addr)] })

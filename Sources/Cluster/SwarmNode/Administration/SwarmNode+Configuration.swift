@@ -7,29 +7,29 @@ import SimKernel
 /// Loads the daemon's configuration from the machine's files.
 extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
-  public mutating func prepareStart(with flags: DaemonFlags, at now: Instant) -> Bool {
+  public mutating func loadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.ConfigurationError) {
       let configured = try flags.mergingConfigFile(by: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.
-      if configured.settings["data-root"] != nil { discardFolderEdits() }
-      try adoptFolderEdits(at: now)
+      if configured.settings["data-root"] != nil { discardEditedSwarmFiles() }
+      try loadEditedSwarmFiles(at: now)
       if configured.restoresLive, kept.isInSwarm {
         throw .init(text: "failed to start cluster component: \(APIError.restoresLive.message)")
       }
       engine.config.daemon = configured
       return true
     } catch {
-      journal.add(.failed(error.text), at: now)
+      journal.appendEntry(.failed(error.text), at: now)
       return false
     }
   }
 
   /// Reads `daemon.json` again, as on SIGHUP.
-  public mutating func reload(with flags: DaemonFlags, at now: Instant) {
+  public mutating func reloadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
       let fresh = try flags.mergingConfigFile(by: engine.machineFiles)
       handleHostEvent(.reloaded(engine.config.daemon.reloading(fresh)), at: now)
-    } catch { journal.add(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }
+    } catch { journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now) }
   }
 }

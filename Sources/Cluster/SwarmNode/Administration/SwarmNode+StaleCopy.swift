@@ -17,12 +17,12 @@ extension SwarmNode {
         && entry == dataRoot.entry(String(path.dropFirst(Engine.dataRoot.count)))
     }
     // Only a user removes the root certificate and then puts the same one back.
-    let certificate = SwarmFolder.rootCertificate
+    let certificate = SwarmDirectoryLayout.rootCertificate
     let isRestore =
       edited.contains(certificate)
-      && (try? engine.machineFiles.read(certificate)) == contents(of: certificate, identity)
+      && (try? engine.machineFiles.read(certificate)) == swarmFileContents(of: certificate, identity)
     guard isFromCopy, !isRestore else { return nil }
-    discardFolderEdits()
+    discardEditedSwarmFiles()
     var path = "/var/backups/swarm"
     while engine.machineFiles.exists(path) { path += ".old" }
     engine.machineFiles.replaceSubtree(dataRoot.subtree(at: "/swarm"), at: path, at: now)

@@ -118,7 +118,7 @@ extension StoreEventBuilder {
 
   private func lastLogLineSuffix(of task: SwarmTask) -> String {
     guard let host = host(of: task),
-      let log = world[host].container(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
+      let log = world[host].containerID(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.retainedLines(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
     else { return "" }
     return " Its log ends with “\(line.prefix(200))”."

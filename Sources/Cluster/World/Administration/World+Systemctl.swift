@@ -104,7 +104,7 @@ extension World {
 
   mutating func reloadDaemon(of host: HostID) {
     let flags = plan.nodes[host.index].daemon
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.reload(with: flags, at: now) }
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.reloadDaemonConfiguration(with: flags, at: now) }
   }
 
   private func state(of unit: Unit, on host: HostID) -> String {

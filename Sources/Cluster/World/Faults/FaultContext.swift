@@ -88,7 +88,7 @@ extension World: FaultContext {
     return store.tasks(of: service.value.id).map(\.value).compactMap { task -> TaskTarget? in
       guard task.status.state == .running, task.desiredState <= .complete, let host = task.nodeID.flatMap({ byID[$0] })
       else { return nil }
-      let container = self[host].container(of: task.id).flatMap { self[host].engine.container($0) }
+      let container = self[host].containerID(of: task.id).flatMap { self[host].engine.container($0) }
       return TaskTarget(
         slot: task.slot > 0 ? String(task.slot) : hostname(of: host), host: host, container: container?.id,
         hasHealthCheck: container?.health != nil)

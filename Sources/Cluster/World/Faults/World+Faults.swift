@@ -58,7 +58,7 @@ extension World {
     case .wipe(let host):
       // A machine that is already down can be wiped too.
       let isNew = crash(host, losingPower: false)
-      stepNode(host, cause: 0) { slot, _, _ in slot.node.wipe() }
+      stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
       if isNew { activateFault(order) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
@@ -140,7 +140,7 @@ extension World {
     var condition = MachineCondition()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
-    nodeSlots[host].node.setCondition(condition)
+    nodeSlots[host].node.setMachineCondition(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     nodeSlots[laptop].node.changeFiles { $0.setCondition(condition, ofNode: container) }
   }

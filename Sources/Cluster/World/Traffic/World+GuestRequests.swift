@@ -93,7 +93,7 @@ extension World {
   }
 
   /// Forwards the engine's output to the program that made the request.
-  mutating func forwardToGuest(_ output: EngineOutput) {
+  mutating func forwardToGuest(_ output: EngineResponsePart) {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
@@ -113,7 +113,7 @@ extension World {
     }
   }
 
-  private mutating func streamToGuest(_ guestRequest: GuestRequest, _ output: EngineOutput) {
+  private mutating func streamToGuest(_ guestRequest: GuestRequest, _ output: EngineResponsePart) {
     switch output {
     case .answer(_, let head, let bytes):
       notifyGuest(guestRequest, .answered(guestRequest.socket, head))

@@ -131,7 +131,7 @@ extension World {
         }
         // The node's own load balancer answers pings to a virtual IP, without any task.
         let picture = networkView(of: record.id, at: host)
-        if picture.tasks(behind: address) != nil || address == self[host].balancerAddress(on: record.id) {
+        if picture.tasks(behind: address) != nil || address == self[host].loadBalancerAddress(on: record.id) {
           return (NetworkPath(), .zero)
         }
         guard let place = picture.endpoint(at: address), self[place.owner].isUp else { return nil }

@@ -155,11 +155,11 @@ extension World {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
       guard let place = pickBackend(rotation, on: network, at: host) else { return .refused(NetworkPath()) }
-      let source = self[host].balancerAddress(on: network) ?? address
+      let source = self[host].loadBalancerAddress(on: network) ?? address
       return routeToOverlayEndpoint(
         to: place, target.port, over: transport, from: source, on: host, NetworkPath().balanced)
     }
-    if target.ip == self[host].balancerAddress(on: network) { return .refused(NetworkPath()) }
+    if target.ip == self[host].loadBalancerAddress(on: network) { return .refused(NetworkPath()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
     return routeToOverlayEndpoint(to: place, target.port, over: transport, from: address, on: host, NetworkPath())
   }
@@ -223,7 +223,7 @@ extension World {
       let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
       guard let place = pickBackend(mesh.rotation, on: ingress, at: host) else { return .refused(way) }
-      let source = self[host].balancerAddress(on: ingress) ?? source
+      let source = self[host].loadBalancerAddress(on: ingress) ?? source
       return routeToOverlayEndpoint(to: place, mesh.port, over: transport, from: source, on: host, way.balanced)
     }
     let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)

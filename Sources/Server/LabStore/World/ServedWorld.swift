@@ -28,7 +28,7 @@ package protocol ServedWorldDelegate: AnyObject {
   func intercept(_ input: JournalInput, accept: @escaping () -> Void)
   func didHandleEvent()
   /// Called before the server sends these outputs to its clients.
-  func willDeliver(_ outputs: [EngineOutput])
+  func willDeliver(_ outputs: [EngineResponsePart])
 }
 
 /// The simulation that a lab's server runs, shared by the server, its storage and the dashboard.
@@ -93,7 +93,7 @@ package class ServedWorld {
   }
 
   /// Removes and returns the pending outputs, oldest first.
-  package func drainOutputs() -> [EngineOutput] {
+  package func drainOutputs() -> [EngineResponsePart] {
     let outputs = simulation.drainOutputs()
     delegate?.willDeliver(outputs)
     return outputs

@@ -11,35 +11,35 @@ import SwarmNode
 
 extension EngineAnswer {
   /// Returns the metadata of a path in a container, in a response header.
-  static func pathStat(
+  static func pathStatResponse(
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let files = try files(of: name, on: &node, at: now)
+    let files = try containerFiles(of: name, on: &node, at: now)
     let place = try resolveArchivePath(of: path, in: files, name)
     return EngineAnswer(status: 200, headers: [place.header])
   }
 
   /// Returns a path in a container as a tar archive, recursively for a directory.
-  static func archive(
+  static func pathArchiveResponse(
     _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let files = try files(of: name, on: &node, at: now)
+    let files = try containerFiles(of: name, on: &node, at: now)
     let place = try resolveArchivePath(of: path, in: files, name)
     var archive = TarArchive()
     let source = place.entry.isLink ? place.path : files.realPath(place.path) ?? place.path
-    archive.add(source, in: files, as: place.name == "/" ? "." : place.name)
+    archive.addRecursively(source, in: files, as: place.name == "/" ? "." : place.name)
     try emitEvent("archive-path", of: name, on: &node, at: now)
     let headers = [HTTPHeader("Content-Type", "application/x-tar"), place.header]
     return EngineAnswer(status: 200, headers: headers, body: DatedBytes(archive.bytes))
   }
 
   /// Returns a response with a container's whole file system as a tar archive, for `docker export`.
-  static func export(
+  static func exportContainer(
     _ name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let files = try files(of: name, on: &node, at: now)
+    let files = try containerFiles(of: name, on: &node, at: now)
     var archive = TarArchive()
-    for child in (try? files.listDirectory("/")) ?? [] { archive.add("/" + child, in: files, as: child) }
+    for child in (try? files.listDirectory("/")) ?? [] { archive.addRecursively("/" + child, in: files, as: child) }
     try emitEvent("export", of: name, on: &node, at: now)
     return EngineAnswer(
       status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatedBytes(archive.bytes))
@@ -49,7 +49,7 @@ extension EngineAnswer {
   static func extractArchive(
     _ bytes: [UInt8], _ name: String, _ path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let files = try files(of: name, on: &node, at: now)
+    let files = try containerFiles(of: name, on: &node, at: now)
     let place = try resolveArchivePath(of: path, in: files, name)
     if files.entry(place.path)?.isDirectory != true {
       throw APIError(.invalidParameter, "extraction point is not a directory")
@@ -61,11 +61,11 @@ extension EngineAnswer {
     }
     let root = files.realPath(place.path) ?? place.path
     let refusal = node.changeEngine(at: now) { engine, _ in
-      unpack(archive, at: root, of: name, in: &engine, now)
+      unpackIntoContainer(archive, at: root, of: name, in: &engine, now)
     }
     if let refusal { throw refusal }
     try emitEvent("extract-to-dir", of: name, on: &node, at: now)
-    return .empty()
+    return .emptyResponse()
   }
 
   /// Throws if the path is in a read-only mount or a read-only root file system.
@@ -90,7 +90,7 @@ extension EngineAnswer {
     node.updateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
-  private static func unpack(
+  private static func unpackIntoContainer(
     _ archive: TarArchive, at root: String, of name: String, in engine: inout Engine, _ now: Instant
   ) -> APIError? {
     do {
@@ -105,7 +105,7 @@ extension EngineAnswer {
     }
   }
 
-  private static func files(
+  private static func containerFiles(
     of name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> FileTree {
     try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.files(of: .typed(name), at: now) }
@@ -156,12 +156,12 @@ private struct ArchivePath {
 
 extension TarArchive {
   /// Adds a path from a file tree, recursively, under the given name.
-  fileprivate mutating func add(_ path: String, in files: FileTree, as name: String) {
+  fileprivate mutating func addRecursively(_ path: String, in files: FileTree, as name: String) {
     guard let entry = files.entryWithoutFollowingLink(path) else { return }
     add(name, entry)
     if !entry.isDirectory { return }
     for child in (try? files.listDirectory(path)) ?? [] {
-      add(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")
+      addRecursively(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")
     }
   }
 }

@@ -18,7 +18,7 @@ struct AttachOperation: EngineOperation {
   private let version: APIVersion
   private var container: ContainerID?
   private var framing = OutputFraming(isRaw: false)
-  private var detachKeys: DetachKeys?
+  private var detachKeys: DetachKeyScanner?
   private let handshake: [HTTPHeader]?
   private var socket: WebSocket?
 
@@ -50,65 +50,65 @@ struct AttachOperation: EngineOperation {
     let now = context.now
     do throws(APIError) {
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
-      try check(known)
-      let keys = try DetachKeys(options.detachKeys)
+      try checkAttachable(known)
+      let keys = try DetachKeyScanner(options.detachKeys)
       if known.config.value.tty { detachKeys = keys }
       framing = OutputFraming(isRaw: known.config.value.tty || socket != nil)
       if let handshake {
         if handshake.isEmpty { throw APIError(.invalidParameter, "bad websocket handshake") }
-        context.hijack(status: 101, headers: handshake)
+        context.hijackConnection(status: 101, headers: handshake)
       } else {
-        let head = framing.hijackHead(upgrades: options.upgrades, for: version)
-        context.hijack(status: head.status, headers: head.headers)
+        let head = framing.hijackResponseHead(upgrades: options.upgrades, for: version)
+        context.hijackConnection(status: head.status, headers: head.headers)
       }
-      if options.logs { replay(known.id, &context, node) }
-      if !options.stream { return end(&context) }
+      if options.logs { replayLog(known.id, &context, node) }
+      if !options.stream { return closeConnection(&context) }
       container = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.attachClient(.id(known.id), at: now, into: &out)
       }
     } catch {
-      if socket != nil { return context.respond(.refusal(error)) }
-      context.hijack(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
-      context.send(DatedBytes(error.message + "\r\n"))
-      context.finish()
+      if socket != nil { return context.respond(.errorResponse(error)) }
+      context.hijackConnection(status: error.status, headers: [HTTPHeader("Content-Type", OutputFraming.raw)])
+      context.sendBody(DatedBytes(error.message + "\r\n"))
+      context.finishStream()
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ news: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
     let now = context.now
     switch news {
     case .notice(.output(container, let stream, let bytes)):
-      if stream == .output ? options.stdout : options.stderr { send(bytes, stream, &context) }
+      if stream == .output ? options.stdout : options.stderr { sendOutput(bytes, stream, &context) }
     case .input(let bytes):
-      guard let events = socket?.receive(bytes) else { return forwardInput(bytes, to: container, &context, on: &node) }
+      guard let events = socket?.decodeEvents(bytes) else { return forwardInput(bytes, to: container, &context, on: &node) }
       for event in events {
         switch event {
         case .bytes(let bytes): forwardInput(bytes, to: container, &context, on: &node)
-        case .ping(let bytes): context.send(DatedBytes(WebSocket.pong(bytes)))
+        case .ping(let bytes): context.sendBody(DatedBytes(WebSocket.encodePongFrame(bytes)))
         case .closed:
           closeInput(of: container, at: now, on: &node)
-          end(&context)
+          closeConnection(&context)
           return abandon(at: now, on: &node)
         }
       }
     case .inputEnded: closeInput(of: container, at: now, on: &node)
     case .notice(.died(container, _)), .notice(.removed(container)), .notice(.startFailed(container, _)):
-      end(&context)
+      closeConnection(&context)
       abandon(at: context.now, on: &node)
     default: break
     }
   }
 
-  private func send(_ bytes: [UInt8], _ stream: OutputStream, _ context: inout OperationContext) {
-    if let socket { context.send(DatedBytes(socket.frame(bytes))) } else { context.send(framing.frame(bytes, stream)) }
+  private func sendOutput(_ bytes: [UInt8], _ stream: OutputStream, _ context: inout OperationContext) {
+    if let socket { context.sendBody(DatedBytes(socket.encodeDataFrame(bytes))) } else { context.sendBody(framing.encodeFrame(bytes, stream)) }
   }
 
-  private func end(_ context: inout OperationContext) {
-    if socket != nil { context.send(DatedBytes(WebSocket.close)) }
-    context.finish()
+  private func closeConnection(_ context: inout OperationContext) {
+    if socket != nil { context.sendBody(DatedBytes(WebSocket.close)) }
+    context.finishStream()
   }
 
   private func closeInput(
@@ -132,17 +132,17 @@ struct AttachOperation: EngineOperation {
   ) {
     if !options.stdin { return }
     let now = context.now
-    let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
+    let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
     node.updateEngine(at: now) { engine, out in
       try? engine.sendInput(to: .id(container), typed.passed, at: now, into: &out)
     }
     if typed.isDetached {
-      end(&context)
+      closeConnection(&context)
       abandon(at: now, on: &node)
     }
   }
 
-  private func check(_ container: Container) throws(APIError) {
+  private func checkAttachable(_ container: Container) throws(APIError) {
     switch container.state.status {
     case .paused:
       throw APIError(.conflict, "container \(name) is paused, unpause the container before attach")
@@ -152,13 +152,13 @@ struct AttachOperation: EngineOperation {
     }
   }
 
-  private func replay(_ id: ContainerID, _ context: inout OperationContext, _ node: SwarmNode) {
+  private func replayLog(_ id: ContainerID, _ context: inout OperationContext, _ node: SwarmNode) {
     var selection = LogSelection()
     selection.output = options.stdout
     selection.error = options.stderr
     // A log that cannot be read is not replayed.
     for line in (try? node.engine.readLog(of: .id(id), selection).lines) ?? [] {
-      send(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &context)
+      sendOutput(Array((line.text + (line.isWhole ? "\n" : "")).utf8), line.stream, &context)
     }
   }
 }

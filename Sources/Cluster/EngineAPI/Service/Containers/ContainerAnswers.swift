@@ -12,13 +12,13 @@ extension EngineAnswer {
   static func createContainer(
     _ name: String, _ json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    let creation: ContainerCreation
-    do { creation = try ContainerCreation(name: name, json, for: version) } catch { throw APIError(error) }
-    try creation.check(on: node.engine)
+    let creation: ContainerCreateRequest
+    do { creation = try ContainerCreateRequest(name: name, json, for: version) } catch { throw APIError(error) }
+    try creation.validateSettings(on: node.engine)
     let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
       try engine.createContainer(creation.spec, at: now, into: &out)
     }
-    return .json(201) { writer in
+    return .jsonResponse(201) { writer in
       writer.object { writer in
         writer.field("Id", id.description)
         writer.field("Warnings", creation.warnings)
@@ -29,11 +29,11 @@ extension EngineAnswer {
   static func listContainers(_ request: ContainerListOptions, _ engine: Engine, at now: Instant) throws(APIError)
     -> EngineAnswer
   {
-    let containers = try ContainerListing(request, engine).containers
-    return .json { writer in
+    let containers = try ContainerListSelector(request, engine).containers
+    return .jsonResponse { writer in
       writer.array(containers) { writer, container in
         let view = ContainerView(container: container, engine: engine, now: now)
-        writer.writeContainerSummary(view, sizes: request.withSize ? engine.sizes(of: container) : nil)
+        writer.writeContainerSummary(view, sizes: request.withSize ? engine.diskSizes(of: container) : nil)
       }
     }
   }
@@ -44,7 +44,7 @@ extension EngineAnswer {
     let container = try withAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
     var view = ContainerView(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
-    return .json { $0.writeContainer(view, sizes: withSize ? engine.sizes(of: container) : nil) }
+    return .jsonResponse { $0.writeContainer(view, sizes: withSize ? engine.diskSizes(of: container) : nil) }
   }
 
   /// Lists a container's processes, with the `ps` columns that `arguments` select.
@@ -58,9 +58,9 @@ extension EngineAnswer {
     case .created, .removing, .exited, .dead: throw APIError(.notRunning(container.id))
     }
     let rows = try withAPIError { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
-    let columns = try ProcessColumn.columns(arguments)
+    let columns = try ProcessColumn.parseColumns(arguments)
     node.updateEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.object { writer in
         writer.field("Processes") { writer in
           writer.array(rows) { writer, row in
@@ -78,7 +78,7 @@ extension EngineAnswer {
     let changes = try node.callEngine(at: now) { engine, _ throws(EngineError) in
       try engine.fileChanges(of: .typed(name), at: now)
     }
-    return .json { writer in
+    return .jsonResponse { writer in
       if changes.isEmpty { return writer.raw("null") }
       writer.array(changes) { writer, change in
         writer.object { writer in
@@ -95,7 +95,7 @@ extension EngineAnswer {
   ) throws(APIError) -> EngineAnswer {
     let (wanted, warnings): (HostConfig, [String])
     do throws(JSONDecodingError) {
-      let fields = try JSONFields(json, "container.UpdateConfig")
+      let fields = try JSONObjectDecoder(json, "container.UpdateConfig")
       try fields.checkMachineLimits()
       wanted = try HostConfig(fields)
       warnings = try fields.blockIOWeightWarnings()
@@ -105,7 +105,7 @@ extension EngineAnswer {
     let hasPolicy = !json.field("RestartPolicy").field("Name").isNull && json.field("RestartPolicy").field("Name") != ""
     let liftsProcessLimit = version >= APIVersion("1.40") && json.field("PidsLimit").int.map { $0 <= 0 } ?? false
     let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
-    if let conflict = known.host.value.conflict(updatedWith: wanted) {
+    if let conflict = known.host.value.conflictMessage(updatedWith: wanted) {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -115,17 +115,17 @@ extension EngineAnswer {
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
     }
-    return .json { writer in writer.object { $0.fieldOrNull("Warnings", warnings) } }
+    return .jsonResponse { writer in writer.object { $0.writeFieldOrNull("Warnings", warnings) } }
   }
 
   static func pruneContainers(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    try filters.validate("label", "label!", "until")
-    let until = try filters.until(at: now)
+    try filters.validateNames("label", "label!", "until")
+    let until = try filters.parseUntil(at: now)
     let admitted = node.engine.containers.filter { container in
       !container.state.isRunning && until.map { container.created < $0 } ?? true
-        && filters.hasLabels("label", container.labels) && filters.lacksLabels(container.labels)
+        && filters.matchesLabels("label", container.labels) && filters.passesNegatedLabelFilter(container.labels)
     }
     var removed: [String] = []
     var reclaimed: UInt64 = 0
@@ -139,9 +139,9 @@ extension EngineAnswer {
       removed.append(container.id.description)
       reclaimed += size
     }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.object { writer in
-        writer.fieldOrNull("ContainersDeleted", removed)
+        writer.writeFieldOrNull("ContainersDeleted", removed)
         writer.field("SpaceReclaimed", reclaimed)
       }
     }
@@ -160,7 +160,7 @@ extension APIError {
 
 extension Engine {
   /// Returns the size in bytes of a container's writable layer, and the total including its image.
-  func sizes(of container: Container) -> (own: UInt64, all: UInt64) {
+  func diskSizes(of container: Container) -> (own: UInt64, all: UInt64) {
     let own = writableLayerSize(of: container)
     let image = (try? findImage("sha256:\(container.image)"))?.size ?? 0
     return (own, own + image)
@@ -188,12 +188,12 @@ extension HostConfig {
 
 extension FilterArguments {
   /// Parses the `until` filter, which is an age such as `24h` or a time; nil if the filter is not used.
-  func until(at now: Instant) throws(APIError) -> Instant? {
+  func parseUntil(at now: Instant) throws(APIError) -> Instant? {
     let values = self["until"]
     guard let text = values.first else { return nil }
     if values.count > 1 { throw APIError(.invalidParameter, "more than one until filter specified") }
     if let age = Duration(go: text) { return now - age }
-    do { return try VirtualTime.instant(text) } catch {
+    do { return try TimeParameterParser.parseInstant(text) } catch {
       throw APIError(.invalidParameter, "failed to parse value as time or duration: \(text.goQuoted)")
     }
   }
@@ -219,7 +219,7 @@ enum ProcessColumn: String {
   case command = "COMMAND"
 
   /// Returns the columns that `ps` arguments select: `-ef` (the default), `aux`, or an explicit `-o` list.
-  static func columns(_ arguments: String) throws(APIError) -> [ProcessColumn] {
+  static func parseColumns(_ arguments: String) throws(APIError) -> [ProcessColumn] {
     let words = arguments.split(separator: " ").map(String.init)
     // BSD-style options have no dash. One of them is `o`, which takes a list of columns.
     if let first = words.first, !first.hasPrefix("-"), let place = first.firstIndex(of: "o") {

@@ -6,14 +6,14 @@ import Workloads
 
 extension ContainerCall {
   /// Executes the container call and returns its response, or returns the operation that will complete it.
-  func resolve(
+  func execute(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> CallOutcome {
+  ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let request): return .answer(try .listContainers(request, node.engine, at: now))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
-      try ImagePlatform.check(wanted, of: config.field("Image").string ?? "", on: node.engine)
+      try ImagePlatform.checkPlatformMatches(wanted, of: config.field("Image").string ?? "", on: node.engine)
       return .answer(try .createContainer(name, config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
       return .answer(try .inspectContainer(name, withSize, node.engine, at: now, for: version))
@@ -35,42 +35,42 @@ extension ContainerCall {
     case .remove(let name, let force, let volumes, let link):
       if link {
         try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(name) }
-        return .answer(.empty(204))
+        return .answer(.emptyResponse(204))
       }
       return .operation(ContainerLifecycleOperation(.remove(force: force, volumes: volumes), name))
     case .pause(let name):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.pauseContainer(.typed(name), at: now, into: &out)
       }
-      return .answer(.empty(204))
+      return .answer(.emptyResponse(204))
     case .unpause(let name):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.unpauseContainer(.typed(name), at: now, into: &out)
       }
-      return .answer(.empty(204))
+      return .answer(.emptyResponse(204))
     case .rename(let name, let newName):
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.renameContainer(.typed(name), to: newName, at: now, into: &out)
       }
-      return .answer(.empty(204))
+      return .answer(.emptyResponse(204))
     case .resize(let name, let height, let width):
       let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       if !container.state.isRunning { throw APIError(.notRunning(container.id)) }
       let size = [("height", String(height)), ("width", String(width))]
       node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
-      return .answer(.empty())
+      return .answer(.emptyResponse())
     case .update(let name, let config):
       return .answer(try .updateContainer(name, config, for: version, on: &node, at: now))
     case .exec(let name, let config):
-      if (try? DetachKeys(config.detachKeys)) == nil {
+      if (try? DetachKeyScanner(config.detachKeys)) == nil {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")
       }
       return .operation(ExecCreateOperation(container: name, spec: ExecSpec(config)))
-    case .statPath(let name, let path): return .answer(try .pathStat(name, path, on: &node, at: now))
-    case .getArchive(let name, let path): return .answer(try .archive(name, path, on: &node, at: now))
+    case .statPath(let name, let path): return .answer(try .pathStatResponse(name, path, on: &node, at: now))
+    case .getArchive(let name, let path): return .answer(try .pathArchiveResponse(name, path, on: &node, at: now))
     case .putArchive(let name, let path, let archive):
       return .answer(try .extractArchive(archive, name, path, on: &node, at: now))
-    case .export(let name): return .answer(try .export(name, on: &node, at: now))
+    case .export(let name): return .answer(try .exportContainer(name, on: &node, at: now))
     case .prune(let filters): return .answer(try .pruneContainers(filters, on: &node, at: now))
     }
   }
@@ -78,16 +78,16 @@ extension ContainerCall {
 
 extension ExecCall {
   /// Executes the exec call and returns its response, or returns the operation that will complete it.
-  func resolve(for version: APIVersion, on node: SwarmNode) throws(APIError) -> CallOutcome {
+  func execute(for version: APIVersion, on node: SwarmNode) throws(APIError) -> APICallOutcome {
     switch self {
     case .start(let id, let detach, let tty, let upgrades):
       return .operation(ExecStartOperation(id, detach: detach, tty: tty, upgrades: upgrades, for: version))
     case .inspect(let id):
       let exec = try withAPIError { () throws(EngineError) in try node.engine.findExec(id) }
-      return .answer(.json { $0.writeExec(exec) })
+      return .answer(.jsonResponse { $0.writeExec(exec) })
     case .resize(let id, _, _):
       try withAPIError { () throws(EngineError) in try node.engine.resizeExec(id) }
-      return .answer(.empty())
+      return .answer(.emptyResponse())
     }
   }
 }
@@ -120,7 +120,7 @@ extension JSONWriter {
         writer.field("entrypoint", exec.spec.command.first ?? "")
         writer.field("arguments", Array(exec.spec.command.dropFirst()))
         writer.field("privileged", exec.spec.isPrivileged)
-        writer.fieldUnlessEmpty("user", exec.spec.user)
+        writer.writeUnlessEmpty("user", exec.spec.user)
       }
       writer.field("OpenStdin", exec.spec.attachStdin)
       writer.field("OpenStderr", exec.spec.attachStderr)

@@ -6,23 +6,23 @@ import Workloads
 
 // Checks of container settings that a real engine makes, in addition to those of the simulated engine.
 
-extension JSONFields {
+extension JSONObjectDecoder {
   /// Rejects resource limits that Linux does not support, and invalid cpuset lists.
   ///
   /// Source: moby/moby `runconfig/hostconfig_unix.go`, `daemon/daemon_unix.go` (`verifyPlatformContainerResources`),
   /// `pkg/sysinfo/sysinfo_linux.go` (`parseUintList`).
   func checkMachineLimits() throws(JSONDecodingError) {
-    for (key, name) in [("IOMaximumBandwidth", "bandwidth"), ("IOMaximumIOps", "IOPs")] where try uint(key) != 0 {
+    for (key, name) in [("IOMaximumBandwidth", "bandwidth"), ("IOMaximumIOps", "IOPs")] where try decodeUInt(key) != 0 {
       throw .malformed("invalid option: QoS maximum \(name) configuration is not supported on linux")
     }
-    let period = try int("CpuRealtimePeriod")
-    let runtime = try int("CpuRealtimeRuntime")
+    let period = try decodeInt("CpuRealtimePeriod")
+    let runtime = try decodeInt("CpuRealtimeRuntime")
     if period != 0 || runtime != 0 { throw .malformed("kernel does not support CPU real-time scheduler") }
-    let shares = try int("CpuShares")
+    let shares = try decodeInt("CpuShares")
     if shares < 0 { throw .malformed("invalid CPU shares (\(shares)): value must be a positive integer") }
     for (key, name) in [("CpusetCpus", "cpus"), ("CpusetMems", "mems")] {
-      let text = try text(key)
-      guard let last = JSONFields.highestNumber(in: text) else {
+      let text = try decodeString(key)
+      guard let last = JSONObjectDecoder.highestNumber(in: text) else {
         throw .malformed("Invalid value \(text) for cpuset \(name): invalid format: \(text)")
       }
       if last > 8_192 {
@@ -48,13 +48,13 @@ extension JSONFields {
   }
 }
 
-extension ContainerCreation {
+extension ContainerCreateRequest {
   /// Rejects settings that name a missing container, an unknown driver or an invalid security option. Nothing is
   /// checked if the image is missing, because that error is reported first.
   ///
   /// Source: moby/moby `daemon/create.go` (`generateSecurityOpt`), `daemon/daemon_unix.go` (`parseSecurityOpt`),
   /// `daemon/logger/factory.go` (`ValidateLogOpts`), `daemon/graphdriver/overlay2/overlay.go` (`CreateReadWrite`).
-  func check(on engine: Engine) throws(APIError) {
+  func validateSettings(on engine: Engine) throws(APIError) {
     guard (try? engine.findImage(spec.config.value.image)) != nil else { return }
     let host = spec.host.value
     for mode in [host.ipcMode, host.pidMode] where mode.hasPrefix("container:") {
@@ -71,7 +71,7 @@ extension ContainerCreation {
         .invalidParameter, "logger: max-buffer-size option is only supported with 'mode=non-blocking'")
     }
     for option in host.securityOptions ?? [] {
-      if let message = ContainerCreation.validationError(ofSecurityOption: option) { throw APIError(.system, message) }
+      if let message = ContainerCreateRequest.validationError(ofSecurityOption: option) { throw APIError(.system, message) }
     }
     if let (name, _) = storage.first {
       throw APIError(
@@ -107,7 +107,7 @@ extension HostConfig {
   /// Returns an error message if the requested limits conflict with the container's current ones.
   ///
   /// Source: moby/moby `container/container_unix.go` (`UpdateContainer`).
-  func conflict(updatedWith asked: HostConfig) -> String? {
+  func conflictMessage(updatedWith asked: HostConfig) -> String? {
     if asked.nanoCPUs > 0, cpuPeriod > 0 {
       return "Conflicting options: Nano CPUs cannot be updated as CPU Period has already been set"
     }

@@ -63,39 +63,39 @@ struct ContainerLifecycleOperation: EngineOperation {
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.killContainer(key, signal: signal, at: now, into: &out)
         }
-        if !signal.isEmpty && Signal(signal) != .kill { context.respond(.empty(204)) }
+        if !signal.isEmpty && Signal(signal) != .kill { context.respond(.emptyResponse(204)) }
       case .remove(let force, let volumes):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.removeContainer(key, force: force, withVolumes: volumes, at: now, into: &out)
         }
       }
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if attaching != nil { return resumeAttaching(event, &context, on: &node) }
     guard case .notice(let notice) = event, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
-      do throws(APIError) { try startOrAttach(&context, on: &node) } catch { context.respond(.refusal(error)) }
+      do throws(APIError) { try startOrAttach(&context, on: &node) } catch { context.respond(.errorResponse(error)) }
       return
     }
     switch (change, notice) {
     case (.start, .started(container)), (.stop, .stopped(container)), (.restart, .restarted(container)),
       (.kill, .died(container, _)):
-      context.respond(.empty(204))
+      context.respond(.emptyResponse(204))
     // A removed container also counts as stopped.
     case (.remove, .removed(container)), (.stop, .removed(container)), (.kill, .removed(container)):
-      context.respond(.empty(204))
+      context.respond(.emptyResponse(204))
     case (.start, .startFailed(container, let error)), (.restart, .startFailed(container, let error)):
-      context.respond(.refusal(APIError(error)))
+      context.respond(.errorResponse(APIError(error)))
     case (.start, .removed(container)), (.restart, .removed(container)):
-      context.respond(.refusal(APIError(.noSuchContainer(name))))
+      context.respond(.errorResponse(APIError(.noSuchContainer(name))))
     default: break
     }
   }
@@ -118,7 +118,7 @@ extension ContainerLifecycleOperation {
     let isRestart = isRestartingInTwoSteps
     if let next = SwarmNetworkAttacher.pendingNetwork(of: known, on: node, settled: attachedNetworks) {
       attaching = SwarmNetworkAttacher(container, to: next.name, asking: next.address, at: now)
-      attaching?.begin(context.id, on: &node, at: now)
+      attaching?.requestAttachment(context.id, on: &node, at: now)
       return
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -129,7 +129,7 @@ extension ContainerLifecycleOperation {
   private mutating func resumeAttaching(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(event, context, on: &node) {
+    switch attaching?.handleEvent(event, context, on: &node) {
     case .pending, nil: return
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {
@@ -138,7 +138,7 @@ extension ContainerLifecycleOperation {
         }
       }
       if let container { node.releaseAttachments(of: container, at: context.now) }
-      context.respond(.refusal(APIError(error.cause, "failed to set up container networking: \(error.message)")))
+      context.respond(.errorResponse(APIError(error.cause, "failed to set up container networking: \(error.message)")))
     case .attached(let place, let address):
       attaching = nil
       attachedNetworks.append(place.network)
@@ -150,7 +150,7 @@ extension ContainerLifecycleOperation {
         try startOrAttach(&context, on: &node)
       } catch {
         node.releaseAttachments(of: place.container, at: context.now)
-        context.respond(.refusal(error))
+        context.respond(.errorResponse(error))
       }
     }
   }

@@ -7,7 +7,7 @@ import Workloads
 /// Selects the containers that `docker ps` lists, newest first.
 ///
 /// Source: moby/moby `daemon/list.go`.
-struct ContainerListing {
+struct ContainerListSelector {
   private let engine: Engine
   private let request: ContainerListOptions
   private let filters: FilterArguments
@@ -23,39 +23,39 @@ struct ContainerListing {
     self.filters = filters
     var codes: [Int32] = []
     for text in filters["exited"] {
-      switch GoNumber.parseInt(text) {
+      switch GoNumberParser.parseInt(text) {
       case .success(let code): codes.append(Int32(truncatingIfNeeded: code))
       case .failure(let failure):
-        throw APIError(.invalidParameter, "invalid filter 'exited=\(text)': \(failure.message(of: "Atoi", text))")
+        throw APIError(.invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(of: "Atoi", text))")
       }
     }
     exitCodes = codes
     ancestors = filters["ancestor"].compactMap { try? engine.findImage($0).id }
-    before = try ContainerListing.find(filters["before"].last, engine)
-    since = try ContainerListing.find(filters["since"].last, engine)
-    for name in ["expose", "publish"] { try ContainerListing.checkPorts(filters[name], name) }
+    before = try ContainerListSelector.findContainerID(filters["before"].last, engine)
+    since = try ContainerListSelector.findContainerID(filters["since"].last, engine)
+    for name in ["expose", "publish"] { try ContainerListSelector.validatePortFilter(filters[name], name) }
     if let text = filters["is-task"].first, !["true", "1", "false", "0"].contains(text) {
       throw APIError(.invalidParameter, "invalid filter 'is-task=[\(text)]'")
     }
   }
 
   /// Rejects filter values that are not a port or a port range.
-  private static func checkPorts(_ texts: [String], _ name: String) throws(APIError) {
+  private static func validatePortFilter(_ texts: [String], _ name: String) throws(APIError) {
     for text in texts {
       for end in text.prefix(while: { $0 != "/" }).split(separator: "-", omittingEmptySubsequences: false) {
-        let failure: GoNumber.ParseError
-        switch GoNumber.parseUInt(String(end)) {
+        let failure: GoNumberParser.ParseError
+        switch GoNumberParser.parseUInt(String(end)) {
         case .success(let number) where number <= 65535: continue
         case .success: failure = .range
         case .failure(let found): failure = found
         }
         throw APIError(
-          .system, "error while looking up for \(name) \(text): \(failure.message(of: "ParseUint", String(end)))")
+          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(of: "ParseUint", String(end)))")
       }
     }
   }
 
-  private static func find(_ name: String?, _ engine: Engine) throws(APIError) -> ContainerID? {
+  private static func findContainerID(_ name: String?, _ engine: Engine) throws(APIError) -> ContainerID? {
     guard let name else { return nil }
     return try withAPIError { () throws(EngineError) in try engine.container(.typed(name)).id }
   }
@@ -71,30 +71,30 @@ struct ContainerListing {
         continue
       }
       if request.limit > 0 && found.count == request.limit { break }
-      if matches(container) { found.append(container) }
+      if matchesFilters(container) { found.append(container) }
     }
     return found
   }
 
-  private func matches(_ container: Container) -> Bool {
+  private func matchesFilters(_ container: Container) -> Bool {
     let showsAll = request.all || request.limit > 0 || filters.contains("status")
     if !container.state.isRunning && !showsAll { return false }
     return filters.matchesExactly("status", container.state.status.text)
       && filters.matchesExactly("health", container.health?.status.text ?? "none")
-      && filters.matches("id", container.id.description) && matchesName(container) && matchesExit(container)
+      && filters.matches("id", container.id.description) && matchesName(container) && matchesExitCode(container)
       && (!filters.contains("ancestor") || ancestors.contains(container.image))
-      && filters.hasLabels("label", container.labels) && matchesNetwork(container) && matchesVolume(container)
+      && filters.matchesLabels("label", container.labels) && matchesNetwork(container) && matchesVolume(container)
       && matchesPorts("expose", container.config.value.exposedPorts)
       && matchesPorts(
         "publish", container.boundPorts.map { ContainerPort($0.hostPort, $0.port.transport) })
-      && matchesTask(container)
+      && matchesIsTaskFilter(container)
   }
 
   private func matchesName(_ container: Container) -> Bool {
     filters.matches("name", container.name) || filters.matches("name", "/" + container.name)
   }
 
-  private func matchesExit(_ container: Container) -> Bool {
+  private func matchesExitCode(_ container: Container) -> Bool {
     exitCodes.isEmpty
       || !container.state.isRunning && container.state.startedAt != nil && exitCodes.contains(container.state.exitCode)
   }
@@ -113,7 +113,7 @@ struct ContainerListing {
     return wanted.isEmpty || container.mounts.contains { wanted.contains($0.target) || wanted.contains($0.source) }
   }
 
-  private func matchesTask(_ container: Container) -> Bool {
+  private func matchesIsTaskFilter(_ container: Container) -> Bool {
     guard let word = filters["is-task"].first else { return true }
     return ["true", "1"].contains(word) == (container.task != nil)
   }

@@ -3,7 +3,7 @@ import EngineTypes
 /// Detects the key sequence that detaches from a container without stopping it; `ctrl-p,ctrl-q` by default.
 ///
 /// Source: moby/term `ascii.go`, `proxy.go`.
-struct DetachKeys: Sendable {
+struct DetachKeyScanner: Sendable {
   private let keys: [UInt8]
   private var matchedCount = 0
 
@@ -15,7 +15,7 @@ struct DetachKeys: Sendable {
     }
     var keys: [UInt8] = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-      guard let key = DetachKeys.key(part) else {
+      guard let key = DetachKeyScanner.parseKey(part) else {
         throw APIError(.invalidParameter, "Invalid detach keys (\(text)) provided")
       }
       keys.append(key)
@@ -23,7 +23,7 @@ struct DetachKeys: Sendable {
     self.keys = keys
   }
 
-  private static func key(_ text: Substring) -> UInt8? {
+  private static func parseKey(_ text: Substring) -> UInt8? {
     let bytes = Array(text.utf8)
     if bytes.count == 1 { return bytes[0] }
     guard text.hasPrefix("ctrl-"), bytes.count == 6 else { return nil }
@@ -36,7 +36,7 @@ struct DetachKeys: Sendable {
   }
 
   /// Scans typed input. Returns the bytes to forward, and whether the detach sequence was completed.
-  mutating func scan(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
+  mutating func scanInput(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
     var passed: [UInt8] = []
     for byte in bytes {
       if byte == keys[matchedCount] {

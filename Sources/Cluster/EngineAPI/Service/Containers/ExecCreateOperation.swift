@@ -18,13 +18,13 @@ struct ExecCreateOperation: EngineOperation {
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createExec(in: .typed(container), spec, at: now, into: &out)
       }
-      context.respond(.json(201) { $0.object { $0.field("Id", id.description) } })
+      context.respond(.jsonResponse(201) { $0.object { $0.field("Id", id.description) } })
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     begin(&context, on: &node)
   }
 }

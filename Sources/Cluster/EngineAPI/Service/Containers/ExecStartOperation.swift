@@ -18,7 +18,7 @@ struct ExecStartOperation: EngineOperation {
   private var exec: ExecID?
   private var takesInput = false
   /// The detach sequence, if the process has a terminal.
-  private var detachKeys: DetachKeys?
+  private var detachKeys: DetachKeyScanner?
 
   init(_ text: String, detach: Bool, tty: Bool, upgrades: Bool, for version: APIVersion) {
     self.text = text
@@ -40,24 +40,24 @@ struct ExecStartOperation: EngineOperation {
       exec = known.id
       takesInput = known.spec.attachStdin && !detach
       // The detach keys were validated when the exec was created.
-      if known.spec.tty { detachKeys = try? DetachKeys(known.spec.detachKeys) }
-      if !detach { hijack(&context) }
+      if known.spec.tty { detachKeys = try? DetachKeyScanner(known.spec.detachKeys) }
+      if !detach { hijackConnection(&context) }
     } catch {
       switch error {
       case .execHasRun, .execIsRunning:
         if detach {
-          context.respond(.refusal(APIError(error)))
+          context.respond(.errorResponse(APIError(error)))
         } else {
-          hijack(&context)
-          context.send(framing.frame(Array((error.message + "\r\n").utf8), .output))
-          context.finish()
+          hijackConnection(&context)
+          context.sendBody(framing.encodeFrame(Array((error.message + "\r\n").utf8), .output))
+          context.finishStream()
         }
-      default: context.respond(.refusal(APIError(error)))
+      default: context.respond(.errorResponse(APIError(error)))
       }
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
@@ -65,29 +65,29 @@ struct ExecStartOperation: EngineOperation {
     let now = context.now
     switch event {
     case .input(let bytes):
-      let typed = detachKeys?.scan(bytes) ?? (passed: bytes, isDetached: false)
+      let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
       node.updateEngine(at: now) { engine, out in
         // The process that reads the input may already have exited.
         if takesInput { try? engine.sendInput(toExec: text, typed.passed, at: now, into: &out) }
       }
-      if typed.isDetached { context.finish() }
+      if typed.isDetached { context.finishStream() }
     case .inputEnded:
       node.updateEngine(at: now) { engine, out in
         if takesInput { try? engine.closeInput(ofExec: text, at: now, into: &out) }
       }
-    case .notice(.execStarted(exec)): if isDetached { context.respond(.empty()) }
+    case .notice(.execStarted(exec)): if isDetached { context.respond(.emptyResponse()) }
     case .notice(.execOutput(exec, _, let bytes)) where isDetached:
       // The only output of a detached exec is the reason why it could not start.
-      context.respond(.refusal(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
-    case .notice(.execOutput(exec, let stream, let bytes)): context.send(framing.frame(bytes, stream))
-    case .notice(.execEnded(exec, _)): if isDetached { context.respond(.empty()) } else { context.finish() }
+      context.respond(.errorResponse(APIError(.invalidParameter, String(decoding: bytes.dropLast(2), as: UTF8.self))))
+    case .notice(.execOutput(exec, let stream, let bytes)): context.sendBody(framing.encodeFrame(bytes, stream))
+    case .notice(.execEnded(exec, _)): if isDetached { context.respond(.emptyResponse()) } else { context.finishStream() }
     default: break
     }
   }
 
   /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
-  private func hijack(_ context: inout OperationContext) {
-    let head = framing.hijackHead(upgrades: upgrades, for: version)
-    context.hijack(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)
+  private func hijackConnection(_ context: inout OperationContext) {
+    let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
+    context.hijackConnection(status: head.status, headers: head.headers + EngineAnswer(status: head.status).headers)
   }
 }

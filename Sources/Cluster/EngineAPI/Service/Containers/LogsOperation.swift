@@ -59,14 +59,14 @@ struct LogsOperation: EngineOperation {
         isFollowing = true
         node.updateEngine(at: context.now) { engine, _ in engine.followLog(of: known.id) }
       } else if unsentLines.isEmpty {
-        context.finish()
+        context.finishStream()
       }
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
@@ -82,7 +82,7 @@ struct LogsOperation: EngineOperation {
       abandon(at: context.now, on: &node)
     default: return
     }
-    if !isFollowing && unsentLines.isEmpty { context.finish() }
+    if !isFollowing && unsentLines.isEmpty { context.finishStream() }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -100,25 +100,25 @@ struct LogsOperation: EngineOperation {
     guard let container else { return }
     let piece = unsentLines.prefix(LogsOperation.batchSize)
     unsentLines = piece.upperBound..<unsentLines.upperBound
-    send(node.engine.logLines(of: container, in: piece).filter { selection.includes($0) }, &context)
+    sendLines(node.engine.logLines(of: container, in: piece).filter { selection.includes($0) }, &context)
   }
 
-  private func send(_ lines: [LogLine], _ context: inout OperationContext) {
+  private func sendLines(_ lines: [LogLine], _ context: inout OperationContext) {
     var bytes = DatedBytes()
-    for line in lines { bytes.append(frame(line)) }
-    context.send(bytes)
+    for line in lines { bytes.append(encodeLogFrame(line)) }
+    context.sendBody(bytes)
   }
 
-  private func frame(_ line: LogLine) -> DatedBytes {
+  private func encodeLogFrame(_ line: LogLine) -> DatedBytes {
     var content = DatedBytes()
     if options.timestamps {
       content.append(line.instant, as: .plain)
       content.append(UInt8(ascii: " "))
     }
     // The space after the attributes is written even if there are none.
-    if options.details { content.append("\(logDetails(attributes)) ".utf8) }
+    if options.details { content.append("\(formatLogDetails(attributes)) ".utf8) }
     content.append(line.text.utf8)
     if line.isWhole { content.append(UInt8(ascii: "\n")) }
-    return framing.frame(content, line.stream, dates: options.timestamps ? 1 : 0)
+    return framing.encodeFrame(content, line.stream, dates: options.timestamps ? 1 : 0)
   }
 }

@@ -18,15 +18,15 @@ struct OutputFraming: Sendable {
   private static let multiplexed = "application/vnd.docker.multiplexed-stream"
 
   /// Wraps output in one frame. `dates` is the number of timestamps in `content`.
-  func frame(_ content: DatedBytes, _ stream: OutputStream, dates: Int = 0) -> DatedBytes {
-    isRaw ? content : StreamFrame.frame(content, stream: stream.rawValue, dates: dates)
+  func encodeFrame(_ content: DatedBytes, _ stream: OutputStream, dates: Int = 0) -> DatedBytes {
+    isRaw ? content : StreamFrameEncoder.encodeFrame(content, stream: stream.rawValue, dates: dates)
   }
 
   /// Wraps output in one frame.
-  func frame(_ bytes: [UInt8], _ stream: OutputStream) -> DatedBytes { frame(DatedBytes(bytes), stream) }
+  func encodeFrame(_ bytes: [UInt8], _ stream: OutputStream) -> DatedBytes { encodeFrame(DatedBytes(bytes), stream) }
 
   /// Returns the status and headers for a hijacked connection: 101 if the client asked for an upgrade.
-  func hijackHead(upgrades: Bool, for version: APIVersion) -> (status: Int, headers: [HTTPHeader]) {
+  func hijackResponseHead(upgrades: Bool, for version: APIVersion) -> (status: Int, headers: [HTTPHeader]) {
     if !upgrades { return (200, [HTTPHeader("Content-Type", OutputFraming.raw)]) }
     return (101, [contentType(for: version), HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")])
   }

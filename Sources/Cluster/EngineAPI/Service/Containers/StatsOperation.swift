@@ -31,48 +31,48 @@ struct StatsOperation: EngineOperation {
       let isRunning = known.state.isRunning && known.state.status != .restarting
       if !isStream && (isOneShot || !isRunning) {
         let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: context.now) : nil
-        let view = StatsView(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
-        context.respond(.json { $0.writeStats(view) })
+        let view = ContainerStatsView(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
+        context.respond(.jsonResponse { $0.writeStats(view) })
         return
       }
       container = known.id
       context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
       takeSample(&context, node)
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch event {
     case .due: takeSample(&context, node)
-    case .notice(.removed(container)): context.finish()
+    case .notice(.removed(container)): context.finishStream()
     default: break
     }
   }
 
   /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
   private mutating func takeSample(_ context: inout OperationContext, _ node: SwarmNode) {
-    guard let container, let known = node.engine.container(container) else { return context.finish() }
+    guard let container, let known = node.engine.container(container) else { return context.finishStream() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
     let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
     if isStream || previous != nil {
       var writer = JSONWriter()
-      writer.writeStats(StatsView(name: known, at: context.now, now: sample, before: previous))
-      context.send(writer.line)
-      if !isStream { return context.finish() }
+      writer.writeStats(ContainerStatsView(name: known, at: context.now, now: sample, before: previous))
+      context.sendBody(writer.line)
+      if !isStream { return context.finishStream() }
     }
     previous = sample.map { (context.now, $0) }
     nextDeadline = context.now + .seconds(1)
-    if previous == nil && !isStream { context.finish() }
+    if previous == nil && !isStream { context.finishStream() }
   }
 }
 
 /// The data of one `docker stats` sample.
-struct StatsView {
+struct ContainerStatsView {
   /// The container; nil omits its name and ID, as in a one-shot response.
   let name: Container?
   /// The time of the sample.
@@ -85,17 +85,17 @@ struct StatsView {
 
 extension JSONWriter {
   /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
-  mutating func writeStats(_ view: StatsView) {
+  mutating func writeStats(_ view: ContainerStatsView) {
     object { writer in
       if let container = view.name {
         writer.field("name", "/" + container.name)
         writer.field("id", container.id.description)
       }
-      writer.dateFieldOrZero("read", view.now == nil ? nil : view.at)
-      writer.dateFieldOrZero("preread", view.before?.at)
-      writer.object("pids_stats") { $0.fieldUnlessZero("current", Int64(view.now?.processes ?? 0)) }
+      writer.writeDateOrZeroTime("read", view.now == nil ? nil : view.at)
+      writer.writeDateOrZeroTime("preread", view.before?.at)
+      writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
       writer.object("blkio_stats") { writer in
-        for key in StatsKeys.blockDevices {
+        for key in StatsJSONKeys.blockDevices {
           if view.now == nil { writer.null(key) } else { writer.field(key, [String]()) }
         }
       }
@@ -129,7 +129,7 @@ extension JSONWriter {
       field("online_cpus", 2)
     }
     object("throttling_data") { writer in
-      for key in StatsKeys.throttling { writer.field(key, 0) }
+      for key in StatsJSONKeys.throttling { writer.field(key, 0) }
     }
   }
 
@@ -139,7 +139,7 @@ extension JSONWriter {
     object("stats") { writer in
       let cache = stats.memory / 10
       let resident = stats.memory - cache
-      for key in StatsKeys.memory {
+      for key in StatsJSONKeys.memory {
         switch key.description {
         case "hierarchical_memory_limit", "hierarchical_memsw_limit": writer.field(key, 9_223_372_036_854_771_712)
         case "cache", "total_cache", "active_file", "total_active_file": writer.field(key, cache)
@@ -166,7 +166,7 @@ extension JSONWriter {
   }
 }
 
-private enum StatsKeys {
+private enum StatsJSONKeys {
   static let blockDevices: [StaticString] = [
     "io_service_bytes_recursive", "io_serviced_recursive", "io_queue_recursive", "io_service_time_recursive",
     "io_wait_time_recursive", "io_merged_recursive", "io_time_recursive", "sectors_recursive",

@@ -23,33 +23,33 @@ struct WaitOperation: EngineOperation {
     do throws(APIError) {
       known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
       return
     }
     container = known.id
     exitCode = known.state.exitCode
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    if condition == .notRunning && !known.state.isRunning { end(&context) }
+    if condition == .notRunning && !known.state.isRunning { sendExitCode(&context) }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = event, let container else { return }
     switch notice {
     case .died(container, let code):
       exitCode = code
-      if condition != .removed { end(&context) }
-    case .removed(container): end(&context)
+      if condition != .removed { sendExitCode(&context) }
+    case .removed(container): sendExitCode(&context)
     default: break
     }
   }
 
-  private func end(_ context: inout OperationContext) {
+  private func sendExitCode(_ context: inout OperationContext) {
     var writer = JSONWriter()
     writer.object { $0.field("StatusCode", Int(exitCode)) }
-    context.send(writer.line)
-    context.finish()
+    context.sendBody(writer.line)
+    context.finishStream()
   }
 }
 

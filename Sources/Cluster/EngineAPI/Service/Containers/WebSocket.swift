@@ -18,7 +18,7 @@ struct WebSocket: Sendable {
   }
 
   /// Returns the headers of the handshake response; nil if the request is not a WebSocket handshake.
-  static func headers(for request: EngineRequest) -> [HTTPHeader]? {
+  static func handshakeHeaders(for request: EngineRequest) -> [HTTPHeader]? {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
@@ -36,16 +36,16 @@ struct WebSocket: Sendable {
   init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Encodes bytes as a data frame.
-  func frame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(isBinary ? 0x82 : 0x81, bytes) }
+  func encodeDataFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(isBinary ? 0x82 : 0x81, bytes) }
 
   /// Encodes the pong frame that answers a ping.
-  static func pong(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(0x8A, bytes) }
+  static func encodePongFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(0x8A, bytes) }
 
   /// The close frame, with status 1000 (normal closure).
   static let close = WebSocketReader.encodeFrame(0x88, [0x03, 0xE8])
 
   /// Decodes bytes received from the client into events.
-  mutating func receive(_ bytes: [UInt8]) -> [Event] {
+  mutating func decodeEvents(_ bytes: [UInt8]) -> [Event] {
     guard let frames = reader.parse(bytes) else { return [.closed] }
     return frames.compactMap { frame in
       switch frame.kind {

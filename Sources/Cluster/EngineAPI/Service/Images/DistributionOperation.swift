@@ -9,7 +9,7 @@ import Workloads
 /// The lookup takes as long as fetching the manifest in a pull.
 ///
 /// Source: moby/moby `daemon/server/router/distribution/distribution_routes.go`.
-struct DistributionOperation: EngineOperation {
+struct DistributionInspectOperation: EngineOperation {
   private let reference: ImageReference
   private let login: String
   private(set) var nextDeadline: Instant?
@@ -25,7 +25,7 @@ struct DistributionOperation: EngineOperation {
     nextDeadline = context.now + config.costs.manifest.lowerBound
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch event {
@@ -38,16 +38,16 @@ struct DistributionOperation: EngineOperation {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
         let image = try node.engine.imageFromReply(reply, of: reference)
-        context.respond(.json { $0.writeDistribution(of: image) })
+        context.respond(.jsonResponse { $0.writeDistribution(of: image) })
       } catch {
-        context.respond(.refusal(DistributionOperation.refusal(error)))
+        context.respond(.errorResponse(DistributionInspectOperation.registryError(error)))
       }
     default: break
     }
   }
 
   /// Converts an engine error to the registry's own error message. A pull words these errors differently.
-  private static func refusal(_ error: EngineError) -> APIError {
+  private static func registryError(_ error: EngineError) -> APIError {
     switch error {
     case .pullDenied:
       APIError(
@@ -68,9 +68,9 @@ extension JSONWriter {
       writer.object("Descriptor") { writer in
         writer.field("mediaType", "application/vnd.docker.distribution.manifest.v2+json")
         writer.field("digest", image.digest)
-        writer.field("size", DistributionOperation.manifestSize(of: image))
+        writer.field("size", DistributionInspectOperation.manifestSize(of: image))
       }
-      writer.objectArrayField("Platforms", ["amd64"]) { writer, architecture in
+      writer.writeObjectArray("Platforms", ["amd64"]) { writer, architecture in
         writer.field("architecture", architecture)
         writer.field("os", "linux")
       }

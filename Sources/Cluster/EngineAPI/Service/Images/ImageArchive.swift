@@ -11,7 +11,7 @@ import Workloads
 /// the digests of that content.
 ///
 /// Source: moby/moby `image/tarexport/save.go`; OCI image specification `image-layout.md`.
-struct ImageArchive {
+struct ImageArchiveWriter {
   private struct Entry {
     var image: Image
     var document: [UInt8]
@@ -28,37 +28,37 @@ struct ImageArchive {
   /// Collects the images that `names` refer to, each only once.
   init(_ names: [String], of engine: Engine) throws(APIError) {
     for name in names {
-      let image = try ImageArchive.image(name, engine)
+      let image = try ImageArchiveWriter.findImage(name, engine)
       let place = entries.firstIndex { $0.image.id == image.id } ?? entries.count
       if place == entries.count {
         let base = engine.withLayerContents(image)
-        entries.append(Entry(image: base, document: base.document?.value ?? ImageDocument.bytes(of: base), names: []))
+        entries.append(Entry(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
-      entries[place].names += ImageArchive.references(name, image, engine).filter {
+      entries[place].names += ImageArchiveWriter.savedReferences(name, image, engine).filter {
         !entries[place].names.contains($0)
       }
     }
   }
 
   /// Returns the manifest digest of a locally built image; empty for an image whose digest comes from its registry.
-  static func digest(of image: Image, on engine: Engine) -> String {
+  static func manifestDigest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
     let entry = Entry(image: engine.withLayerContents(image), document: document, names: [])
-    return "sha256:" + hexText(SHA256.digest(ociManifest(config: image.id.description, entry)))
+    return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(config: image.id.description, entry)))
   }
 
   /// The IDs of the images in the archive.
   var images: [ImageID] { entries.map(\.image.id) }
 
   /// Looks up an image. The error message depends on whether the name has a tag.
-  private static func image(_ name: String, _ engine: Engine) throws(APIError) -> Image {
+  private static func findImage(_ name: String, _ engine: Engine) throws(APIError) -> Image {
     if let image = try? engine.findImage(name) { return image }
     let hasTag = (try? ImageReference(name))?.tag != nil
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
 
   /// Returns the names under which an image is saved: a bare repository stands for all of its tags, an ID for none.
-  private static func references(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
+  private static func savedReferences(_ name: String, _ image: Image, _ engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }
     let known = engine.tagsAndDigests(of: image.id).tags
@@ -68,22 +68,22 @@ struct ImageArchive {
 
   /// Returns the tar archive's bytes.
   mutating func tarBytes() -> [UInt8] {
-    let index = indexDocument()
-    let manifest = manifestDocument()
-    let repositories = repositoriesDocument()
+    let index = encodeOCIIndex()
+    let manifest = encodeDockerManifest()
+    let repositories = encodeRepositoriesFile()
     var archive = TarArchive()
     for folder in ["blobs", "blobs/sha256"] {
       archive.add(TarArchive.Item(path: folder, kind: .directory, mode: 0o755))
     }
-    func add(_ name: String, _ bytes: [UInt8]) {
+    func addFile(_ name: String, _ bytes: [UInt8]) {
       archive.add(TarArchive.Item(path: name, kind: .file(bytes), mode: 0o644))
     }
-    for (digest, bytes) in blobs { add("blobs/sha256/\(digest)", bytes) }
-    for entry in entries where !entry.image.isLocallyCreated { add(entry.documentPath, entry.document) }
-    add("index.json", index)
-    add("manifest.json", manifest)
-    add("oci-layout", Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))
-    if let repositories { add("repositories", repositories) }
+    for (digest, bytes) in blobs { addFile("blobs/sha256/\(digest)", bytes) }
+    for entry in entries where !entry.image.isLocallyCreated { addFile(entry.documentPath, entry.document) }
+    addFile("index.json", index)
+    addFile("manifest.json", manifest)
+    addFile("oci-layout", Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))
+    if let repositories { addFile("repositories", repositories) }
     return archive.bytes
   }
 
@@ -93,11 +93,11 @@ struct ImageArchive {
     return digest
   }
 
-  private mutating func indexDocument() -> [UInt8] {
+  private mutating func encodeOCIIndex() -> [UInt8] {
     var manifests: [(digest: String, size: Int, name: ImageReference?)] = []
     for entry in entries {
       for layer in entry.image.layers { if let content = layer.content { blobs[content.digest] = content.bytes } }
-      let manifest = ImageArchive.ociManifest(config: addBlob(entry.document), entry)
+      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlob(entry.document), entry)
       let digest = addBlob(manifest)
       for name in entry.names.isEmpty ? [nil] : entry.names.map(Optional.some) {
         manifests.append((digest, manifest.count, name))
@@ -107,7 +107,7 @@ struct ImageArchive {
     writer.object { writer in
       writer.field("schemaVersion", 2)
       writer.field("mediaType", "application/vnd.oci.image.index.v1+json")
-      writer.objectArrayFieldOrNull("manifests", manifests.isEmpty ? nil : manifests) { writer, one in
+      writer.writeObjectArrayOrNull("manifests", manifests.isEmpty ? nil : manifests) { writer, one in
         writer.field("mediaType", "application/vnd.oci.image.manifest.v1+json")
         writer.field("digest", "sha256:\(one.digest)")
         writer.field("size", one.size)
@@ -122,7 +122,7 @@ struct ImageArchive {
     return writer.bytes
   }
 
-  private static func ociManifest(config: String, _ entry: Entry) -> [UInt8] {
+  private static func encodeOCIManifest(config: String, _ entry: Entry) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
       writer.field("schemaVersion", 2)
@@ -132,12 +132,12 @@ struct ImageArchive {
         writer.field("digest", "sha256:\(config)")
         writer.field("size", entry.document.count)
       }
-      writer.objectArrayField("layers", entry.image.layers.compactMap(\.content)) { $0.writeLayer($1) }
+      writer.writeObjectArray("layers", entry.image.layers.compactMap(\.content)) { $0.writeLayer($1) }
     }
     return writer.bytes
   }
 
-  private func manifestDocument() -> [UInt8] {
+  private func encodeDockerManifest() -> [UInt8] {
     var writer = JSONWriter()
     if entries.isEmpty {
       writer.raw("null")
@@ -146,7 +146,7 @@ struct ImageArchive {
         writer.object { writer in
           let layers = entry.image.layers.compactMap(\.content)
           writer.field("Config", entry.documentPath)
-          writer.fieldOrNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
+          writer.writeFieldOrNull("RepoTags", entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
             for (name, layer) in SortedMap(layers.map { ("sha256:\($0.digest)", $0) }) {
@@ -161,7 +161,7 @@ struct ImageArchive {
   }
 
   /// Returns the legacy `repositories` file, which maps each name to its top layer.
-  private func repositoriesDocument() -> [UInt8]? {
+  private func encodeRepositoriesFile() -> [UInt8]? {
     var tops = SortedMap<String, SortedMap<String, String>>()
     for entry in entries {
       for name in entry.names {

@@ -42,7 +42,7 @@ struct ImageArchiveReader {
     guard let manifest = files["/manifest.json"] else { throw missingFileError("repositories") }
     let list: JSON
     do { list = try JSON.parse(manifest) } catch { throw LoadError(message: error.message) }
-    for entry in list.array ?? [] { images.append(try read(entry, engine)) }
+    for entry in list.array ?? [] { images.append(try readImage(entry, engine)) }
   }
 
   private func missingFileError(_ name: String) -> LoadError {
@@ -50,19 +50,19 @@ struct ImageArchiveReader {
     return LoadError(message: "open \(folder)/\(name): no such file or directory")
   }
 
-  private func read(_ entry: JSON, _ engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
+  private func readImage(_ entry: JSON, _ engine: Engine) throws(LoadError) -> (Image, [ImageReference]) {
     let name = entry["Config"].string ?? ""
     guard let bytes = files["/" + name] else { throw missingFileError(name) }
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw LoadError(message: error.message) }
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
-    let mark = ImageDocument.PersonaMetadata(document)
+    let mark = ImageConfigCodec.PersonaMetadata(document)
     if let mark, let digest = mark.digest,
       let image = engine.image(ofPersona: mark.persona, tag: mark.tag, digest: digest)
     {
       return (image, names)
     }
-    let layers = try self.layers(entry, document, mark)
+    let layers = try self.readLayers(entry, document, mark)
     var config: ImageConfig
     do throws(JSONDecodingError) { config = try ImageConfig(document["config"]) } catch {
       throw LoadError(message: "invalid config")
@@ -72,17 +72,17 @@ struct ImageArchiveReader {
     if mark == nil { persona = engine.inferPersona(ofNames: names, files: FileTree(layers)) }
     var image = Image(
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
-      history: ImageDocument.history(document), author: document["author"].string ?? "",
-      dockerVersion: document["docker_version"].string ?? "", created: ImageDocument.instant(document["created"]))
+      history: ImageConfigCodec.decodeHistory(document), author: document["author"].string ?? "",
+      dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]))
     image.setConfigDocument(with: bytes)
     return (image, names)
   }
 
-  private func layers(
-    _ entry: JSON, _ document: JSON, _ mark: ImageDocument.PersonaMetadata?
+  private func readLayers(
+    _ entry: JSON, _ document: JSON, _ mark: ImageConfigCodec.PersonaMetadata?
   ) throws(LoadError) -> [Image.Layer] {
     let names = (entry["Layers"].array ?? []).compactMap(\.string)
-    let digests = ImageDocument.layers(document)
+    let digests = ImageConfigCodec.decodeLayerDigests(document)
     if names.count != digests.count {
       throw LoadError(
         message: "invalid manifest, layers length mismatch: expected \(digests.count), got \(names.count)")

@@ -6,9 +6,9 @@ import Workloads
 
 extension ImageCall {
   /// Executes the image call and returns its response, or returns the operation that will complete it.
-  func resolve(
+  func execute(
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> CallOutcome {
+  ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let all, let sharedSize, let filters):
       return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, node.engine, at: now, for: version))
@@ -16,41 +16,41 @@ extension ImageCall {
       if let error = ImagePlatform.validationError(inJSON: platform) { throw error }
       let image = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
       let view = ImageView(image, node.engine)
-      return .answer(.json { $0.writeImage(view, version) })
-    case .history(let name): return .answer(try .imageHistory(name, node.engine))
+      return .answer(.jsonResponse { $0.writeImage(view, version) })
+    case .history(let name): return .answer(try .imageHistoryResponse(name, node.engine))
     case .pull(let pull):
       _ = try ImagePlatform.parse(pull.platform)
       return .operation(
-        PullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth))
+        ImagePullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth))
     case .push(let name, let tag, let login):
-      return .operation(PushOperation(try ImageReference(name, tag: tag), login: login))
+      return .operation(ImagePushOperation(try ImageReference(name, tag: tag), login: login))
     case .distribution(let name, let login):
       if (try? ImageReference(name)) == nil, name.utf8.count == 64, !name.includes(":") {
         throw APIError(.system, "no manifest found for full image ID")
       }
-      return .operation(DistributionOperation(try ImageReference(name, tag: ""), login: login))
+      return .operation(DistributionInspectOperation(try ImageReference(name, tag: ""), login: login))
     case .tag(let name, let repository, let tag):
       if repository.isEmpty {
         _ = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
-        return .answer(.empty())
+        return .answer(.emptyResponse())
       }
       let reference = try ImageReference(repository, tag: tag)
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.tagImage(name, as: reference, at: now, into: &out)
       }
-      return .answer(.empty(201))
+      return .answer(.emptyResponse(201))
     case .remove(let name, let force, let keepsParents):
       let removals = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(name, force: force, keepsParents: keepsParents, at: now, into: &out)
       }
-      return .answer(.json { $0.writeRemovals(removals) })
+      return .answer(.jsonResponse { $0.writeRemovals(removals) })
     case .prune(let filters): return .answer(try .pruneImages(filters, on: &node, at: now))
     case .importArchive(let request): return .answer(try request.execute(on: &node, at: now))
-    case .build(let request): return .operation(BuildOperation(request, try BuildContext(request)))
-    case .solve(let order): return .operation(try SolveOperation(order))
+    case .build(let request): return .operation(ClassicBuildOperation(request, try BuildContext(request)))
+    case .solve(let order): return .operation(try BuildKitBuildOperation(order))
     case .commit(let request): return .answer(try request.execute(on: &node, at: now))
     case .save(let names): return .answer(try .saveImages(names, on: &node, at: now))
-    case .load(let bytes): return .operation(LoadOperation(archive: bytes))
+    case .load(let bytes): return .operation(ImageLoadOperation(archive: bytes))
     case .search(let search): return .answer(search.execute())
     }
   }
@@ -72,19 +72,19 @@ extension EngineAnswer {
     _ filters: FilterArguments, all: Bool, withSharedSize: Bool, _ engine: Engine, at now: Instant,
     for version: APIVersion
   ) throws(APIError) -> EngineAnswer {
-    let images = try ImageListing(filters, engine, all: all, at: now).images
+    let images = try ImageListSelector(filters, engine, all: all, at: now).images
     var shared = SortedMap<ImageID, UInt64>()
     if withSharedSize { for usage in engine.diskUsage.images { shared[usage.image.id] = usage.shared } }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.array(images) { writer, view in
         writer.writeImageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, version)
       }
     }
   }
 
-  static func imageHistory(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
+  static func imageHistoryResponse(_ name: String, _ engine: Engine) throws(APIError) -> EngineAnswer {
     let entries = try withAPIError { () throws(EngineError) in try engine.imageHistory(of: name) }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.array(entries) { writer, entry in
         writer.object { writer in
           writer.field("Comment", entry.comment)
@@ -93,7 +93,7 @@ extension EngineAnswer {
           writer.field("Id", entry.image.map { "sha256:\($0)" } ?? "<missing>")
           writer.field("Size", entry.size)
           let tags = entry.image.map { engine.tagsAndDigests(of: $0).tags } ?? []
-          writer.fieldOrNull("Tags", tags.isEmpty ? nil : tags)
+          writer.writeFieldOrNull("Tags", tags.isEmpty ? nil : tags)
         }
       }
     }
@@ -102,7 +102,7 @@ extension EngineAnswer {
   static func saveImages(
     _ names: [String], on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    var archive = try ImageArchive(names, of: node.engine)
+    var archive = try ImageArchiveWriter(names, of: node.engine)
     let images = archive.images
     node.updateEngine(at: now) { engine, out in
       for image in images { engine.emitEvent("save", ofImage: image, at: now, into: &out) }
@@ -114,11 +114,11 @@ extension EngineAnswer {
   static func pruneImages(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    try filters.validate("dangling", "label", "label!", "until")
-    let isDanglingOnly = try filters.flag("dangling") ?? true
+    try filters.validateNames("dangling", "label", "label!", "until")
+    let isDanglingOnly = try filters.parseBool("dangling") ?? true
     let until: Instant?
     // An invalid time is an uncategorised error (500) here, unlike in container pruning.
-    do { until = try filters.until(at: now) } catch { throw APIError(.system, error.text) }
+    do { until = try filters.parseUntil(at: now) } catch { throw APIError(.system, error.text) }
     var removals: [Engine.ImageRemoval] = []
     var reclaimed: UInt64 = 0
     for view in node.engine.images.map({ ImageView($0, node.engine) }) {
@@ -126,7 +126,7 @@ extension EngineAnswer {
       let isOld = until.map { view.image.created < $0 } ?? true
       if view.containers > 0 || isDanglingOnly && isNamed || !isOld { continue }
       if !isNamed && !node.engine.childImages(of: view.image.id).isEmpty { continue }
-      if !filters.hasLabels("label", view.labels) || !filters.lacksLabels(view.labels) { continue }
+      if !filters.matchesLabels("label", view.labels) || !filters.passesNegatedLabelFilter(view.labels) { continue }
       let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)
       }
@@ -134,7 +134,7 @@ extension EngineAnswer {
       removals += done
       reclaimed += view.image.size
     }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.object { writer in
         if removals.isEmpty {
           writer.null("ImagesDeleted")

@@ -12,7 +12,7 @@ import Workloads
 /// The parameters of `POST /commit`, which creates an image from a container's config and files.
 ///
 /// Source: moby/moby `daemon/commit.go`, `daemon/server/router/container/container_routes.go` (`postCommit`).
-public struct ImageCommit: Sendable {
+public struct ImageCommitRequest: Sendable {
   /// The container's ID or name.
   public var container: String
   /// The image's name without a tag; empty for none.
@@ -30,7 +30,7 @@ public struct ImageCommit: Sendable {
   /// Settings that override the container's; `null` for none.
   public var config: JSON
 
-  init(_ query: Query, changes: [String], config: JSON) {
+  init(_ query: URLQuery, changes: [String], config: JSON) {
     container = query["container"]
     repository = query["repo"]
     tag = query["tag"]
@@ -38,7 +38,7 @@ public struct ImageCommit: Sendable {
     author = query["author"]
     self.changes = changes
     self.config = config
-    pauses = query.flag("pause", absent: true)
+    pauses = query.boolValue("pause", absent: true)
   }
 
   func execute(
@@ -57,7 +57,7 @@ public struct ImageCommit: Sendable {
     }
     var change = ImageConfigEditor(settled)
     try change.applyChanges(changes)
-    let settings = change.config.filled(from: own)
+    let settings = change.config.fillingUnsetValues(from: own)
     let isRunning = known.state.status == .running && pauses
     if isRunning {
       try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.pauseContainer(key, at: now, into: &out) }
@@ -83,14 +83,14 @@ public struct ImageCommit: Sendable {
       try node.callEngine(at: now) { engine, out throws(EngineError) in try engine.unpauseContainer(key, at: now, into: &out)
       }
     }
-    return .json(201) { $0.object { $0.field("Id", "sha256:\(made)") } }
+    return .jsonResponse(201) { $0.object { $0.field("Id", "sha256:\(made)") } }
   }
 }
 
 /// The parameters of `POST /images/create?fromSrc=-`, which creates an image from the files of an archive.
 ///
 /// Source: moby/moby `daemon/images/image_import.go`.
-public struct ImageImport: Sendable {
+public struct ImageImportRequest: Sendable {
   /// The archive's URL, or `-` for the request body.
   public var source: String
   /// The image's name without a tag; empty for none.
@@ -106,7 +106,7 @@ public struct ImageImport: Sendable {
   /// The bytes of the tar archive.
   public var archive: [UInt8]
 
-  init(_ query: Query, changes: [String], archive: [UInt8]) {
+  init(_ query: URLQuery, changes: [String], archive: [UInt8]) {
     source = query["fromSrc"]
     repository = query["repo"]
     tag = query["tag"]
@@ -162,14 +162,14 @@ extension ImageConfigEditor {
       "CMD", "ENTRYPOINT", "HEALTHCHECK", "ENV", "EXPOSE", "LABEL", "ONBUILD", "STOPSIGNAL", "USER", "VOLUME",
       "WORKDIR",
     ]
-    var instructions: [Instruction] = []
+    var instructions: [DockerfileInstruction] = []
     for change in changes where !change.trimmed().isEmpty {
-      let instruction: Instruction
-      do throws(DockerfileError) { instruction = try Instruction(change.trimmed()) } catch {
+      let instruction: DockerfileInstruction
+      do throws(DockerfileError) { instruction = try DockerfileInstruction(change.trimmed()) } catch {
         let word = change.trimmed().prefix { $0 != " " }.uppercased()
         throw APIError(
           .invalidParameter,
-          Instruction.isKnown(word) && known.contains(word)
+          DockerfileInstruction.isInstructionName(word) && known.contains(word)
             ? error.reason : "\(word) is not a valid change command")
       }
       let word = change.trimmed().prefix { $0 != " " }.uppercased()
@@ -177,7 +177,7 @@ extension ImageConfigEditor {
       instructions.append(instruction)
     }
     for instruction in instructions {
-      do throws(ImageConfigEditor.InstructionError) { _ = try apply(instruction) } catch {
+      do throws(ImageConfigEditor.InstructionError) { _ = try applyInstruction(instruction) } catch {
         throw APIError(.invalidParameter, error.message)
       }
     }
@@ -188,7 +188,7 @@ extension ImageConfig {
   /// Returns this config with its unset values filled in from a container's.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
-  fileprivate func filled(from container: ImageConfig) -> ImageConfig {
+  fileprivate func fillingUnsetValues(from container: ImageConfig) -> ImageConfig {
     var config = ContainerConfig()
     config.user = user
     config.exposedPorts = exposedPorts

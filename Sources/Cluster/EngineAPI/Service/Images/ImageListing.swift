@@ -6,7 +6,7 @@ import Workloads
 /// Selects the images that `docker images` lists, newest first.
 ///
 /// Source: moby/moby `daemon/images/images.go`.
-struct ImageListing {
+struct ImageListSelector {
   private let engine: Engine
   private let filters: FilterArguments
   private let isDangling: Bool?
@@ -16,40 +16,40 @@ struct ImageListing {
   private let showsAll: Bool
 
   init(_ filters: FilterArguments, _ engine: Engine, all: Bool, at now: Instant) throws(APIError) {
-    try filters.validate("dangling", "label", "before", "since", "reference", "until")
+    try filters.validateNames("dangling", "label", "before", "since", "reference", "until")
     self.engine = engine
     self.filters = filters
     showsAll = all
-    isDangling = try filters.flag("dangling")
-    let named = try ImageListing.created(filters["before"].last, engine)
-    do { before = [named, try filters.until(at: now)].compactMap { $0 }.min() } catch {
+    isDangling = try filters.parseBool("dangling")
+    let named = try ImageListSelector.creationTime(filters["before"].last, engine)
+    do { before = [named, try filters.parseUntil(at: now)].compactMap { $0 }.min() } catch {
       throw APIError(.system, error.message)
     }
     for text in filters["reference"] where FilterPattern.hasUnclosedBracket(text) {
       throw APIError(.system, "syntax error in pattern")
     }
-    since = try ImageListing.created(filters["since"].last, engine)
+    since = try ImageListSelector.creationTime(filters["since"].last, engine)
   }
 
-  private static func created(_ name: String?, _ engine: Engine) throws(APIError) -> Instant? {
+  private static func creationTime(_ name: String?, _ engine: Engine) throws(APIError) -> Instant? {
     guard let name else { return nil }
     return try withAPIError { () throws(EngineError) in try engine.findImage(name).created }
   }
 
   /// The matching images. A `reference` filter also hides the names that it does not match.
   var images: [ImageView] {
-    let admitted = engine.images.map { ImageView($0, engine) }.filter(matches)
+    let admitted = engine.images.map { ImageView($0, engine) }.filter(matchesFilters)
     let shown = filters.contains("reference") ? admitted.map { $0.filteringNames(matchesReferenceFilter) } : admitted
     return shown.sorted { a, b in (b.image.created, a.image.id) < (a.image.created, b.image.id) }
   }
 
-  private func matches(_ view: ImageView) -> Bool {
+  private func matchesFilters(_ view: ImageView) -> Bool {
     if let before, view.image.created >= before { return false }
     if let since, view.image.created <= since { return false }
     let isNameless = view.tags.isEmpty && view.digests.isEmpty
     if isNameless && !showsAll && !engine.childImages(of: view.image.id).isEmpty { return false }
     if let isDangling, isDangling != isNameless { return false }
-    return filters.hasLabels("label", view.labels)
+    return filters.matchesLabels("label", view.labels)
       && (!filters.contains("reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))
   }
 

@@ -31,7 +31,7 @@ enum ImagePlatform {
   }
 
   /// Throws if the named image is present but does not have the requested platform.
-  static func check(_ text: String, of name: String, on engine: Engine) throws(APIError) {
+  static func checkPlatformMatches(_ text: String, of name: String, on engine: Engine) throws(APIError) {
     guard let wanted = try parse(text), !isNative(wanted), let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.findImage(name)) != nil
     else { return }
@@ -45,7 +45,7 @@ enum ImagePlatform {
   static func validationError(inJSON text: String) -> APIError? {
     if text.isEmpty { return nil }
     do {
-      _ = try JSONFields(try JSON.parse(text), "v1.Platform")
+      _ = try JSONObjectDecoder(try JSON.parse(text), "v1.Platform")
       return nil
     } catch let error as JSONError {
       return APIError(.invalidParameter, "failed to parse platform: \(error.message)")

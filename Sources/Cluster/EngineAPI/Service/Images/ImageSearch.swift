@@ -7,7 +7,7 @@ import Workloads
 /// **Differs from Docker:** the results are the lab registry's built-in images whose names contain the term.
 ///
 /// Source: moby/moby `api/server/router/image/image_routes.go` (`getImagesSearch`), `registry/search.go`.
-public struct ImageSearch: Sendable, Equatable {
+public struct ImageSearchRequest: Sendable, Equatable {
   /// The text to search for in image names.
   public var term: String
   /// The maximum number of results.
@@ -15,20 +15,20 @@ public struct ImageSearch: Sendable, Equatable {
   /// Whether to list only official or only unofficial images; nil for both.
   public var isOfficial: Bool?
 
-  init(_ query: Query) throws(APIError) {
+  init(_ query: URLQuery) throws(APIError) {
     term = query["term"]
     let text = query["limit"]
-    switch GoNumber.parseInt(text) {
-    case .success(let number): limit = number == 0 ? ImageSearch.defaultLimit : Int(number)
+    switch GoNumberParser.parseInt(text) {
+    case .success(let number): limit = number == 0 ? ImageSearchRequest.defaultLimit : Int(number)
     case .failure(let failure):
       if !text.isEmpty {
-        throw APIError(.invalidParameter, "invalid limit specified: \(failure.message(of: "Atoi", text))")
+        throw APIError(.invalidParameter, "invalid limit specified: \(failure.goErrorMessage(of: "Atoi", text))")
       }
-      limit = ImageSearch.defaultLimit
+      limit = ImageSearchRequest.defaultLimit
     }
     let filters = try FilterArguments(query["filters"])
-    try filters.validate("is-automated", "is-official", "stars")
-    isOfficial = try filters.flag("is-official")
+    try filters.validateNames("is-automated", "is-official", "stars")
+    isOfficial = try filters.parseBool("is-official")
     if !(1...100 ~= limit) {
       throw APIError(.invalidParameter, "limit \(limit) is outside the range of [1, 100]")
     }
@@ -41,7 +41,7 @@ public struct ImageSearch: Sendable, Equatable {
     let names = PersonaLibrary.builtInNames.filter { name in
       name.includes(term) && !name.hasPrefix("lab/") && (isOfficial.map { $0 == !name.includes("/") } ?? true)
     }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.array(names.prefix(limit)) { writer, name in
         writer.object { writer in
           writer.field("star_count", 0)

@@ -4,7 +4,7 @@ import SimBase
 import SwarmNode
 
 /// Handles `docker load`: streams the loaded images' names, or an error. Clients treat each chunk as one line.
-struct LoadOperation: EngineOperation {
+struct ImageLoadOperation: EngineOperation {
   let archive: [UInt8]
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
@@ -17,14 +17,14 @@ struct LoadOperation: EngineOperation {
           for name in names { engine.assignTag(image.id, name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
-        for name in names { context.send(ProgressLine.streamText("Loaded image: \(name.familiar)\n")) }
-        if names.isEmpty { context.send(ProgressLine.streamText("Loaded image ID: sha256:\(image.id)\n")) }
+        for name in names { context.sendBody(ProgressLine.encodeStreamText("Loaded image: \(name.familiar)\n")) }
+        if names.isEmpty { context.sendBody(ProgressLine.encodeStreamText("Loaded image ID: sha256:\(image.id)\n")) }
       }
     } catch {
-      context.send(ProgressLine.failure(error.message))
+      context.sendBody(ProgressLine.encodeError(error.message))
     }
-    context.finish()
+    context.finishStream()
   }
 
-  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
+  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
 }

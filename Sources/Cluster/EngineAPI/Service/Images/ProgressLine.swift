@@ -41,25 +41,25 @@ struct ProgressLine {
       writer.field("status", status)
       if isOfLayer {
         writer.object("progressDetail") { writer in
-          writer.fieldUnlessZero("current", progress?.current ?? 0)
-          writer.fieldUnlessZero("total", progress?.total ?? 0)
+          writer.writeUnlessZero("current", progress?.current ?? 0)
+          writer.writeUnlessZero("total", progress?.total ?? 0)
         }
       }
-      if let progress { writer.field("progress", ProgressLine.bar(progress.current, of: progress.total)) }
+      if let progress { writer.field("progress", ProgressLine.formatProgressBar(progress.current, of: progress.total)) }
       if let id { writer.field("id", id) }
     }
-    return ProgressLine.terminatedLine(writer)
+    return ProgressLine.lineEndingInCRLF(writer)
   }
 
   /// Encodes a `stream` message, whose text clients print unchanged.
-  static func streamText(_ text: String) -> DatedBytes {
+  static func encodeStreamText(_ text: String) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { $0.field("stream", text) }
-    return terminatedLine(writer)
+    return lineEndingInCRLF(writer)
   }
 
   /// Encodes an error message within a stream, with the failed command's exit code if there is one.
-  static func failure(_ message: String, code: Int32? = nil) -> DatedBytes {
+  static func encodeError(_ message: String, code: Int32? = nil) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       writer.object("errorDetail") { writer in
@@ -68,34 +68,34 @@ struct ProgressLine {
       }
       writer.field("error", message)
     }
-    return terminatedLine(writer)
+    return lineEndingInCRLF(writer)
   }
 
   /// Encodes a machine-readable `aux` message. Those of a push also have an empty `progressDetail`.
-  static func auxMessage(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
+  static func encodeAuxMessage(ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatedBytes {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in
       if ofPush { writer.object("progressDetail") { _ in } }
       writer.object("aux", write)
     }
-    return terminatedLine(writer)
+    return lineEndingInCRLF(writer)
   }
 
-  private static func terminatedLine(_ writer: JSONWriter) -> DatedBytes {
+  private static func lineEndingInCRLF(_ writer: JSONWriter) -> DatedBytes {
     var line = writer.content
     line.append("\r\n".utf8)
     return line
   }
 
-  private static func bar(_ current: UInt64, of total: UInt64) -> String {
+  private static func formatProgressBar(_ current: UInt64, of total: UInt64) -> String {
     let filled = total == 0 ? 0 : Int(min(50, current * 100 / total / 2))
-    let count = size(current)
-    let counts = String(repeating: " ", count: max(0, 8 - count.count)) + count + "/" + size(total)
+    let count = formatByteSize(current)
+    let counts = String(repeating: " ", count: max(0, 8 - count.count)) + count + "/" + formatByteSize(total)
     return "[\(String(repeating: "=", count: filled))>\(String(repeating: " ", count: 50 - filled))] \(counts)"
   }
 
   /// Formats a size with at most four digits and a unit: `327.7kB`. Source: docker/go-units `size.go` (`HumanSize`).
-  static func size(_ bytes: UInt64) -> String {
+  static func formatByteSize(_ bytes: UInt64) -> String {
     var scale: UInt64 = 1
     var units = ["B", "kB", "MB", "GB", "TB", "PB"][...]
     while bytes / scale >= 1_000 && units.count > 1 {

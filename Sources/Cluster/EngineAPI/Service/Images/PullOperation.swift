@@ -11,7 +11,7 @@ import Workloads
 /// **Differs from Docker:** an external repository lists the tags that were pushed to it, or otherwise only `latest`.
 ///
 /// Source: moby/moby `distribution/pull_v2.go`, `daemon/images/image_pull.go`.
-struct PullOperation: EngineOperation {
+struct ImagePullOperation: EngineOperation {
   private let requestedReference: ImageReference
   private let login: String
   /// The registry request for the repository's tags.
@@ -30,16 +30,16 @@ struct PullOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if requestedReference.tag != nil || requestedReference.digest != nil { return pullNext(&context, on: &node) }
+    if requestedReference.tag != nil || requestedReference.digest != nil { return pullNextTag(&context, on: &node) }
     call = node.changeEngine(at: context.now) { [asked = requestedReference, login] engine, _ in
       engine.callRegistry(asked, login: login)
     }
   }
 
-  private mutating func pullNext(_ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func pullNextTag(_ context: inout OperationContext, on node: inout SwarmNode) {
     if waiting.isEmpty {
       sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &context)
-      return context.finish()
+      return context.finishStream()
     }
     let now = context.now
     let reference = waiting.removeFirst()
@@ -48,7 +48,7 @@ struct PullOperation: EngineOperation {
     pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch event {
@@ -57,19 +57,19 @@ struct PullOperation: EngineOperation {
       if case .tags(let tags) = reply {
         waiting = tags.compactMap { try? ImageReference(requestedReference.familiarName, tag: $0) }
       }
-      pullNext(&context, on: &node)
+      pullNextTag(&context, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:
       guard let state = node.engine.activePull(id), state.image != nil else { return }
-      sendProgress(reporter.progress(state, at: context.now), &context)
+      sendProgress(reporter.newProgressLines(state, at: context.now), &context)
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
-      if let error { return fail(APIError(error), &context) }
+      if let error { return finishWithError(APIError(error), &context) }
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
-        return fail(APIError(.noSuchImage(reporter.reference.familiar)), &context)
+        return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
-      if reporter.isNew(image) { hasPulledNewImage = true }
+      if reporter.isNewImage(image) { hasPulledNewImage = true }
       sendProgress(reporter.completionLines(of: image), &context)
-      pullNext(&context, on: &node)
+      pullNextTag(&context, on: &node)
     default: break
     }
   }
@@ -82,12 +82,12 @@ struct PullOperation: EngineOperation {
   private mutating func sendProgress(_ lines: [DatedBytes], _ context: inout OperationContext) {
     if !hasBegun { context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
     hasBegun = true
-    for line in lines { context.send(line) }
+    for line in lines { context.sendBody(line) }
   }
 
-  private func fail(_ error: APIError, _ context: inout OperationContext) {
-    if !hasBegun { return context.respond(.refusal(error)) }
-    context.send(ProgressLine.failure(error.message))
-    context.finish()
+  private func finishWithError(_ error: APIError, _ context: inout OperationContext) {
+    if !hasBegun { return context.respond(.errorResponse(error)) }
+    context.sendBody(ProgressLine.encodeError(error.message))
+    context.finishStream()
   }
 }

@@ -18,19 +18,19 @@ struct PullProgressReporter: Sendable {
   }
 
   /// Returns the progress lines for what has changed since the last call.
-  mutating func progress(_ state: ActiveImagePull, at now: Instant) -> [DatedBytes] {
+  mutating func newProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatedBytes] {
     var lines = headerLines()
-    for (layer, state) in state.progress(at: now) { lines += layerLines(layer, state) }
+    for (layer, state) in state.progress(at: now) { lines += layerProgressLines(layer, state) }
     return lines
   }
 
   /// Returns the remaining lines once the image has been pulled.
   mutating func successLines(_ image: Image) -> [DatedBytes] {
-    completionLines(of: image) + [PullProgressReporter.statusLine(for: reference, isNew: isNew(image))]
+    completionLines(of: image) + [PullProgressReporter.statusLine(for: reference, isNew: isNewImage(image))]
   }
 
   /// Returns whether the pulled image differs from the one that had this name before, if any.
-  func isNew(_ image: Image) -> Bool { known != image.id }
+  func isNewImage(_ image: Image) -> Bool { known != image.id }
 
   /// Returns the final status line of a pull, whether of one tag or of all.
   static func statusLine(for reference: ImageReference, isNew: Bool) -> DatedBytes {
@@ -43,7 +43,7 @@ struct PullProgressReporter: Sendable {
   mutating func completionLines(of image: Image) -> [DatedBytes] {
     var lines = headerLines()
     // If no layer progress was reported, the image was already present, and Docker lists no layers.
-    if !layers.isEmpty { for layer in image.layers { lines += layerLines(layer, .complete) } }
+    if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(layer, .complete) } }
     lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
     return lines
   }
@@ -55,7 +55,7 @@ struct PullProgressReporter: Sendable {
     return [ProgressLine(status: "Pulling from \(reference.path)", id: tag).bytes]
   }
 
-  private mutating func layerLines(_ layer: Image.Layer, _ state: ActiveImagePull.LayerState) -> [DatedBytes] {
+  private mutating func layerProgressLines(_ layer: Image.Layer, _ state: ActiveImagePull.LayerState) -> [DatedBytes] {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
     let lines = story.progressLines(state).map(\.bytes)
     layers[layer.digest] = story
@@ -89,25 +89,25 @@ private struct LayerProgressReporter: Sendable {
       return [line("Already exists")]
     }
     var lines: [ProgressLine] = []
-    if advance(.listed) { lines.append(line("Pulling fs layer")) }
+    if advancePhase(.listed) { lines.append(line("Pulling fs layer")) }
     switch state {
     case .alreadyExists: break
-    case .waiting: if advance(.waiting) { lines.append(line("Waiting")) }
+    case .waiting: if advancePhase(.waiting) { lines.append(line("Waiting")) }
     case .downloading(let bytes):
-      _ = advance(.downloading)
+      _ = advancePhase(.downloading)
       lines.append(ProgressLine(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
-      if advance(.downloaded) { lines += [line("Verifying Checksum"), line("Download complete")] }
+      if advancePhase(.downloaded) { lines += [line("Verifying Checksum"), line("Download complete")] }
     }
     if case .extracting(let bytes) = state {
       lines.append(ProgressLine(status: "Extracting", layer: id, current: bytes, total: layer.size))
     }
-    if state == .complete && advance(.complete) { lines.append(line("Pull complete")) }
+    if state == .complete && advancePhase(.complete) { lines.append(line("Pull complete")) }
     return lines
   }
 
   /// Advances to a later phase. Returns false if the layer has already reached it.
-  private mutating func advance(_ next: Phase) -> Bool {
+  private mutating func advancePhase(_ next: Phase) -> Bool {
     if phase.rawValue >= next.rawValue { return false }
     phase = next
     return true

@@ -8,7 +8,7 @@ import Workloads
 /// repository are pushed in turn.
 ///
 /// Source: moby/moby `distribution/push_v2.go` (`pushRepository`).
-struct PushOperation: EngineOperation {
+struct ImagePushOperation: EngineOperation {
   private let wanted: ImageReference
   private let login: String
   /// The references still to push; the last is pushed next.
@@ -26,25 +26,25 @@ struct PushOperation: EngineOperation {
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let repository = "\(wanted.domain)/\(wanted.path)"
-    context.send(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
-    if wanted.digest != nil { return fail("cannot push a digest reference", &context) }
-    let known = node.engine.tagged(wanted)
+    context.sendBody(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
+    if wanted.digest != nil { return finishWithError("cannot push a digest reference", &context) }
+    let known = node.engine.localTags(wanted)
     if wanted.tag == nil {
       remaining = known.isEmpty ? [wanted.withDefaultTag] : known.reversed()
     } else if !known.isEmpty, !known.contains(wanted) {
-      return fail("tag does not exist: \(wanted.familiar)", &context)
+      return finishWithError("tag does not exist: \(wanted.familiar)", &context)
     } else {
       remaining = [wanted]
     }
-    pushNext(&context, on: &node)
+    pushNextTag(&context, on: &node)
   }
 
-  private mutating func pushNext(_ context: inout OperationContext, on node: inout SwarmNode) {
-    guard let next = remaining.popLast() else { return context.finish() }
+  private mutating func pushNextTag(_ context: inout OperationContext, on node: inout SwarmNode) {
+    guard let next = remaining.popLast() else { return context.finishStream() }
     reference = next
     let now = context.now
     let login = login
-    let digest = (try? node.engine.findImage(next.familiar)).map { ImageArchive.digest(of: $0, on: node.engine) }
+    let digest = (try? node.engine.findImage(next.familiar)).map { ImageArchiveWriter.manifestDigest(of: $0, on: node.engine) }
     do throws(EngineError) {
       let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
         try engine.beginPush(next, digest: digest ?? "", login: login, at: now)
@@ -52,37 +52,37 @@ struct PushOperation: EngineOperation {
       push = begun
       image = node.engine.activePush(begun)?.image
     } catch {
-      fail(error.message, &context)
+      finishWithError(error.message, &context)
     }
   }
 
-  private func fail(_ message: String, _ context: inout OperationContext) {
-    context.send(ProgressLine.failure(message))
-    context.finish()
+  private func finishWithError(_ message: String, _ context: inout OperationContext) {
+    context.sendBody(ProgressLine.encodeError(message))
+    context.finishStream()
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = event else { return }
     let known = node.engine.activePush(push)?.known ?? []
     node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
-    if let error { return fail(error.message, &context) }
-    for layer in layers { context.send(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
+    if let error { return finishWithError(error.message, &context) }
+    for layer in layers { context.sendBody(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
     for layer in layers {
       let status = known.contains(layer.digest) ? "Layer already exists" : "Pushed"
-      context.send(ProgressLine(status: status, layer: layer.name).bytes)
+      context.sendBody(ProgressLine(status: status, layer: layer.name).bytes)
     }
     let tag = reference.tag ?? ""
-    let size = DistributionOperation.manifestSize(of: image)
-    context.send(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
-    context.send(
-      ProgressLine.auxMessage { writer in
+    let size = DistributionInspectOperation.manifestSize(of: image)
+    context.sendBody(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
+    context.sendBody(
+      ProgressLine.encodeAuxMessage { writer in
         writer.field("Tag", tag)
         writer.field("Digest", image.digest)
         writer.field("Size", size)
       })
-    pushNext(&context, on: &node)
+    pushNextTag(&context, on: &node)
   }
 
   /// The layers' short names, topmost first, as pushes list them.
@@ -93,7 +93,7 @@ struct PushOperation: EngineOperation {
 
 extension Engine {
   /// Returns all local tags of a repository, sorted.
-  fileprivate func tagged(_ repository: ImageReference) -> [ImageReference] {
+  fileprivate func localTags(_ repository: ImageReference) -> [ImageReference] {
     let known = images.flatMap { tagsAndDigests(of: $0.id).tags }.sorted()
     return known.compactMap { try? ImageReference($0) }.filter { $0.familiarName == repository.familiarName }
   }

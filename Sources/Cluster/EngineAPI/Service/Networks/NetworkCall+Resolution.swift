@@ -7,7 +7,7 @@ import SwarmNode
 
 extension NetworkCall {
   /// Returns the operation that executes the network call. A manager queries the swarm first, whatever the network.
-  func resolve(for version: APIVersion) -> CallOutcome {
+  func makeOperation(for version: APIVersion) -> APICallOutcome {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
     case .inspect(let term, let scope, let isVerbose):

@@ -43,39 +43,39 @@ struct NetworkConnectOperation: EngineOperation {
           }
         }
         attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, asking: settings?.address, at: context.now)
-        attaching?.begin(context.id, on: &node, at: context.now)
+        attaching?.requestAttachment(context.id, on: &node, at: context.now)
       } else {
-        try connect(key, to: term, at: context.now, on: &node)
-        context.respond(.empty())
+        try connectContainer(key, to: term, at: context.now, on: &node)
+        context.respond(.emptyResponse())
       }
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    switch attaching?.handle(event, context, on: &node) {
+    switch attaching?.handleEvent(event, context, on: &node) {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
-    case .failed(let error): context.respond(.refusal(APIError(.system, error.message)))
+    case .failed(let error): context.respond(.errorResponse(APIError(.system, error.message)))
     case .attached(let place, let address):
       if settings == nil { settings = EndpointSettings() }
       if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
       node.addAttachment(place)
       do throws(APIError) {
-        try connect(.id(place.container), to: place.network.description, at: context.now, on: &node)
-        context.respond(.empty())
+        try connectContainer(.id(place.container), to: place.network.description, at: context.now, on: &node)
+        context.respond(.emptyResponse())
       } catch {
         node.releaseAttachments(of: place.container, on: place.network, at: context.now)
-        context.respond(.refusal(error))
+        context.respond(.errorResponse(error))
       }
     }
   }
 
-  private func connect(
+  private func connectContainer(
     _ key: ContainerKey, to term: String, at now: Instant, on node: inout SwarmNode
   ) throws(APIError) {
     let settings = settings

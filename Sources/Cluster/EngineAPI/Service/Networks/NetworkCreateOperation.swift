@@ -11,10 +11,10 @@ import SwarmNode
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`postNetworkCreate`), `daemon/network.go`.
 struct NetworkCreateOperation: EngineOperation {
-  private let creation: NetworkCreation
+  private let creation: NetworkCreateRequest
   private var isAwaitingCreation = false
 
-  init(_ creation: NetworkCreation) { self.creation = creation }
+  init(_ creation: NetworkCreateRequest) { self.creation = creation }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if !node.requestSwarmNetworks(.named(creation.name), for: context.id, at: context.now) {
@@ -22,7 +22,7 @@ struct NetworkCreateOperation: EngineOperation {
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
@@ -31,7 +31,7 @@ struct NetworkCreateOperation: EngineOperation {
     } else if completion.networks.isEmpty {
       createNetwork(&context, on: &node)
     } else {
-      context.respond(.refusal(APIError(.network(.nameInUse(creation.name)))))
+      context.respond(.errorResponse(APIError(.network(.nameInUse(creation.name)))))
     }
   }
 
@@ -64,7 +64,7 @@ struct NetworkCreateOperation: EngineOperation {
       }
       context.respond(EngineAnswer(.success(.created(id: id.description, warnings: [])), as: .networkCreated))
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
@@ -84,7 +84,7 @@ struct NetworkCreateOperation: EngineOperation {
 
 extension EngineNetworkSpec {
   /// Creates the spec of a local network from a client's request.
-  init(_ creation: NetworkCreation) {
+  init(_ creation: NetworkCreateRequest) {
     self.init(creation.name)
     driver = creation.driver.isEmpty ? "bridge" : creation.driver
     scope = creation.scope

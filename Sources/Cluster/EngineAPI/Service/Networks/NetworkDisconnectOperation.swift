@@ -27,11 +27,11 @@ struct NetworkDisconnectOperation: EngineOperation {
       if force && (try? node.engine.container(.typed(container))) == nil {
         let record = try withAPIError { () throws(EngineError) in try node.engine.findNetwork(term) }
         // With force, an endpoint without a container can be removed too: the routing mesh's or a load balancer's.
-        guard node.sandbox(on: record.id)?.name == container else {
+        guard node.sandboxEndpoint(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
         }
         try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandbox(from: record.id) }
-        return context.respond(.empty())
+        return context.respond(.emptyResponse())
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.disconnectContainer(.typed(container), from: term, isForced: force, at: now, into: &out)
@@ -39,13 +39,13 @@ struct NetworkDisconnectOperation: EngineOperation {
       if let record, let known = try? node.engine.container(.typed(container)) {
         node.releaseAttachments(of: known.id, on: record.id, at: now)
       }
-      context.respond(.empty())
+      context.respond(.emptyResponse())
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {}
 }

@@ -33,52 +33,52 @@ struct NetworkInspectOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
-      find(among: [], &context, on: &node)
+      findNetwork(among: [], &context, on: &node)
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch event {
-    case .due: finish(&context, on: node, tasks: [])
+    case .due: respondWithNetwork(&context, on: node, tasks: [])
     case .completion(let completion):
-      if view == nil { return find(among: completion.networks, &context, on: &node) }
+      if view == nil { return findNetwork(among: completion.networks, &context, on: &node) }
       switch completion.controlResult {
       case .success(.nodes(let reports)):
         nodes = reports
-        if !isVerbose { return finish(&context, on: node, tasks: []) }
+        if !isVerbose { return respondWithNetwork(&context, on: node, tasks: []) }
         var filter = TaskFilter()
         filter.runtimes = []
-        node.sendNodeRequest(.listTasks(filter), for: context.id, at: context.now)
-      case .success(.tasks(let tasks)): finish(&context, on: node, tasks: tasks)
-      case .success, .failure: finish(&context, on: node, tasks: [])
+        node.sendControlRequestAsNode(.listTasks(filter), for: context.id, at: context.now)
+      case .success(.tasks(let tasks)): respondWithNetwork(&context, on: node, tasks: tasks)
+      case .success, .failure: respondWithNetwork(&context, on: node, tasks: [])
       }
     case .notice, .store, .input, .inputEnded: break
     }
   }
 
-  private mutating func find(
+  private mutating func findNetwork(
     among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     let local = node.networksByAge.map { NetworkView($0, inUseOn: node) }
     do throws(APIError) {
-      let found = try NetworkLookup(local: local, swarm: swarm).inspect(term, scope: scope)
+      let found = try NetworkLookup(local: local, swarm: swarm).findForInspect(term, scope: scope)
       guard found.scope == "swarm" && found.containers != nil && found.driver == "overlay" else {
-        return context.respond(.network(found))
+        return context.respond(.networkResponse(found))
       }
       view = found
       nextDeadline = context.now + NetworkInspectOperation.timeout
-      node.sendNodeRequest(.listNodes(NodeFilter()), for: context.id, at: context.now)
+      node.sendControlRequestAsNode(.listNodes(NodeFilter()), for: context.id, at: context.now)
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 
-  private mutating func finish(_ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]) {
+  private mutating func respondWithNetwork(_ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]) {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)
     if isVerbose { view.addServices(tasks, nodes: nodes ?? [], on: node) }
-    context.respond(.network(view))
+    context.respond(.networkResponse(view))
   }
 }

@@ -24,7 +24,7 @@ struct NetworkListOperation: EngineOperation {
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if case .completion(let completion) = event { respondWithList(completion.networks, &context, node) }
@@ -37,6 +37,6 @@ struct NetworkListOperation: EngineOperation {
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }
-    context.respond(.networks(views.filter(filter.matches)))
+    context.respond(.networkListResponse(views.filter(filter.matches)))
   }
 }

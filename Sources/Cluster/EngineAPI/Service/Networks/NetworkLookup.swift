@@ -21,25 +21,25 @@ public struct NetworkLookup {
   }
 
   /// Finds the network to inspect. A non-empty `scope` restricts the search.
-  public func inspect(_ term: String, scope: String) throws(APIError) -> NetworkView {
+  public func findForInspect(_ term: String, scope: String) throws(APIError) -> NetworkView {
     let here = local.filter { scope.isEmpty || $0.scope == scope }
     if let hit = here.first(where: { $0.id == term }) { return hit }
-    if let hit = byControlAPI(term), hit.id.description.hasPrefix(term) || scope == "swarm" {
+    if let hit = findSwarmNetwork(term), hit.id.description.hasPrefix(term) || scope == "swarm" {
       let id = hit.id.description
       return here.first { $0.id == id && ($0.name == term || $0.id.hasPrefix(term)) } ?? NetworkView(hit)
     }
-    return try unique(term, here + swarmOnlyNetworks(here).filter { scope.isEmpty || $0.scope == scope })
+    return try findUniqueNetwork(term, here + swarmOnlyNetworks(here).filter { scope.isEmpty || $0.scope == scope })
   }
 
   /// Finds the one network that `term` identifies, for removal.
-  public func unique(_ term: String) throws(APIError) -> NetworkView {
+  public func findUniqueNetwork(_ term: String) throws(APIError) -> NetworkView {
     let all = local + swarmOnlyNetworks(local)
     if let hit = all.first(where: { $0.id == term }) { return hit }
-    return try unique(term, all)
+    return try findUniqueNetwork(term, all)
   }
 
   /// Returns the network that a control API lookup would find, including predefined networks.
-  private func byControlAPI(_ term: String) -> Network? {
+  private func findSwarmNetwork(_ term: String) -> Network? {
     if let hit = swarm.first(where: { $0.id.description == term }) { return hit }
     if let hit = swarm.first(where: { $0.spec.annotations.name == term }) { return hit }
     let hits = swarm.filter { $0.id.description.hasPrefix(term) }
@@ -51,7 +51,7 @@ public struct NetworkLookup {
     swarm.filter { !$0.isPredefined }.map(NetworkView.init).filter { view in !here.contains { $0.id == view.id } }
   }
 
-  private func unique(_ term: String, _ networks: [NetworkView]) throws(APIError) -> NetworkView {
+  private func findUniqueNetwork(_ term: String, _ networks: [NetworkView]) throws(APIError) -> NetworkView {
     let named = networks.filter { $0.name == term }
     if named.count == 1 { return named[0] }
     if named.count > 1 { throw ambiguityError(term, named.count, "name") }
@@ -68,10 +68,10 @@ public struct NetworkLookup {
 
 extension EngineAnswer {
   /// Returns a JSON response with one network.
-  public static func network(_ network: NetworkView) -> EngineAnswer { .json { $0.writeNetwork(network) } }
+  public static func networkResponse(_ network: NetworkView) -> EngineAnswer { .jsonResponse { $0.writeNetwork(network) } }
 
   /// Returns a JSON response with a list of networks.
-  public static func networks(_ networks: [NetworkView]) -> EngineAnswer {
-    .json { $0.array(networks) { $0.writeNetwork($1) } }
+  public static func networkListResponse(_ networks: [NetworkView]) -> EngineAnswer {
+    .jsonResponse { $0.array(networks) { $0.writeNetwork($1) } }
   }
 }

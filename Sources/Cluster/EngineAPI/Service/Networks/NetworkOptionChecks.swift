@@ -8,7 +8,7 @@ import SimBase
 // Source: moby/moby `daemon/libnetwork/drivers/bridge/bridge_linux.go` (`fromLabels`, `Validate`, `Conflicts`),
 // `daemon/libnetwork/controller.go` (`getIPAMDriver`), `daemon/network.go` (`createNetwork`).
 
-extension NetworkCreation {
+extension NetworkCreateRequest {
   private static let flags: Set<String> = [
     "com.docker.network.bridge.default_bridge", "com.docker.network.bridge.enable_icc",
     "com.docker.network.bridge.enable_ip_masquerade", "com.docker.network.bridge.inhibit_ipv4",
@@ -36,10 +36,10 @@ extension NetworkCreation {
 
   private func checkBridgeOptions(on engine: Engine, at now: Instant) throws(APIError) {
     for (key, value) in options {
-      if let reason = NetworkCreation.validationError(of: key, value) {
+      if let reason = NetworkCreateRequest.validationError(of: key, value) {
         throw APIError(.invalidParameter, "failed to parse \(key) value: \(value) (\(reason))")
       }
-      if NetworkCreation.modes.contains(key), value == "isolated", !isInternal {
+      if NetworkCreateRequest.modes.contains(key), value == "isolated", !isInternal {
         throw APIError(.system, "gateway mode 'isolated' can only be used for an internal network")
       }
     }
@@ -59,8 +59,8 @@ extension NetworkCreation {
 
   /// Returns the reason why a bridge option's value cannot be parsed; nil if it is valid.
   private static func validationError(of key: String, _ value: String) -> String? {
-    if key == "com.docker.network.driver.mtu", case .failure(let failure) = GoNumber.parseInt(value) {
-      return failure.message(of: "Atoi", value)
+    if key == "com.docker.network.driver.mtu", case .failure(let failure) = GoNumberParser.parseInt(value) {
+      return failure.goErrorMessage(of: "Atoi", value)
     }
     if flags.contains(key), Bool(go: value) == nil {
       return "strconv.ParseBool: parsing \(value.goQuoted): invalid syntax"

@@ -20,17 +20,17 @@ struct NetworkPruneOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
-      try filters.validate("label", "label!", "until")
-      until = try filters.until(at: context.now)
+      try filters.validateNames("label", "label!", "until")
+      until = try filters.parseUntil(at: context.now)
     } catch {
-      return context.respond(.refusal(error))
+      return context.respond(.errorResponse(error))
     }
     if !node.requestSwarmNetworks(NetworkFilter(), for: context.id, at: context.now) {
-      finish(&context, on: &node)
+      pruneLocalNetworksAndRespond(&context, on: &node)
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
@@ -38,7 +38,7 @@ struct NetworkPruneOperation: EngineOperation {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in
         let spec = candidate.value.spec
-        return !spec.isIngress && isOld(candidate.value.meta.createdAt) && matchesLabelFilters(spec.annotations.labels)
+        return !spec.isIngress && matchesUntilFilter(candidate.value.meta.createdAt) && matchesLabelFilters(spec.annotations.labels)
       }
     } else if let tried = candidates.popLast(), case .success = completion.controlResult {
       // The swarm refuses to remove a network that is in use.
@@ -47,22 +47,22 @@ struct NetworkPruneOperation: EngineOperation {
     if let next = candidates.last {
       node.sendControlRequest(.removeNetwork(next.value.id.description), for: context.id, at: context.now)
     } else {
-      finish(&context, on: &node)
+      pruneLocalNetworksAndRespond(&context, on: &node)
     }
   }
 
-  private func isOld(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
+  private func matchesUntilFilter(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
   private func matchesLabelFilters(_ labels: Labels) -> Bool {
-    filters.hasLabels("label", labels) && filters.lacksLabels(labels)
+    filters.matchesLabels("label", labels) && filters.passesNegatedLabelFilter(labels)
   }
 
-  private mutating func finish(
+  private mutating func pruneLocalNetworksAndRespond(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
     for record in node.networksByAge
-    where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && isOld(record.created)
-      && matchesLabelFilters(record.labels) && node.gatewaySandbox(on: record.id.description) == nil
+    where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && matchesUntilFilter(record.created)
+      && matchesLabelFilters(record.labels) && node.gatewaySandboxEndpoint(on: record.id.description) == nil
     {
       let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(record.id.description, at: now, into: &out)
@@ -70,6 +70,6 @@ struct NetworkPruneOperation: EngineOperation {
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
-    context.respond(.json { writer in writer.object { $0.fieldOrNull("NetworksDeleted", removed) } })
+    context.respond(.jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", removed) } })
   }
 }

@@ -16,26 +16,26 @@ struct NetworkRemoveOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
-      remove(among: [], &context, on: &node)
+      removeNetwork(among: [], &context, on: &node)
     }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
     if isBeingRemoved {
       context.respond(EngineAnswer(completion.controlResult, as: .noContent))
     } else {
-      remove(among: completion.networks, &context, on: &node)
+      removeNetwork(among: completion.networks, &context, on: &node)
     }
   }
 
-  private mutating func remove(
+  private mutating func removeNetwork(
     among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
-      let found = try NetworkLookup(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).unique(term)
+      let found = try NetworkLookup(local: node.networksByAge.map { NetworkView($0) }, swarm: swarm).findUniqueNetwork(term)
       let now = context.now
       if found.scope == "swarm" {
         // A worker reports the ingress network as not found.
@@ -46,16 +46,16 @@ struct NetworkRemoveOperation: EngineOperation {
         node.sendControlRequest(.removeNetwork(found.id), for: context.id, at: now)
         return
       }
-      if let sandbox = node.gatewaySandbox(on: found.id) {
+      if let sandbox = node.gatewaySandboxEndpoint(on: found.id) {
         let endpoint = "name:\"\(sandbox.name)\" id:\"\(sandbox.id.prefix(12))\""
         throw APIError(.network(.activeEndpoints(found.name, endpoints: [endpoint])))
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(found.id, at: now, into: &out)
       }
-      context.respond(.empty(204))
+      context.respond(.emptyResponse(204))
     } catch {
-      context.respond(.refusal(error))
+      context.respond(.errorResponse(error))
     }
   }
 }

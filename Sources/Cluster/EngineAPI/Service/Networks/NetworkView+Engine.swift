@@ -45,13 +45,13 @@ extension NetworkView {
         ipv4: "\(member.address)/\(length)",
         ipv6: member.address6.map { "\($0)/\(record.ipv6Config?.subnet.length ?? 0)" } ?? "")
     }
-    if let sandbox = node.sandbox(on: record.id) { endpoints.append(sandbox) }
+    if let sandbox = node.sandboxEndpoint(on: record.id) { endpoints.append(sandbox) }
     containers = endpoints.sorted { $0.key < $1.key }
   }
 
   /// Returns the node's own endpoint on a network: the routing mesh's on ingress and on the gateway bridge, or the load
   /// balancer's on an overlay that local containers use.
-  fileprivate static func sandbox(on record: NetworkRecord, isUsed: Bool, _ node: SwarmNode) -> Endpoint? {
+  fileprivate static func sandboxEndpoint(on record: NetworkRecord, isUsed: Bool, _ node: SwarmNode) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
     if record.name == Engine.gatewayBridge {
@@ -95,17 +95,17 @@ extension NetworkView {
 
 extension SwarmNode {
   /// Returns the node's own ingress or load balancer endpoint on a network.
-  func sandbox(on id: EngineNetworkID) -> NetworkView.Endpoint? {
+  func sandboxEndpoint(on id: EngineNetworkID) -> NetworkView.Endpoint? {
     guard let record = engine.network(id) else { return nil }
-    return NetworkView.sandbox(on: record, isUsed: !engine.networkMembers(of: id).isEmpty, self)
+    return NetworkView.sandboxEndpoint(on: record, isUsed: !engine.networkMembers(of: id).isEmpty, self)
   }
 
   /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.
-  func gatewaySandbox(on network: String) -> NetworkView.Endpoint? {
+  func gatewaySandboxEndpoint(on network: String) -> NetworkView.Endpoint? {
     guard let record = engine.networks.first(where: { $0.id.description == network }),
       record.name == Engine.gatewayBridge
     else { return nil }
-    return NetworkView.sandbox(on: record, isUsed: false, self)
+    return NetworkView.sandboxEndpoint(on: record, isUsed: false, self)
   }
 }
 

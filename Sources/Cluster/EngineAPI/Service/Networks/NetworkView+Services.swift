@@ -5,7 +5,7 @@ import SwarmModel
 import SwarmNode
 
 /// A service as `docker network inspect --verbose` shows it. Standalone containers appear as one unnamed service.
-struct NetworkService: Sendable, Equatable {
+struct NetworkServiceView: Sendable, Equatable {
   /// A task of the service.
   struct Task: Sendable, Equatable {
     /// The container's name.
@@ -37,13 +37,13 @@ extension NetworkView {
   /// has seen. The names of standalone containers on other nodes are invented.
   mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeReport], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
-    var found = SortedMap<String, NetworkService>()
-    let here = tasks.map(\.value).filter { $0.status.state == .running && address(of: $0) != nil }
+    var found = SortedMap<String, NetworkServiceView>()
+    let here = tasks.map(\.value).filter { $0.status.state == .running && networkAddress(of: $0) != nil }
     for task in here.sorted(by: { ($0.meta.createdAt, $0.id) < ($1.meta.createdAt, $1.id) }) {
-      guard let address = address(of: task) else { continue }
+      guard let address = networkAddress(of: task) else { continue }
       let isPlain = task.serviceID == nil
       let key = isPlain ? "" : task.serviceSpec.value.annotations.name
-      var service = found[key] ?? NetworkService(name: key, virtualIP: "<nil>")
+      var service = found[key] ?? NetworkServiceView(name: key, virtualIP: "<nil>")
       if found[key] == nil, !isPlain {
         service.mark = 256 + found.keys.count { !$0.isEmpty }
         if let virtual = task.endpoint?.virtualIPs.first(where: { $0.network.description == id }) {
@@ -56,16 +56,16 @@ extension NetworkView {
       let local = own.first { $0.address.description == address }
       let host = nodes.first { $0.node.value.id == task.nodeID }?.node.value.status.addr ?? ""
       service.tasks.append(
-        NetworkService.Task(
+        NetworkServiceView.Task(
           name: isPlain ? local?.name ?? String(task.id.description.prefix(12)) : task.name,
-          endpoint: local?.endpoint.description ?? endpoint(of: task)?.description ?? "",
+          endpoint: local?.endpoint.description ?? endpointID(of: task)?.description ?? "",
           address: address, host: host))
       found[key] = service
     }
     services = found.values
   }
 
-  private func endpoint(of task: SwarmTask) -> EndpointID? {
+  private func endpointID(of task: SwarmTask) -> EndpointID? {
     guard let container = (task.status.container?.containerID).flatMap({ ContainerID($0) }),
       let network = EngineNetworkID(id)
     else { return nil }
@@ -73,7 +73,7 @@ extension NetworkView {
   }
 
   /// A task's address on this network; nil where it has none.
-  private func address(of task: SwarmTask) -> String? {
+  private func networkAddress(of task: SwarmTask) -> String? {
     let attachment = task.networks.first { $0.network.value.id.description == id }
     return attachment?.addresses.first.map { String($0.prefix { $0 != "/" }) }
   }

@@ -59,34 +59,34 @@ struct SwarmNetworkAttacher: Sendable {
     return nil
   }
 
-  mutating func begin(_ id: RequestID, on node: inout SwarmNode, at now: Instant) {
+  mutating func requestAttachment(_ id: RequestID, on node: inout SwarmNode, at now: Instant) {
     guard let own = node.nodeID else { return }
     let request = AttachmentRequest(
       container: container.description, network: name, addresses: address.map { [$0.description] } ?? [], node: own)
-    node.sendNodeRequest(.attachNetwork(request), for: id, at: now)
+    node.sendControlRequestAsNode(.attachNetwork(request), for: id, at: now)
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {
     switch event {
     case .due:
-      if context.now >= deadline { return giveUp(context, on: &node) }
+      if context.now >= deadline { return failAfterTimeout(context, on: &node) }
       nextDeadline = deadline
       if let attachment {
-        node.sendNodeRequest(.getTask(attachment.description), for: context.id, at: context.now)
+        node.sendControlRequestAsNode(.getTask(attachment.description), for: context.id, at: context.now)
       }
     case .completion(let completion):
       switch completion.controlResult {
       case .failure(let error):
         // Only a permission error has its own status.
         let cause: APIError.Cause = error.cause == .control(.permissionDenied) ? .forbidden : .system
-        return failed(cause, error.message)
+        return failureOutcome(cause, error.message)
       case .success(.attached(let task)):
         attachment = task
         nextDeadline = context.now + SwarmNetworkAttacher.pollInterval
       case .success(.task(let task)):
-        if let outcome = join(task.value, on: &node, at: context.now) { return outcome }
+        if let outcome = createLocalNetwork(task.value, on: &node, at: context.now) { return outcome }
         nextDeadline = min(deadline, context.now + SwarmNetworkAttacher.pollInterval)
       case .success: break
       }
@@ -96,7 +96,7 @@ struct SwarmNetworkAttacher: Sendable {
   }
 
   /// Creates the network on this node once the attachment task has its address.
-  private func join(
+  private func createLocalNetwork(
     _ task: SwarmTask, on node: inout SwarmNode, at now: Instant
   ) -> Outcome? {
     guard let given = task.networks.first, let cidr = given.addresses.first,
@@ -114,11 +114,11 @@ struct SwarmNetworkAttacher: Sendable {
   }
 
   /// Returns the failure after a timeout. If an attachment task exists but got no address, the task is released.
-  private func giveUp(
+  private func failAfterTimeout(
     _ context: OperationContext, on node: inout SwarmNode
   ) -> Outcome {
-    guard let attachment, let own = node.nodeID else { return failed(.system, "context deadline exceeded") }
-    node.sendNodeRequest(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
+    guard let attachment, let own = node.nodeID else { return failureOutcome(.system, "context deadline exceeded") }
+    node.sendControlRequestAsNode(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
     return .failed(
       APIError(
         .system,
@@ -126,7 +126,7 @@ struct SwarmNetworkAttacher: Sendable {
           + "context deadline exceeded"))
   }
 
-  private func failed(_ cause: APIError.Cause, _ text: String) -> Outcome {
+  private func failureOutcome(_ cause: APIError.Cause, _ text: String) -> Outcome {
     .failed(APIError(cause, "Could not attach to network \(name): \(text)"))
   }
 }

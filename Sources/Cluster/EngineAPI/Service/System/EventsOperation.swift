@@ -23,20 +23,20 @@ struct EventsOperation: EngineOperation {
     } else {
       next = query.since.map { node.engine.firstEventNumber(since: $0) } ?? 0
     }
-    sendNew(&context, node)
-    if let until = query.until, until <= context.now { return context.finish() }
+    sendNewEvents(&context, node)
+    if let until = query.until, until <= context.now { return context.finishStream() }
     isFollowing = true
     node.updateEngine(at: context.now) { engine, _ in engine.followEvents() }
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     switch event {
-    case .notice(.eventsAdded): sendNew(&context, node)
+    case .notice(.eventsAdded): sendNewEvents(&context, node)
     case .due:
-      sendNew(&context, node)
-      context.finish()
+      sendNewEvents(&context, node)
+      context.finishStream()
       abandon(at: context.now, on: &node)
     default: break
     }
@@ -48,7 +48,7 @@ struct EventsOperation: EngineOperation {
     node.updateEngine(at: now) { engine, _ in engine.unfollowEvents() }
   }
 
-  private mutating func sendNew(_ context: inout OperationContext, _ node: SwarmNode) {
+  private mutating func sendNewEvents(_ context: inout OperationContext, _ node: SwarmNode) {
     var lines = DatedBytes()
     for event in node.engine.events(from: next) {
       if let until = query.until, event.instant > until { continue }
@@ -56,7 +56,7 @@ struct EventsOperation: EngineOperation {
       if query.matches(view) { lines.append(view.line) }
     }
     next = node.engine.eventEnd
-    context.send(lines)
+    context.sendBody(lines)
   }
 }
 

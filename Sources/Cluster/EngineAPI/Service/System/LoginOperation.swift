@@ -8,7 +8,7 @@ import SwarmNode
 /// **Differs from Docker:** an external registry accepts any credentials.
 ///
 /// Source: moby/moby `registry/auth.go` (`loginV2`).
-struct LoginOperation: EngineOperation {
+struct RegistryLoginOperation: EngineOperation {
   private let login: RegistryLogin?
   private let host: String
   private var call: RegistryCallID?
@@ -21,29 +21,29 @@ struct LoginOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
-      return context.respond(response(to: .unknownHost))
+      return context.respond(loginResponse(to: .unknownHost))
     }
     guard let login else {
       let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
-      return context.respond(.refusal(APIError(.unauthorized, text)))
+      return context.respond(.errorResponse(APIError(.unauthorized, text)))
     }
     call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
-    if case .notice(.registryReplied(let id, let reply)) = event, id == call { context.respond(response(to: reply)) }
+  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+    if case .notice(.registryReplied(let id, let reply)) = event, id == call { context.respond(loginResponse(to: reply)) }
   }
 
-  private func response(to reply: RegistryReply) -> EngineAnswer {
+  private func loginResponse(to reply: RegistryReply) -> EngineAnswer {
     switch reply {
-    case .unknownHost: .refusal(APIError(.registryUnreachable(host)))
-    case .refused: .refusal(APIError(.registryRefused(host)))
-    case .plainText: .refusal(APIError(.registrySpeaksNoTLS(host)))
-    case .unavailable(let why): .refusal(APIError(.system, why))
+    case .unknownHost: .errorResponse(APIError(.registryUnreachable(host)))
+    case .refused: .errorResponse(APIError(.registryRefused(host)))
+    case .plainText: .errorResponse(APIError(.registrySpeaksNoTLS(host)))
+    case .unavailable(let why): .errorResponse(APIError(.system, why))
     case .unauthorized:
-      .refusal(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
+      .errorResponse(APIError(.system, "login attempt to http://\(host)/v2/ failed with status: 401 Unauthorized"))
     case .elsewhere, .absent, .tags, .found, .stored, .failed:
-      .json { writer in
+      .jsonResponse { writer in
         writer.object { writer in
           writer.field("IdentityToken", "")
           writer.field("Status", "Login Succeeded")

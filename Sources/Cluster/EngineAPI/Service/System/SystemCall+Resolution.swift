@@ -4,21 +4,21 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-extension SystemCall {
+extension EngineSystemCall {
   /// Executes an engine-wide API call and returns its response, or returns the operation that will complete it.
   ///
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
-  func resolve(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> CallOutcome {
+  func execute(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> APICallOutcome {
     switch self {
     case .events(let query): return .operation(EventsOperation(query))
-    case .diskUsage(let kinds): return .answer(.diskUsage(kinds, node.engine, at: now, for: version))
-    case .login(let user, let password, let server): return .operation(LoginOperation(user, password, at: server))
+    case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, node.engine, at: now, for: version))
+    case .login(let user, let password, let server): return .operation(RegistryLoginOperation(user, password, at: server))
     case .showFiles(let path, let archive):
       guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
         throw APIError(.notFound, "page not found")
       }
       node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(archive, at: path, now) }
-      return .answer(.empty())
+      return .answer(.emptyResponse())
     case .pruneBuilds(let filters): return .answer(try .pruneBuildCache(filters, on: &node, at: now))
     }
   }
@@ -26,11 +26,11 @@ extension SystemCall {
 
 extension EngineAnswer {
   /// Returns the `docker system df` response for the given object types.
-  static func diskUsage(
+  static func diskUsageResponse(
     _ kinds: [DiskUsageKind], _ engine: Engine, at now: Instant, for version: APIVersion
   ) -> EngineAnswer {
     let usage = engine.diskUsage
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.object { writer in
         if kinds.contains(.image) { writer.writeImageUsage(usage, engine, version) }
         if kinds.contains(.container) {
@@ -42,7 +42,7 @@ extension EngineAnswer {
           }
         }
         if kinds.contains(.volume) {
-          writer.objectArrayField("Volumes", usage.volumes) { writer, entry in
+          writer.writeObjectArray("Volumes", usage.volumes) { writer, entry in
             writer.writeVolume(entry.volume)
             writer.object("UsageData") { writer in
               writer.field("RefCount", entry.users)

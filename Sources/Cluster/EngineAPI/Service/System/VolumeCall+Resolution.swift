@@ -7,66 +7,66 @@ extension VolumeCall {
   /// Executes the volume call on the engine, or returns an operation if it may concern a cluster volume.
   ///
   /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/volume/service/service.go`.
-  func resolve(
+  func execute(
     on node: inout SwarmNode, at now: Instant
-  ) throws(APIError) -> CallOutcome {
+  ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let filters, let knowsSwarm):
       let volumes = try VolumeCall.matchingVolumes(filters, node.engine)
-      if knowsSwarm && node.swarmStatus == .manager { return .operation(VolumeOperation(.list(volumes))) }
-      return .answer(.volumes(volumes, [], warnings: []))
+      if knowsSwarm && node.swarmStatus == .manager { return .operation(ClusterVolumeOperation(.list(volumes))) }
+      return .answer(.volumeListResponse(volumes, [], warnings: []))
     case .inspect(let name, let knowsSwarm):
       if knowsSwarm && node.swarmStatus == .manager && !node.engine.has(volume: name) {
-        return .operation(VolumeOperation(.inspect(name)))
+        return .operation(ClusterVolumeOperation(.inspect(name)))
       }
       let volume = try withAPIError { () throws(EngineError) in try node.engine.findVolume(name) }
-      return .answer(.json { writer in writer.object { $0.writeVolume(volume) } })
+      return .answer(.jsonResponse { writer in writer.object { $0.writeVolume(volume) } })
     case .create(let request):
-      if let spec = request.cluster { return .operation(VolumeOperation(.create(spec))) }
+      if let spec = request.cluster { return .operation(ClusterVolumeOperation(.create(spec))) }
       let volume = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.createVolume(
           request.name, driver: request.driver.isEmpty ? "local" : request.driver, labels: request.labels,
           options: request.options,
           at: now, into: &out)
       }
-      return .answer(.json(201) { writer in writer.object { $0.writeVolume(volume) } })
+      return .answer(.jsonResponse(201) { writer in writer.object { $0.writeVolume(volume) } })
     case .update(let term, let version, let availability):
       if node.swarmStatus != .manager {
         throw APIError(.unavailable, "volume update only valid for cluster volumes, but swarm is unavailable")
       }
       return .operation(
-        VolumeOperation(.update(term, version: try Query.version(version, of: "swarm object"), availability)))
+        ClusterVolumeOperation(.update(term, version: try URLQuery.parseObjectVersion(version, of: "swarm object"), availability)))
     case .remove(let name, let force, let knowsSwarm):
       let asksSwarm = knowsSwarm && node.swarmStatus == .manager
       if asksSwarm && !force && !node.engine.has(volume: name) {
-        return .operation(VolumeOperation(.remove(name, force: false)))
+        return .operation(ClusterVolumeOperation(.remove(name, force: false)))
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(name, force: force, at: now, into: &out)
       }
       // A forced local removal does not reveal whether the volume existed, so the swarm is asked too.
-      if asksSwarm && force { return .operation(VolumeOperation(.remove(name, force: true))) }
-      return .answer(.empty(204))
-    case .prune(let filters): return .answer(try VolumeCall.prune(filters, on: &node, at: now))
+      if asksSwarm && force { return .operation(ClusterVolumeOperation(.remove(name, force: true))) }
+      return .answer(.emptyResponse(204))
+    case .prune(let filters): return .answer(try VolumeCall.pruneVolumes(filters, on: &node, at: now))
     }
   }
 
   private static func matchingVolumes(_ filters: FilterArguments, _ engine: Engine) throws(APIError) -> [Volume] {
-    try filters.validate("dangling", "name", "driver", "label")
-    let isDangling = try filters.flag("dangling")
+    try filters.validateNames("dangling", "name", "driver", "label")
+    let isDangling = try filters.parseBool("dangling")
     return engine.volumes.filter { volume in
       if let isDangling, isDangling != engine.containerIDs(ofVolume: volume.name).isEmpty { return false }
       return filters.matches("name", volume.name) && filters.matchesExactly("driver", volume.driver)
-        && filters.hasLabels("label", volume.labels ?? [:])
+        && filters.matchesLabels("label", volume.labels ?? [:])
     }
   }
 
-  private static func prune(
+  private static func pruneVolumes(
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> EngineAnswer {
-    try filters.validate("label", "label!", "all")
+    try filters.validateNames("label", "label!", "all")
     let all: Bool
-    do { all = try filters.flag("all") ?? false } catch {
+    do { all = try filters.parseBool("all") ?? false } catch {
       let word = filters["all"].first ?? ""
       throw APIError(error.cause, "invalid filter 'all': strconv.ParseBool: parsing \(word.goQuoted): invalid syntax")
     }
@@ -75,14 +75,14 @@ extension VolumeCall {
     for usage in node.engine.diskUsage.volumes where usage.users == 0 {
       let volume = usage.volume
       let labels = usage.volume.labels ?? [:]
-      if !all && !volume.isAnonymous || !filters.hasLabels("label", labels) || !filters.lacksLabels(labels) { continue }
+      if !all && !volume.isAnonymous || !filters.matchesLabels("label", labels) || !filters.passesNegatedLabelFilter(labels) { continue }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(volume.name, at: now, into: &out)
       }
       removed.append(volume.name)
       reclaimed += usage.size
     }
-    return .json { writer in
+    return .jsonResponse { writer in
       writer.object { writer in
         writer.field("VolumesDeleted", removed)
         writer.field("SpaceReclaimed", reclaimed)

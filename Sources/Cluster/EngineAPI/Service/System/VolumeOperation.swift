@@ -10,7 +10,7 @@ import SwarmNode
 /// It sends one control API request; after creating a volume, it sends a second to fetch it.
 ///
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
-struct VolumeOperation: EngineOperation {
+struct ClusterVolumeOperation: EngineOperation {
   /// The requested cluster volume operation.
   enum Action: Sendable {
     /// Lists the cluster volumes after these local ones.
@@ -27,34 +27,34 @@ struct VolumeOperation: EngineOperation {
   init(_ request: Action) { self.action = request }
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if let refusal = node.swarmStatus.notManagerError { return context.respond(.refusal(refusal)) }
+    if let refusal = node.swarmStatus.notManagerError { return context.respond(.errorResponse(refusal)) }
     node.sendControlRequest(action.request, for: context.id, at: context.now)
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = event else { return }
     switch (action, completion.controlResult) {
     case (.list(let volumes), .success(.volumes(let cluster))):
-      context.respond(.volumes(volumes, cluster.map(\.value), warnings: []))
+      context.respond(.volumeListResponse(volumes, cluster.map(\.value), warnings: []))
     case (.list(let volumes), .failure(let error)):
-      context.respond(.volumes(volumes, [], warnings: [error.message]))
+      context.respond(.volumeListResponse(volumes, [], warnings: [error.message]))
     case (.create, .success(.created(let id, _))):
       isCreated = true
       node.sendControlRequest(.getVolume(id), for: context.id, at: context.now)
     case (_, .success(.volume(let volume))):
-      context.respond(.json(isCreated ? 201 : 200) { writer in writer.object { $0.writeVolume(volume.value) } })
-    case (.remove(_, force: true), .failure(let error)) where error.status == 404: context.respond(.empty(204))
-    case (.remove, .success): context.respond(.empty(204))
-    case (.update, .success): context.respond(.empty(200))
-    case (_, .failure(let error)): context.respond(.refusal(error))
+      context.respond(.jsonResponse(isCreated ? 201 : 200) { writer in writer.object { $0.writeVolume(volume.value) } })
+    case (.remove(_, force: true), .failure(let error)) where error.status == 404: context.respond(.emptyResponse(204))
+    case (.remove, .success): context.respond(.emptyResponse(204))
+    case (.update, .success): context.respond(.emptyResponse(200))
+    case (_, .failure(let error)): context.respond(.errorResponse(error))
     case (_, .success(let reply)): preconditionFailure("\(reply) answers nothing about volumes")
     }
   }
 }
 
-extension VolumeOperation.Action {
+extension ClusterVolumeOperation.Action {
   fileprivate var request: ControlRequest {
     switch self {
     case .list: .listVolumes
@@ -68,8 +68,8 @@ extension VolumeOperation.Action {
 
 extension EngineAnswer {
   /// Returns a response that lists the local volumes, then the cluster volumes.
-  static func volumes(_ own: [Volume], _ cluster: [ClusterVolume], warnings: [String]) -> EngineAnswer {
-    .json { writer in
+  static func volumeListResponse(_ own: [Volume], _ cluster: [ClusterVolume], warnings: [String]) -> EngineAnswer {
+    .jsonResponse { writer in
       writer.object { writer in
         writer.field("Volumes") { writer in
           writer.array { writer in

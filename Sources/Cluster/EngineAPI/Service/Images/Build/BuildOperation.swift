@@ -16,23 +16,23 @@ import Workloads
 /// assumed to exist. `--squash` has no effect.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
-struct BuildOperation: EngineOperation {
+struct ClassicBuildOperation: EngineOperation {
   /// The event that the build is waiting for.
   private enum PendingWork: Sendable {
     /// The pull of a base image or a `COPY --from` image.
-    case pull(PullID, PullProgressReporter, BuildPlan.Step)
+    case pull(PullID, PullProgressReporter, ClassicBuildPlan.Step)
     /// The exit of a `RUN` command.
-    case run(ContainerID, Instruction.Command, words: [String])
+    case run(ContainerID, DockerfileInstruction.Command, words: [String])
   }
 
-  private let request: ImageBuild
-  private let plan: BuildPlan
+  private let request: ImageBuildRequest
+  private let plan: ClassicBuildPlan
   private let contextFiles: FileTree
   private var arguments: BuildArguments
   /// The number of steps started so far.
   private var startedStepCount = 0
   /// The remaining work of the current step: the step itself, or the `ONBUILD` triggers of its base image.
-  private var work: [BuildPlan.Step] = []
+  private var work: [ClassicBuildPlan.Step] = []
   /// The stages started so far, each with its latest image.
   private var stages: [(name: String?, image: Image?)] = []
   private var change = ImageConfigEditor(ImageConfig())
@@ -41,7 +41,7 @@ struct BuildOperation: EngineOperation {
   /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var suppressedOutput = DatedBytes()
 
-  init(_ request: ImageBuild, _ context: BuildContext) {
+  init(_ request: ImageBuildRequest, _ context: BuildContext) {
     self.request = request
     plan = context.plan
     self.contextFiles = context.files
@@ -50,11 +50,11 @@ struct BuildOperation: EngineOperation {
 
   mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
-    for warning in plan.warnings { sendText(BuildOperation.red(warning), &context) }
-    resume(&context, on: &node)
+    for warning in plan.warnings { sendText(ClassicBuildOperation.coloredRed(warning), &context) }
+    runRemainingSteps(&context, on: &node)
   }
 
-  mutating func handle(
+  mutating func handleEvent(
     _ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     guard let wait, case .notice(let notice) = event else { return }
@@ -64,14 +64,14 @@ struct BuildOperation: EngineOperation {
       switch notice {
       case .output(container, let stream, let bytes):
         let text = String(decoding: bytes, as: UTF8.self)
-        sendText(stream == .error ? BuildOperation.red(text) : text, &context)
+        sendText(stream == .error ? ClassicBuildOperation.coloredRed(text) : text, &context)
       case .died(container, let code):
         self.wait = nil
         do throws(BuildError) {
-          try finishRun(container, command, words, code: code, &context, on: &node)
-          resume(&context, on: &node)
+          try finishRunStep(container, command, words, code: code, &context, on: &node)
+          runRemainingSteps(&context, on: &node)
         } catch {
-          fail(error, &context, on: &node)
+          failBuild(error, &context, on: &node)
         }
       default: break
       }
@@ -79,7 +79,7 @@ struct BuildOperation: EngineOperation {
   }
 
   private mutating func handlePullNotice(
-    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: BuildPlan.Step,
+    _ notice: EngineNotice, of pull: PullID, _ known: PullProgressReporter, _ step: ClassicBuildPlan.Step,
     _ context: inout OperationContext,
     on node: inout SwarmNode
   ) {
@@ -87,17 +87,17 @@ struct BuildOperation: EngineOperation {
     switch notice {
     case .pullProgressed(pull):
       guard let state = node.engine.activePull(pull), state.image != nil else { return }
-      for line in story.progress(state, at: context.now) { send(line, &context) }
+      for line in story.newProgressLines(state, at: context.now) { sendOrSuppressLine(line, &context) }
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
-      if let error { return fail(BuildError(pulling: step, APIError(error).message), &context, on: &node) }
+      if let error { return failBuild(BuildError(pulling: step, APIError(error).message), &context, on: &node) }
       if let image = try? node.engine.findImage(story.reference.familiar) {
-        for line in story.successLines(image) { send(line, &context) }
+        for line in story.successLines(image) { sendOrSuppressLine(line, &context) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
-      resume(&context, on: &node)
+      runRemainingSteps(&context, on: &node)
     default: break
     }
   }
@@ -115,14 +115,14 @@ struct BuildOperation: EngineOperation {
 
   // MARK: Steps
 
-  private mutating func resume(
+  private mutating func runRemainingSteps(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(BuildError) {
       while wait == nil {
         if let next = work.first {
           work.removeFirst()
-          try execute(next, &context, on: &node)
+          try executeStep(next, &context, on: &node)
           if work.isEmpty && wait == nil { endStep(&context, on: node) }
         } else if startedStepCount < plan.steps.count {
           let step = plan.steps[startedStepCount]
@@ -134,11 +134,11 @@ struct BuildOperation: EngineOperation {
           sendText("\n", &context)
           work = [step]
         } else {
-          return try finish(&context, on: &node)
+          return try finishBuild(&context, on: &node)
         }
       }
     } catch {
-      fail(error, &context, on: &node)
+      failBuild(error, &context, on: &node)
     }
   }
 
@@ -156,26 +156,26 @@ struct BuildOperation: EngineOperation {
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
     if !request.isQuiet {
-      context.send(ProgressLine.auxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") })
+      context.sendBody(ProgressLine.encodeAuxMessage(ofPush: false) { $0.field("ID", "sha256:\(image.id)") })
     }
   }
 
-  private mutating func execute(
-    _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func executeStep(
+    _ step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     let instruction = step.instruction
     if let flag = instruction.buildKitOnlyFlag { throw BuildError(modernFlag: flag) }
     switch instruction.kind {
     case .from(let name, let stage, let platform): try beginStage(name, stage, platform, step, &context, on: &node)
     case .arg(let pairs): try declareArguments(pairs, instruction, &context, on: &node)
-    case .run(let command): try run(command, &context, on: &node)
+    case .run(let command): try startRunStep(command, &context, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
-      let copy = try BuildCopy(sources, target, from, owner, isAddition: isAddition, change, instruction)
-      try self.copy(copy, step, &context, on: &node)
+      let copy = try ClassicCopyStep(sources, target, from, owner, isAddition: isAddition, change, instruction)
+      try self.executeCopyStep(copy, step, &context, on: &node)
     default:
       let said: String?
       do throws(ImageConfigEditor.InstructionError) {
-        said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.apply(instruction)
+        said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.applyInstruction(instruction)
       } catch {
         throw BuildError(error.message)
       }
@@ -194,19 +194,19 @@ struct BuildOperation: EngineOperation {
   // MARK: Stages
 
   private mutating func beginStage(
-    _ name: String, _ stage: String?, _ platform: String?, _ step: BuildPlan.Step, _ context: inout OperationContext,
+    _ name: String, _ stage: String?, _ platform: String?, _ step: ClassicBuildPlan.Step, _ context: inout OperationContext,
     on node: inout SwarmNode
   ) throws(BuildError) {
     var globals = ImageConfigEditor(ImageConfig())
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
       // The platform is only validated: simulated images always have the engine's platform.
-      let wanted = try globals.expanded(platform, step.instruction)
+      let wanted = try globals.expandForClassicBuild(platform, step.instruction)
       do throws(APIError) { _ = try ImagePlatform.parse(wanted) } catch {
         throw BuildError("failed to parse platform \(wanted): \(error.message)")
       }
     }
-    let expanded = try globals.expanded(name, step.instruction)
+    let expanded = try globals.expandForClassicBuild(name, step.instruction)
     if expanded.isEmpty { throw BuildError("base name (\(name)) should not be blank") }
     var base: Image?
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
@@ -228,7 +228,7 @@ struct BuildOperation: EngineOperation {
     sendText("\n", &context)
     for text in triggers {
       do throws(DockerfileError) {
-        work.append(BuildPlan.Step(instruction: try Instruction(text), text: text))
+        work.append(ClassicBuildPlan.Step(instruction: try DockerfileInstruction(text), text: text))
       } catch {
         throw BuildError(error.reason)
       }
@@ -237,7 +237,7 @@ struct BuildOperation: EngineOperation {
 
   /// Returns a local image, or starts pulling it and returns nil.
   private mutating func findOrPullImage(
-    _ name: String, for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
+    _ name: String, for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildError) -> Image? {
     let reference: ImageReference?
     do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
@@ -258,7 +258,7 @@ struct BuildOperation: EngineOperation {
   private var pulled: [String] = []
 
   private mutating func declareArguments(
-    _ pairs: [Instruction.Pair], _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
+    _ pairs: [DockerfileInstruction.NameValuePair], _ instruction: DockerfileInstruction, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var noted: [String] = []
     for pair in pairs {
@@ -266,9 +266,9 @@ struct BuildOperation: EngineOperation {
       if let given = pair.value {
         var scope = change
         if stages.isEmpty { scope.arguments = arguments.globals }
-        value = try scope.expanded(given, instruction)
+        value = try scope.expandForClassicBuild(given, instruction)
       }
-      arguments.declare(pair.name, value, isGlobal: stages.isEmpty)
+      arguments.declareArgument(pair.name, value, isGlobal: stages.isEmpty)
       noted.append(pair.name + (value.map { "=\($0)" } ?? ""))
     }
     if stages.isEmpty { return }
@@ -314,11 +314,11 @@ struct BuildOperation: EngineOperation {
       layer = Image.Layer(from: before, to: after)
     }
     let container = try createStepContainer(words, &context, on: &node)
-    commit(layer, words, at: now, on: &node)
+    commitImage(layer, words, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
   }
 
-  private mutating func commit(
+  private mutating func commitImage(
     _ layer: Image.Layer?, _ words: [String], at now: Instant, on node: inout SwarmNode
   ) {
     let config = change.config
@@ -366,15 +366,15 @@ struct BuildOperation: EngineOperation {
 
   // MARK: Commands
 
-  private mutating func run(
-    _ command: Instruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func startRunStep(
+    _ command: DockerfileInstruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var words = change.commandArguments(of: command)
     if command.words.isEmpty { words = change.shell }
     change.arguments = arguments.locals
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
-    let counted = arguments.affectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
+    let counted = arguments.argumentsAffectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
     if reuseCachedImage(noted, &context, node) { return }
@@ -394,8 +394,8 @@ struct BuildOperation: EngineOperation {
     wait = .run(container, command, words: noted)
   }
 
-  private mutating func finishRun(
-    _ container: ContainerID, _ command: Instruction.Command, _ words: [String], code: Int32,
+  private mutating func finishRunStep(
+    _ container: ContainerID, _ command: DockerfileInstruction.Command, _ words: [String], code: Int32,
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     if code != 0 {
@@ -406,15 +406,15 @@ struct BuildOperation: EngineOperation {
     let layer = node.changeEngine(at: now) { engine, _ in
       try? engine.makeLayer(of: .id(container), at: now)
     }
-    commit(layer, words, at: now, on: &node)
+    commitImage(layer, words, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
     if work.isEmpty { endStep(&context, on: node) }
   }
 
   // MARK: Files
 
-  private mutating func copy(
-    _ copy: BuildCopy, _ step: BuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func executeCopyStep(
+    _ copy: ClassicCopyStep, _ step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     var source = contextFiles
     if let from = copy.from {
@@ -428,12 +428,12 @@ struct BuildOperation: EngineOperation {
     let digest = try copy.copyFiles(from: source, into: &after, in: change.config.workingDirectory, at: context.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
     if reuseCachedImage(words, &context, node) { return }
-    commit(Image.Layer(from: before, to: after), words, at: context.now, on: &node)
+    commitImage(Image.Layer(from: before, to: after), words, at: context.now, on: &node)
   }
 
   /// Returns the files of a stage or image, with placeholder compiler outputs; nil while the image is being pulled.
   private mutating func sourceFiles(
-    of name: String, with sources: [String], for step: BuildPlan.Step, at now: Instant, on node: inout SwarmNode
+    of name: String, with sources: [String], for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
   ) throws(BuildError) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
     if let number {
@@ -443,20 +443,20 @@ struct BuildOperation: EngineOperation {
       if stages.indices.contains(number) {
         guard let image = stages[number].image else { return FileTree() }
         var files = node.engine.initialFiles(of: image)
-        BuildProducts(of: image)?.add(sources, to: &files, at: now)
+        CompilerOutputPlaceholders(of: image)?.addPlaceholders(sources, to: &files, at: now)
         return files
       }
       throw BuildError("invalid from flag value \(name): index out of bounds")
     }
     guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
     var files = node.engine.initialFiles(of: image)
-    BuildProducts(of: image)?.add(sources, to: &files, at: now)
+    CompilerOutputPlaceholders(of: image)?.addPlaceholders(sources, to: &files, at: now)
     return files
   }
 
   // MARK: Finishing
 
-  private mutating func finish(
+  private mutating func finishBuild(
     _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
     guard let image else { throw BuildError("No image was generated. Is your Dockerfile empty?") }
@@ -477,28 +477,28 @@ struct BuildOperation: EngineOperation {
       }
       sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &context)
     }
-    if request.isQuiet { context.send(ProgressLine.streamText("sha256:\(image.id)\n")) }
-    context.finish()
+    if request.isQuiet { context.sendBody(ProgressLine.encodeStreamText("sha256:\(image.id)\n")) }
+    context.finishStream()
   }
 
-  private mutating func fail(
+  private mutating func failBuild(
     _ failure: BuildError, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     if let container = failure.container, request.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
-    if request.isQuiet { context.send(suppressedOutput) }
-    context.send(ProgressLine.failure(failure.message, code: failure.code))
-    context.finish()
+    if request.isQuiet { context.sendBody(suppressedOutput) }
+    context.sendBody(ProgressLine.encodeError(failure.message, code: failure.code))
+    context.finishStream()
   }
 
   private mutating func sendText(_ text: String, _ context: inout OperationContext) {
-    send(ProgressLine.streamText(text), &context)
+    sendOrSuppressLine(ProgressLine.encodeStreamText(text), &context)
   }
 
-  private mutating func send(_ line: DatedBytes, _ context: inout OperationContext) {
-    if request.isQuiet { suppressedOutput.append(line) } else { context.send(line) }
+  private mutating func sendOrSuppressLine(_ line: DatedBytes, _ context: inout OperationContext) {
+    if request.isQuiet { suppressedOutput.append(line) } else { context.sendBody(line) }
   }
 
-  private static func red(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
+  private static func coloredRed(_ text: String) -> String { "\u{1B}[91m\(text)\u{1B}[0m" }
 
   static let defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }

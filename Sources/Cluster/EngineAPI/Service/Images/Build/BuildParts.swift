@@ -28,7 +28,7 @@ struct BuildError: Error {
   }
 
   /// Creates the error for an image that could not be pulled.
-  init(pulling step: BuildPlan.Step, _ reason: String) {
+  init(pulling step: ClassicBuildPlan.Step, _ reason: String) {
     guard case .copy(_, _, let from?, _, _) = step.instruction.kind else {
       self.init(reason)
       return
@@ -42,16 +42,16 @@ struct BuildError: Error {
 /// Source: moby/moby `daemon/builder/remotecontext/detect.go`.
 struct BuildContext {
   let files: FileTree
-  let plan: BuildPlan
+  let plan: ClassicBuildPlan
 
-  init(_ request: ImageBuild) throws(APIError) {
+  init(_ request: ImageBuildRequest) throws(APIError) {
     if !request.remote.isEmpty { throw BuildContext.unreachableRemoteError(request.remote) }
     let archive: TarArchive
     do { archive = try TarArchive.unpack(request.context, limit: InputLimits.buildContextBytes).archive } catch {
       throw APIError(.system, error.message)
     }
     var files = try FileTree(buildContext: archive)
-    if FileCopy.escapesRoot(request.dockerfile) {
+    if BuildFileCopier.escapesRoot(request.dockerfile) {
       throw APIError(.system, "forbidden path outside the build context: \(request.dockerfile) ()")
     }
     var path = FileTree.normalizedPath("/" + request.dockerfile)
@@ -60,11 +60,11 @@ struct BuildContext {
     guard files.exists(path) else {
       throw APIError(.system, "Cannot locate specified Dockerfile: \(request.dockerfile)")
     }
-    guard let text = (try? files.read(path)).map(Dockerfile.text) else {
+    guard let text = (try? files.read(path)).map(Dockerfile.decodeText) else {
       throw APIError(.system, "unexpected error reading Dockerfile: read \(path): is a directory")
     }
-    do throws(BuildPlan.PlanError) {
-      plan = try BuildPlan(
+    do throws(ClassicBuildPlan.PlanError) {
+      plan = try ClassicBuildPlan(
         text, named: request.dockerfile, target: request.target, labels: request.labels.map { ($0.key, $0.value) })
     } catch {
       throw APIError(.invalidParameter, error.message)
@@ -92,7 +92,7 @@ struct BuildContext {
 }
 
 /// A `COPY` or `ADD` instruction with its variables expanded.
-struct BuildCopy {
+struct ClassicCopyStep {
   let name: String
   let sources: [String]
   let target: String
@@ -102,16 +102,16 @@ struct BuildCopy {
   init(
     _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool,
     _ change: ImageConfigEditor,
-    _ instruction: Instruction
+    _ instruction: DockerfileInstruction
   ) throws(BuildError) {
     name = isAddition ? "ADD" : "COPY"
     var expanded: [String] = []
-    for source in sources { expanded.append(try change.expanded(source, instruction)) }
+    for source in sources { expanded.append(try change.expandForClassicBuild(source, instruction)) }
     self.sources = expanded
-    self.target = try change.expanded(target, instruction)
+    self.target = try change.expandForClassicBuild(target, instruction)
     self.from = from
     var wanted: String?
-    if let owner { wanted = try change.expanded(owner, instruction) }
+    if let owner { wanted = try change.expandForClassicBuild(owner, instruction) }
     self.owner = wanted
     if isAddition, let address = expanded.first(where: { $0.hasPrefix("http://") || $0.hasPrefix("https://") }) {
       let host = address.split(separator: "/").dropFirst().first ?? ""
@@ -120,7 +120,7 @@ struct BuildCopy {
   }
 
   /// Resolves the user and group that `--chown` names.
-  static func owner(_ owner: String, in tree: FileTree) throws(BuildError) -> UserIdentity {
+  static func resolveOwner(_ owner: String, in tree: FileTree) throws(BuildError) -> UserIdentity {
     do throws(UserIdentity.UnknownAccountError) {
       var identity = try UserIdentity(owner, in: tree)
       // A single number is both the user ID and the group ID.
@@ -141,11 +141,11 @@ struct BuildCopy {
     from source: FileTree, into tree: inout FileTree, in directory: String, at now: Instant
   ) throws(BuildError) -> String {
     var user: UserIdentity?
-    if let owner { user = try BuildCopy.owner(owner, in: tree) }
-    let copy = FileCopy(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
-    do throws(FileCopy.CopyError) {
+    if let owner { user = try ClassicCopyStep.resolveOwner(owner, in: tree) }
+    let copy = BuildFileCopier(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
+    do throws(BuildFileCopier.CopyError) {
       let directory = directory.isEmpty ? "/" : directory
-      return try copy.copy(sources, to: target, in: directory, into: &tree, at: now)
+      return try copy.copyMatchingFiles(sources, to: target, in: directory, into: &tree, at: now)
     } catch {
       throw BuildError(error.message)
     }
@@ -154,8 +154,8 @@ struct BuildCopy {
 
 extension ImageConfigEditor {
   /// Expands the variables in a word of an instruction.
-  func expanded(_ word: String, _ instruction: Instruction) throws(BuildError) -> String {
-    do throws(InstructionError) { return try expansion(of: word, instruction) } catch {
+  func expandForClassicBuild(_ word: String, _ instruction: DockerfileInstruction) throws(BuildError) -> String {
+    do throws(InstructionError) { return try expandVariables(of: word, instruction) } catch {
       throw BuildError(error.message)
     }
   }
@@ -181,7 +181,7 @@ extension EngineContainerSpec {
   }
 }
 
-extension ImageBuild {
+extension ImageBuildRequest {
   /// Returns whether a step may be served from this cached image: any image, unless `--cache-from` restricts it.
   func allowsCachedImage(_ image: Image, _ engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }

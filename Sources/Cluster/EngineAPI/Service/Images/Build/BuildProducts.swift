@@ -4,7 +4,7 @@ import SimBase
 
 /// Placeholders for files that a build stage's compilers would have produced. Compilers do nothing in the simulation,
 /// but later stages copy their output. The same applies to unmodelled programs in a published image such as `composer`.
-struct BuildProducts {
+struct CompilerOutputPlaceholders {
   /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool
 
@@ -15,16 +15,16 @@ struct BuildProducts {
       return
     }
     let commands = image.history.map(\.createdBy)
-    func runs(_ tools: [String]) -> Bool { commands.contains { command in tools.contains(where: command.includes) } }
-    isFolder = runs(["npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build"])
+    func historyRunsAnyTool(_ tools: [String]) -> Bool { commands.contains { command in tools.contains(where: command.includes) } }
+    isFolder = historyRunsAnyTool(["npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build"])
     let compilers = [
       "go build", "go install", "cargo build", "gcc ", "g++ ", "make", "mvn ", "mvnw", "gradle", "javac ", "rustc ",
     ]
-    if !isFolder, !runs(compilers) { return nil }
+    if !isFolder, !historyRunsAnyTool(compilers) { return nil }
   }
 
   /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
-  func add(_ sources: [String], to files: inout FileTree, at now: Instant) {
+  func addPlaceholders(_ sources: [String], to files: inout FileTree, at now: Instant) {
     for source in sources {
       let wanted = PathPattern(FileTree.normalizedPath("/" + source))
       let path = FileTree.normalizedPath("/" + source.replacing("*", with: "app"))

@@ -16,63 +16,63 @@ struct BuildKitCopyStep {
   /// The step's entry in the image history.
   let history: String
 
-  private var copy: FileCopy
+  private var copy: BuildFileCopier
   private let target: String
   private let keepsParents: Bool
   private var documents: [(name: String, text: String)] = []
 
   init(
-    _ instruction: Instruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
+    _ instruction: DockerfileInstruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
     _ change: ImageConfigEditor, _ files: FileTree
-  ) throws(SolveError) {
+  ) throws(BuildKitError) {
     self.files = files
     let place = try change.expandForBuildKit(of: place, instruction)
     let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
     target = change.absolutePath(place) + (saysDirectory ? "/" : "")
-    keepsParents = instruction.values(of: "parents") == ["true"]
+    keepsParents = instruction.flagValues(of: "parents") == ["true"]
     for path in written { paths.append(try change.expandForBuildKit(of: path, instruction)) }
-    for document in instruction.documents { documents.append((document.name, try change.content(of: document))) }
+    for document in instruction.documents { documents.append((document.name, try change.expandedContent(of: document))) }
     let words = paths + documents.map { "<<" + $0.name } + [place]
     history = "\(isAddition ? "ADD" : "COPY") \(words.joined(separator: " ")) # buildkit"
-    cacheKeyInputs = [change.title(of: instruction), target]
+    cacheKeyInputs = [change.progressTitle(of: instruction), target]
 
-    copy = FileCopy(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)
+    copy = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)
     copy.keepsOwners = true
-    copy.excluded = IgnoreFile(instruction.values(of: "exclude").joined(separator: "\n"))
+    copy.excluded = IgnoreFile(instruction.flagValues(of: "exclude").joined(separator: "\n"))
     if let owner {
       let name = try change.expandForBuildKit(of: owner, instruction)
-      do throws(BuildError) { copy.owner = try BuildCopy.owner(name, in: files) } catch {
-        throw SolveError(error.message)
+      do throws(BuildError) { copy.owner = try ClassicCopyStep.resolveOwner(name, in: files) } catch {
+        throw BuildKitError(error.message)
       }
     }
-    for written in instruction.values(of: "chmod") where !written.isEmpty {
+    for written in instruction.flagValues(of: "chmod") where !written.isEmpty {
       let mode = try change.expandForBuildKit(of: written, instruction)
       if FileEntry.parseChmodMode(mode, from: 0) == nil {
-        throw SolveError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
+        throw BuildKitError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
       copy.mode = mode
     }
   }
 
-  mutating func copyFiles(from source: FileTree, at now: Instant) throws(SolveError) {
+  mutating func copyFiles(from source: FileTree, at now: Instant) throws(BuildKitError) {
     copy.source = source
     for pattern in paths {
       if ["http://", "https://", "git@"].contains(where: pattern.hasPrefix) {
-        throw SolveError("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
+        throw BuildKitError("a lab cannot fetch \(pattern): download it into the context and COPY it from there")
       }
       // Of `a/./b/c` only the parents after the dot are kept.
       let dropped = pattern.firstRange(of: "/./").map { FileTree.normalizedPath("/" + pattern[..<$0.lowerBound]) } ?? ""
-      for path in copy.matches(of: pattern) {
+      for path in copy.matchingPaths(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
         cacheKeyInputs += [
-          path, try copy.copy(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now),
+          path, try copy.copyPath(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now),
         ]
       }
     }
     for (name, text) in documents {
       copy.source = FileTree()
       try? copy.source.write("/" + name, Array(text.utf8), mode: 0o644, at: now)
-      cacheKeyInputs.append(try copy.copy("/" + name, to: target, into: &files, at: now))
+      cacheKeyInputs.append(try copy.copyPath("/" + name, to: target, into: &files, at: now))
     }
   }
 }

@@ -35,17 +35,17 @@ struct BuildKitRunStep: Sendable {
   private static let outputLimitBytes = 2 << 20
 
   init(
-    _ command: Instruction.Command, of instruction: Instruction, on stage: BuildKitStage, _ arguments: BuildArguments,
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, on stage: BuildKitStage, _ arguments: BuildArguments,
     at now: Instant
   ) {
-    func entries(_ pairs: [Instruction.Pair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
-    let launch = stage.change.runCommand(command, of: instruction)
+    func environmentEntries(_ pairs: [DockerfileInstruction.NameValuePair]) -> [String] { pairs.map { "\($0.name)=\($0.value ?? "")" } }
+    let launch = stage.change.runStepCommandLine(command, of: instruction)
     let config = stage.change.config
     let given = stage.change.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
-    let counted = entries(arguments.affectingCache(given))
+    let counted = environmentEntries(arguments.argumentsAffectingCache(given))
     (self.stage, files, words) = (stage, stage.files, launch.words)
-    network = instruction.values(of: "network").first { $0 != "default" }
-    environment = config.env + entries(given)
+    network = instruction.flagValues(of: "network").first { $0 != "default" }
+    environment = config.env + environmentEntries(given)
     history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
       .joined(separator: " ")
     cacheKeyInputs =
@@ -56,15 +56,15 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// The step's cache key.
-  var key: String { stage.key(after: cacheKeyInputs) }
+  var key: String { stage.cacheKey(after: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func mount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(SolveError) {
-    var copy = FileCopy(from: source, isFromContext: false, isAddition: false, owner: nil)
+  mutating func addMount(_ mount: RunMount, _ source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError) {
+    var copy = BuildFileCopier(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
     var origin = mount.kind == .bind ? FileTree.normalizedPath("/" + mount.source) : "/"
     if mount.kind == .secret {
-      if secret == nil, mount.isRequired { throw SolveError("secret \(mount.id): not found") }
+      if secret == nil, mount.isRequired { throw BuildKitError("secret \(mount.id): not found") }
       guard let secret else { return }
       if let name = mount.variable { environment.append(name + "=" + String(decoding: secret, as: UTF8.self)) }
       origin = "/secret"
@@ -72,21 +72,21 @@ struct BuildKitRunStep: Sendable {
     }
     if mount.target.isEmpty { return }
     let target = stage.change.absolutePath(mount.target)
-    if target == "/" { throw SolveError("invalid mount target \"/\"") }
+    if target == "/" { throw BuildKitError("invalid mount target \"/\"") }
     try? files.remove(files.realPath(target) ?? target, recursive: true)
-    let digest = try copy.copy(origin, to: target, into: &files, at: now)
+    let digest = try copy.copyPath(origin, to: target, into: &files, at: now)
     mounts.append((files.realPath(target) ?? target, mount))
     if mount.kind == .bind { return cacheKeyInputs.append(digest) }
     try? files.setOwner(target, user: mount.owner.user, group: mount.owner.group)
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(target, mode) }
   }
 
-  mutating func start(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
-    throws(SolveError)
+  mutating func startContainer(_ options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
+    throws(BuildKitError)
   {
     var workplace = stage
     workplace.change.config.volumes = []
-    workplace.add(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)
+    workplace.addLayer(Image.Layer(from: stage.files, to: files), key: "", history, madeAt: now)
     let image = workplace.image
     self.image = image.id
     let hosts = (options["add-hosts"] ?? "").split(separator: ",").map { $0.replacing("=", with: ":") as String }
@@ -104,12 +104,12 @@ struct BuildKitRunStep: Sendable {
         try engine.startContainer(.id(container), at: now, into: &out)
       }
     } catch {
-      throw failure(error.message)
+      throw processFailureError(error.message)
     }
   }
 
   /// Forwards the command's output to the client, or records its exit code. Returns whether the command has exited.
-  mutating func handle(_ notice: EngineNotice, _ context: inout OperationContext) -> Bool {
+  mutating func handleEngineNotice(_ notice: EngineNotice, _ context: inout OperationContext) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:
       context.sendBuildEvents(.output(String(decoding: bytes, as: UTF8.self)))
@@ -124,18 +124,18 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Returns the layer of the command's changes; nil while it runs. Cache mounts are saved to the engine's build cache.
-  func result(at now: Instant, on node: inout SwarmNode) throws(SolveError) -> Image.Layer? {
+  func collectResultLayer(at now: Instant, on node: inout SwarmNode) throws(BuildKitError) -> Image.Layer? {
     guard let exitCode, let container else { return nil }
-    if exitCode != 0 { throw failure("exit code: \(exitCode)") }
+    if exitCode != 0 { throw processFailureError("exit code: \(exitCode)") }
     let left = node.changeEngine(at: now) { engine, _ in
       try? (layer: engine.makeLayer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
     }
-    guard let left else { throw failure("its container was removed") }
+    guard let left else { throw processFailureError("its container was removed") }
     for (path, mount) in mounts where mount.kind == .cache {
-      var copy = FileCopy(from: left.files, isFromContext: false, isAddition: false, owner: nil)
+      var copy = BuildFileCopier(from: left.files, isFromContext: false, isAddition: false, owner: nil)
       copy.keepsOwners = true
       var kept = FileTree()
-      _ = try? copy.copy(path, to: "/", into: &kept, at: now)
+      _ = try? copy.copyPath(path, to: "/", into: &kept, at: now)
       node.updateEngine(at: now) { engine, _ in
         engine.buildCache.insert(.folder(kept), as: mount.cacheKey, "cached mount \(path)", at: now)
       }
@@ -158,8 +158,8 @@ struct BuildKitRunStep: Sendable {
     }
   }
 
-  private func failure(_ reason: String) -> SolveError {
-    SolveError("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
+  private func processFailureError(_ reason: String) -> BuildKitError {
+    BuildKitError("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
   }
 }
 

@@ -26,7 +26,7 @@ struct BuildKitSources: Sendable {
   }
 
   /// Records the outcome of a finished image pull. Returns whether the event concerned one of this build's pulls.
-  mutating func handle(_ notice: EngineNotice) -> Bool {
+  mutating func handlePullNotice(_ notice: EngineNotice) -> Bool {
     if case .pullProgressed(let pull) = notice { return pulls.values.contains(pull) }
     guard case .pulled(let pull, let error) = notice, let name = pulls.first(where: { $0.value == pull })?.key else {
       return false
@@ -37,43 +37,43 @@ struct BuildKitSources: Sendable {
   }
 
   /// Returns whether an image is still being pulled. Throws if the pull has failed.
-  func isPulling(_ reference: ImageReference) throws(SolveError) -> Bool {
+  func isPulling(_ reference: ImageReference) throws(BuildKitError) -> Bool {
     guard let reason = pullErrors[reference.familiar] else { return pulls.contains(reference.familiar) }
-    throw SolveError("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
+    throw BuildKitError("\(reference.familiar): failed to resolve source metadata for \(reference.canonical): \(reason)")
   }
 
   /// Returns the state of an image's pull, if one is in progress.
-  func pull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? { pulls[reference.familiar].flatMap(engine.activePull) }
+  func activePull(of reference: ImageReference, _ engine: Engine) -> ActiveImagePull? { pulls[reference.familiar].flatMap(engine.activePull) }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
     for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
   }
 
   /// Returns a new stage based on a source.
-  func stage(_ source: StageGraph.Source, _ engine: Engine) throws(SolveError) -> BuildKitStage {
+  func makeStage(_ source: BuildStageGraph.Source, _ engine: Engine) throws(BuildKitError) -> BuildKitStage {
     switch source {
     case .scratch: return BuildKitStage(on: .scratch(at: .zero))
     case .stage(let number):
       if let stage = stages[number] { return stage }
-      throw SolveError(
+      throw BuildKitError(
         "only an ONBUILD instruction names stage \(number), so it was not built: name it in the Dockerfile")
     case .image(let reference):
       if let image = try? engine.findImage(reference.familiar) { return BuildKitStage(on: engine.withLayerContents(image)) }
-      throw SolveError("No such image: \(reference.familiar)")
+      throw BuildKitError("No such image: \(reference.familiar)")
     case .result(let id):
       if case .image(let image)? = engine.buildCache.records[id]?.content { return BuildKitStage(on: image) }
       if let image = try? engine.findImage(id) { return BuildKitStage(on: image) }
-      throw SolveError("No such image: \(id)")
+      throw BuildKitError("No such image: \(id)")
     case .folder(let name):
       var stage = BuildKitStage(on: .scratch(at: .zero))
-      stage.add(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
+      stage.addLayer(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), key: "", "", madeAt: .zero)
       return stage
     }
   }
 
   /// Returns the files of a source. `paths` are those that the step will read, which may need placeholders.
-  func files(of source: StageGraph.Source, with paths: [String], _ engine: Engine) throws(SolveError) -> FileTree {
+  func sourceFiles(of source: BuildStageGraph.Source, with paths: [String], _ engine: Engine) throws(BuildKitError) -> FileTree {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
-    return try stage(source, engine).files(with: paths)
+    return try makeStage(source, engine).filesWithPlaceholders(with: paths)
   }
 }

@@ -26,15 +26,15 @@ struct BuildKitStage: Sendable {
     key = layers.map(\.digest).joined()
     change = ImageConfigEditor(base.config)
     change.author = base.author
-    if change.variables["PATH"] == nil { change.config.env.append(BuildOperation.defaultPath) }
+    if change.variables["PATH"] == nil { change.config.env.append(ClassicBuildOperation.defaultPath) }
   }
 
   var files: FileTree { FileTree(layers) }
 
   /// Returns the stage's files, with placeholder compiler outputs at `paths`.
-  func files(with paths: [String]) -> FileTree {
+  func filesWithPlaceholders(with paths: [String]) -> FileTree {
     var files = files
-    BuildProducts(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?.add(
+    CompilerOutputPlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?.addPlaceholders(
       paths, to: &files, at: changedAt)
     return files
   }
@@ -42,7 +42,7 @@ struct BuildKitStage: Sendable {
   private var hasRun: Bool { history.dropFirst(base.history.count).contains { $0.createdBy.hasPrefix("RUN") } }
 
   /// Returns the stage's cache key after a step with these inputs.
-  func key(after facts: [String]) -> String { SHA256.hex(([key] + facts).joined(separator: "\0")) }
+  func cacheKey(after facts: [String]) -> String { SHA256.hex(([key] + facts).joined(separator: "\0")) }
 
   /// Adds a history entry, by default for a step that only changes the config.
   mutating func recordHistory(_ text: String, isEmpty: Bool = true) {
@@ -50,7 +50,7 @@ struct BuildKitStage: Sendable {
   }
 
   /// Adds the layer and history entry of a step that may have changed files.
-  mutating func add(_ layer: Image.Layer, key: String, _ text: String, madeAt instant: Instant) {
+  mutating func addLayer(_ layer: Image.Layer, key: String, _ text: String, madeAt instant: Instant) {
     // A step that runs again may give a different result, which must invalidate the cache of later steps.
     self.key = key + layer.digest
     changedAt = instant

@@ -6,34 +6,34 @@ import SimBase
 import SwarmNode
 import Workloads
 
-extension SolveOperation {
+extension BuildKitBuildOperation {
   /// Executes an instruction of the current stage, or starts its command.
   mutating func executeInstruction(
-    _ instruction: Instruction, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveError) {
+    _ instruction: DockerfileInstruction, _ context: inout OperationContext, on node: inout SwarmNode
+  ) throws(BuildKitError) {
     switch instruction.kind {
-    case .run(let command): try run(command, of: instruction, &context, on: &node)
+    case .run(let command): try startRunStep(command, of: instruction, &context, on: &node)
     case .copy(let paths, let target, let from, let owner, let isAddition):
       let before = stage.files
       var copy = try BuildKitCopyStep(
         instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.change, before)
-      let source = try sources.files(of: try graph.source(from: from, in: number), with: copy.paths, node.engine)
+      let source = try sources.sourceFiles(of: try graph.resolveSource(from: from, in: number), with: copy.paths, node.engine)
       try copy.copyFiles(from: source, at: context.now)
-      let key = stage.key(after: copy.cacheKeyInputs)
+      let key = stage.cacheKey(after: copy.cacheKeyInputs)
       if reuseCachedLayer(key, copy.history, &context, on: &node) { return }
-      commit(Image.Layer(from: before, to: copy.files), key, copy.history, &context, on: &node)
+      commitLayer(Image.Layer(from: before, to: copy.files), key, copy.history, &context, on: &node)
     case .arg(let pairs):
       for pair in pairs {
         var value = stage.change.arguments.first { $0.name == pair.name }?.value
         if let written = pair.value { value = try stage.change.expandForBuildKit(of: written, instruction) }
-        arguments.declare(pair.name, value, isGlobal: false)
+        arguments.declareArgument(pair.name, value, isGlobal: false)
         stage.change.arguments = arguments.locals
         stage.recordHistory("ARG \(pair.name)" + (stage.change.variables[pair.name].map { "=" + $0 } ?? ""))
       }
     default:
       let history: String
-      do throws(ImageConfigEditor.InstructionError) { history = try stage.change.apply(instruction) ?? "" } catch {
-        throw SolveError(error.message)
+      do throws(ImageConfigEditor.InstructionError) { history = try stage.change.applyInstruction(instruction) ?? "" } catch {
+        throw BuildKitError(error.message)
       }
       if case .expose = instruction.kind {
         let ports = history.split(separator: " ").dropFirst().map { $0.contains("/") ? $0 : $0 + "/tcp" }
@@ -46,49 +46,49 @@ extension SolveOperation {
 
   private mutating func makeWorkingDirectory(
     _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveError) {
+  ) throws(BuildKitError) {
     let config = stage.change.config
-    let key = stage.key(after: [history, config.user])
+    let key = stage.cacheKey(after: [history, config.user])
     if reuseCachedLayer(key, history, &context, on: &node) { return }
     let before = stage.files
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
-    let nothing = FileCopy(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
-    _ = try nothing.copy("/", to: config.workingDirectory, into: &after, at: context.now)
-    commit(Image.Layer(from: before, to: after), key, history, &context, on: &node)
+    let nothing = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
+    _ = try nothing.copyPath("/", to: config.workingDirectory, into: &after, at: context.now)
+    commitLayer(Image.Layer(from: before, to: after), key, history, &context, on: &node)
   }
 
   // MARK: Commands
 
-  private mutating func run(
-    _ command: Instruction.Command, of instruction: Instruction, _ context: inout OperationContext,
+  private mutating func startRunStep(
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, _ context: inout OperationContext,
     on node: inout SwarmNode
-  ) throws(SolveError) {
+  ) throws(BuildKitError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
-    for text in instruction.values(of: "mount") {
+    for text in instruction.flagValues(of: "mount") {
       let mount = try RunMount(try stage.change.expandForBuildKit(of: text, instruction))
       var files = FileTree()
       if mount.kind == .bind {
-        files = try sources.files(of: try graph.source(from: mount.from, in: number), with: [mount.source], node.engine)
+        files = try sources.sourceFiles(of: try graph.resolveSource(from: mount.from, in: number), with: [mount.source], node.engine)
       } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
         case .folder(let kept) = record.content, !ignoresCache || record.created > begunAt
       {
         files = kept
       }
-      try run.mount(mount, files, secret: order.secrets[mount.id], at: context.now)
+      try run.addMount(mount, files, secret: order.secrets[mount.id], at: context.now)
     }
     if reuseCachedLayer(run.key, run.history, &context, on: &node) { return }
     // A command that fails to start also needs cleaning up.
     defer { running = run }
-    try run.start(order.options, at: context.now, on: &node)
+    try run.startContainer(order.options, at: context.now, on: &node)
   }
 
   /// Commits the result of the running command, if it has exited.
-  mutating func finishRun(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) {
-    guard let run = running, let layer = try run.result(at: context.now, on: &node) else { return }
+  mutating func finishRunStep(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) {
+    guard let run = running, let layer = try run.collectResultLayer(at: context.now, on: &node) else { return }
     run.cleanUp(at: context.now, on: &node)
     running = nil
-    commit(layer, run.key, run.history, &context, on: &node)
+    commitLayer(layer, run.key, run.history, &context, on: &node)
   }
 
   // MARK: The cache
@@ -106,17 +106,17 @@ extension SolveOperation {
     guard !ignoresCache, let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
-    stage.add(layer, key: key, history, madeAt: record.created)
+    stage.addLayer(layer, key: key, history, madeAt: record.created)
     context.sendBuildEvents(.done(isCached: true))
     return true
   }
 
-  private mutating func commit(
+  private mutating func commitLayer(
     _ layer: Image.Layer, _ key: String, _ history: String, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
     node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, history, at: now) }
-    stage.add(layer, key: key, history, madeAt: now)
+    stage.addLayer(layer, key: key, history, madeAt: now)
     context.sendBuildEvents(.done())
   }
 }

@@ -16,7 +16,7 @@ import Workloads
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`; moby/moby
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
-struct SolveOperation: EngineOperation {
+struct BuildKitBuildOperation: EngineOperation {
   private enum WorkItem: Sendable {
     case tell([BuildEvent])
     /// Waits for the registry to return an image's manifest.
@@ -26,18 +26,18 @@ struct SolveOperation: EngineOperation {
     case beginStage(Int)
     /// Initialises the stage from its base image, which is present by now.
     case enterStage
-    case step(Instruction, isTrigger: Bool)
+    case step(DockerfileInstruction, isTrigger: Bool)
     case endStage
     case export
 
-    static func transfer(_ title: String, of folder: String, _ bytes: Int) -> WorkItem {
+    static func transferProgressItem(_ title: String, of folder: String, _ bytes: Int) -> WorkItem {
       // Even an empty transfer takes a client two bytes.
       .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
     }
   }
 
   let order: BuildKitRequest
-  let graph: StageGraph
+  let graph: BuildStageGraph
   var sources: BuildKitSources
   var arguments: BuildArguments
   /// The current stage; `number` is its index.
@@ -51,13 +51,13 @@ struct SolveOperation: EngineOperation {
   /// The Dockerfile line numbers of the current work item, for error reports.
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
-  private var announced: [StageGraph.Source] = []
+  private var announced: [BuildStageGraph.Source] = []
 
   init(_ body: [UInt8]) throws(APIError) {
     guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
-    do throws(SolveError) { graph = try StageGraph(order) } catch { throw APIError(.invalidParameter, error.message) }
+    do throws(BuildKitError) { graph = try BuildStageGraph(order) } catch { throw APIError(.invalidParameter, error.message) }
     self.order = order
     sources = try BuildKitSources(order.folders)
     arguments = graph.arguments
@@ -73,15 +73,15 @@ struct SolveOperation: EngineOperation {
       workQueue.append((.resolve(reference), lines))
     }
     workQueue.append(
-      (.transfer("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
+      (.transferProgressItem("[internal] load .dockerignore", of: BuildKitRequest.context, order.ignoreFileBytes), []))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
-    resume(&context, on: &node)
+    processWorkQueue(&context, on: &node)
   }
 
-  mutating func handle(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func handleEvent(_ event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     guard case .notice(let notice) = event else { return }
-    if sources.handle(notice) || running?.handle(notice, &context) == true { resume(&context, on: &node) }
+    if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true { processWorkQueue(&context, on: &node) }
   }
 
   mutating func abandon(at now: Instant, on node: inout SwarmNode) {
@@ -89,96 +89,96 @@ struct SolveOperation: EngineOperation {
     running?.cleanUp(at: now, on: &node)
   }
 
-  private mutating func resume(_ context: inout OperationContext, on node: inout SwarmNode) {
-    do throws(SolveError) {
-      try finishRun(&context, on: &node)
+  private mutating func processWorkQueue(_ context: inout OperationContext, on node: inout SwarmNode) {
+    do throws(BuildKitError) {
+      try finishRunStep(&context, on: &node)
       while running == nil, !context.isFinished {
         let next = workQueue.removeFirst()
         lines = next.lines
-        if let rest = try execute(next.chore, &context, on: &node) { return pushFront(rest) }
+        if let rest = try executeWorkItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
       }
     } catch {
-      end(.failed(SolveError(error.message, lines: lines)), &context, on: &node)
+      endBuild(.failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
     }
   }
 
-  private mutating func pushFront(_ chore: WorkItem) { workQueue.insert((chore, lines), at: 0) }
+  private mutating func prependWorkItem(_ chore: WorkItem) { workQueue.insert((chore, lines), at: 0) }
 
   /// Executes a work item. Returns the item to retry if it has to wait.
-  private mutating func execute(
+  private mutating func executeWorkItem(
     _ chore: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(SolveError) -> WorkItem? {
+  ) throws(BuildKitError) -> WorkItem? {
     switch chore {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
-      if try sources.isPulling(reference), sources.pull(of: reference, node.engine)?.image == nil { return chore }
+      if try sources.isPulling(reference), sources.activePull(of: reference, node.engine)?.image == nil { return chore }
       context.sendBuildEvents(.done())
-    case .fetch(let reference, let told): return try fetch(reference, told: told, &context, node.engine)
+    case .fetch(let reference, let told): return try reportLayerProgress(reference, told: told, &context, node.engine)
     case .beginStage(let number): try beginStage(number, &context, node.engine)
-    case .enterStage: try enterStage(&context, on: &node)
+    case .enterStage: try initializeStageFromBase(&context, on: &node)
     case .step(let instruction, let isTrigger):
-      if let missing = try graph.sources(of: instruction, in: number).first(where: isUnannounced) {
-        pushFront(chore)
-        announce(missing, as: "FROM", &context, node.engine)
+      if let missing = try graph.resolveSources(of: instruction, in: number).first(where: isUnreportedImage) {
+        prependWorkItem(chore)
+        beginPullProgressStep(missing, as: "FROM", &context, node.engine)
         break
       }
       if instruction.changesFiles {
         context.sendBuildEvents(
-          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.title(of: instruction))))
+          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.change.progressTitle(of: instruction))))
       }
       try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
-    case .export: end(.built(try export(&context, on: &node)), &context, on: &node)
+    case .export: endBuild(.built(try exportImage(&context, on: &node)), &context, on: &node)
     }
     return nil
   }
 
-  private mutating func end(_ event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func endBuild(_ event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
     abandon(at: context.now, on: &node)
     context.sendBuildEvents(event)
-    context.finish()
+    context.finishStream()
   }
 
   // MARK: Stages
 
   private mutating func beginStage(_ number: Int, _ context: inout OperationContext, _ engine: Engine)
-    throws(SolveError)
+    throws(BuildKitError)
   {
     let plan = graph.stages[number]
     do throws(APIError) { _ = try ImagePlatform.parse(plan.platform) } catch {
-      throw SolveError("failed to parse platform \(plan.platform): \(error.message)")
+      throw BuildKitError("failed to parse platform \(plan.platform): \(error.message)")
     }
     self.number = number
     count = (0, plan.steps.count(where: \.instruction.changesFiles))
-    pushFront(.endStage)
+    prependWorkItem(.endStage)
     workQueue.insert(contentsOf: plan.steps.map { (.step($0.instruction, isTrigger: false), $0.lines) }, at: 0)
-    pushFront(.enterStage)
+    prependWorkItem(.enterStage)
     for (name, files) in sources.folders where number == graph.needed.first {
       let title =
         name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
-      pushFront(.transfer(title, of: name, files.diskUsage()))
+      prependWorkItem(.transferProgressItem(title, of: name, files.diskUsage()))
     }
     guard case .image = plan.base else { return }
     count.total += 1
     let title = nextStepTitle("FROM")
-    if isUnannounced(plan.base) { announce(plan.base, as: title, &context, engine) }
+    if isUnreportedImage(plan.base) { beginPullProgressStep(plan.base, as: title, &context, engine) }
   }
 
-  private mutating func enterStage(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) {
-    stage = try sources.stage(graph.stages[number].base, node.engine)
+  private mutating func initializeStageFromBase(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) {
+    stage = try sources.makeStage(graph.stages[number].base, node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
-    for pair in stage.change.arguments { arguments.declare(pair.name, pair.value, isGlobal: false) }
+    for pair in stage.change.arguments { arguments.declareArgument(pair.name, pair.value, isGlobal: false) }
     stage.change.arguments = arguments.locals
     stage.change.hasCommand = false
     let triggers = stage.change.config.triggers
     stage.change.config.triggers = []
-    if !triggers.isEmpty, order.isPartial { return end(.needsWholeContext, &context, on: &node) }
+    if !triggers.isEmpty, order.isPartial { return endBuild(.needsWholeContext, &context, on: &node) }
     for text in triggers.reversed() {
-      let instruction: Instruction
-      do throws(DockerfileError) { instruction = try Instruction(text) } catch { throw SolveError(error.reason) }
+      let instruction: DockerfileInstruction
+      do throws(DockerfileError) { instruction = try DockerfileInstruction(text) } catch { throw BuildKitError(error.reason) }
       if instruction.changesFiles { count.total += 1 }
-      pushFront(.step(instruction, isTrigger: true))
+      prependWorkItem(.step(instruction, isTrigger: true))
     }
   }
 
@@ -191,28 +191,28 @@ struct SolveOperation: EngineOperation {
 
   // MARK: Images
 
-  private func isUnannounced(_ source: StageGraph.Source) -> Bool {
+  private func isUnreportedImage(_ source: BuildStageGraph.Source) -> Bool {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
   /// Starts the progress step that reports an image's pull.
-  private mutating func announce(
-    _ source: StageGraph.Source, as title: String, _ context: inout OperationContext, _ engine: Engine
+  private mutating func beginPullProgressStep(
+    _ source: BuildStageGraph.Source, as title: String, _ context: inout OperationContext, _ engine: Engine
   ) {
     guard case .image(var reference) = source else { return }
     announced.append(source)
-    let coming = sources.pull(of: reference, engine)?.image
-    pushFront(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
+    let coming = sources.activePull(of: reference, engine)?.image
+    prependWorkItem(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
     reference.digest = reference.digest ?? coming?.digest
     context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
-  private func fetch(
+  private func reportLayerProgress(
     _ reference: ImageReference, told: Int, _ context: inout OperationContext, _ engine: Engine
-  ) throws(SolveError) -> WorkItem? {
+  ) throws(BuildKitError) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
-      sources.pull(of: reference, engine)?.progress(at: context.now)
+      sources.activePull(of: reference, engine)?.progress(at: context.now)
       ?? ((try? engine.findImage(reference.familiar))?.layers ?? []).map { ($0, .complete) }
     var told = told
     for (layer, state) in layers.dropFirst(told) {
@@ -233,9 +233,9 @@ struct SolveOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func export(_ context: inout OperationContext, on node: inout SwarmNode) throws(SolveError) -> String
+  private mutating func exportImage(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) -> String
   {
-    for (key, value) in order.options("label") { _ = stage.change.setLabel(key, value) }
+    for (key, value) in order.optionsWithPrefix("label") { _ = stage.change.setLabel(key, value) }
     let image = stage.image
     let now = context.now
     let id = "sha256:\(image.id)"
@@ -258,13 +258,13 @@ struct SolveOperation: EngineOperation {
         }
         context.sendBuildEvents(.progress("naming to \(reference.canonical)"))
       } catch {
-        throw SolveError(error.message)
+        throw BuildKitError(error.message)
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
     if let platform = order.options["platform"], !ImagePlatform.isNative(platform) {
       context.sendBuildEvents(
-        .progress("Runs on \(StageGraph.platform) like all images of a lab, though built for \(platform)"))
+        .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
     if let behaviour = node.engine.simulatedBehaviour(of: image, named: []) {
       context.sendBuildEvents(.progress(behaviour.message))
@@ -277,11 +277,11 @@ struct SolveOperation: EngineOperation {
 extension OperationContext {
   /// Sends build progress events to the client.
   mutating func sendBuildEvents(_ event: BuildEvent...) {
-    for event in event { send(DatedBytes(event.json.text + "\n")) }
+    for event in event { sendBody(DatedBytes(event.json.text + "\n")) }
   }
 }
 
-extension Instruction {
+extension DockerfileInstruction {
   /// Whether the instruction can change files, and so is shown as a numbered step.
   fileprivate var changesFiles: Bool {
     switch kind {
