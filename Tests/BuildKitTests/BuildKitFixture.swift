@@ -122,15 +122,15 @@ final class BuildKitFixture: BuildEngine {
     -> Void
   {
     requests.append(request)
-    let (id, limit) = (lab.open(request, at: HostID(0)), lab.now + .seconds(60))
+    let (id, limit) = (lab.openRequest(request, at: HostID(0)), lab.now + .seconds(60))
     var isWanted = true
     due.append { [self] in
-      while isWanted, let bytes = lab.read(id, by: limit) { hear(bytes) }
+      while isWanted, let bytes = lab.readResponseBody(id, by: limit) { hear(bytes) }
       if isWanted, lab.hasEnded(id) { end(nil) }
     }
     return { [self] in
       isWanted = false
-      lab.close(id)
+      lab.closeRequest(id)
     }
   }
 }

@@ -9,7 +9,7 @@ final class Leader {
   var store = Store()
   var api = ControlAPI()
   var rng = SeededRNG(seed: 1, label: "control")
-  var raft = RaftView()
+  var raft = RaftMembershipView()
   var now = Instant.zero
   var index: UInt64 = 100
   private var calls: UInt64 = 0
@@ -53,7 +53,7 @@ final class Leader {
   func settle() {
     while api.wantsToWrite {
       var tx = Transaction(store, version: index, at: now)
-      api.transact(&tx, rng: &rng)
+      api.writeChanges(&tx, rng: &rng)
       if tx.changes.isEmpty { continue }
       apply(tx)
       api.didCommitWrite(in: store, at: now)

@@ -12,8 +12,8 @@ import Testing
     return spec
   }
 
-  private func member(_ node: Node, isReachable: Bool = true, isLeader: Bool = false) -> RaftView.Member {
-    RaftView.Member(node: node.id, address: "10.0.0.1:2377", isLeader: isLeader, isReachable: isReachable)
+  private func member(_ node: Node, isReachable: Bool = true, isLeader: Bool = false) -> RaftMembershipView.Member {
+    RaftMembershipView.Member(node: node.id, address: "10.0.0.1:2377", isLeader: isLeader, isReachable: isReachable)
   }
 
   @Test("a node update replaces the spec and leaves membership pending") func updates() {
@@ -30,7 +30,7 @@ import Testing
   @Test("the last manager is not demoted") func lastManager() {
     let leader = Leader()
     let node = leader.addNode("m1", role: .manager)
-    leader.raft = RaftView([member(node, isLeader: true)])
+    leader.raft = RaftMembershipView([member(node, isLeader: true)])
     let refusal = leader.refusal(.updateNode("m1", version: node.meta.version, nodeSpec(.worker)))
     #expect(refusal?.message == rpc("FailedPrecondition", "attempting to demote the last manager of the swarm"))
     #expect(refusal?.status == 400)
@@ -39,7 +39,7 @@ import Testing
   @Test("a manager that is not a Raft member cannot be demoted") func unknownToRaft() {
     let leader = Leader()
     let (m1, m2) = (leader.addNode("m1", role: .manager), leader.addNode("m2", role: .manager))
-    leader.raft = RaftView([member(m1, isLeader: true)])
+    leader.raft = RaftMembershipView([member(m1, isLeader: true)])
     #expect(
       leader.refusal(.updateNode("m2", version: m2.meta.version, nodeSpec(.worker)))?.message
         == rpc("NotFound", "can't find manager in raft memberlist"))
@@ -48,7 +48,7 @@ import Testing
   @Test("of three managers with one unreachable, that one may be demoted and no other") func quorum() {
     let leader = Leader()
     let nodes = (1...3).map { leader.addNode("m\($0)", role: .manager) }
-    leader.raft = RaftView(nodes.map { member($0, isReachable: $0.id != nodes[2].id) })
+    leader.raft = RaftMembershipView(nodes.map { member($0, isReachable: $0.id != nodes[2].id) })
     #expect(
       leader.refusal(.updateNode("m2", version: nodes[1].meta.version, nodeSpec(.worker)))?.message
         == rpc(
@@ -59,16 +59,16 @@ import Testing
   @Test("either of two reachable managers can be demoted, but a single manager cannot") func smallQuorums() {
     let leader = Leader()
     let nodes = (1...2).map { leader.addNode("m\($0)", role: .manager) }
-    let two = RaftView(nodes.map { member($0) })
+    let two = RaftMembershipView(nodes.map { member($0) })
     #expect(two.canRemove(nodes[0].id) && two.canRemove(nodes[1].id))
-    #expect(!RaftView([member(nodes[0])]).canRemove(nodes[0].id))
+    #expect(!RaftMembershipView([member(nodes[0])]).canRemove(nodes[0].id))
   }
 
   @Test("a ready node can be removed only by force, and a manager cannot be removed") func refusesRemoval() {
     let leader = Leader()
     let worker = leader.addNode("w1")
     let manager = leader.addNode("m1", role: .manager, state: .down)
-    leader.raft = RaftView([member(manager)])
+    leader.raft = RaftMembershipView([member(manager)])
     #expect(
       leader.refusal(.removeNode("w1", force: false))?.message
         == rpc("FailedPrecondition", "node \(worker.id) is not down and can't be removed"))
@@ -123,7 +123,7 @@ import Testing
     let leader = Leader()
     let manager = leader.addNode("m1", role: .manager)
     leader.addNode("w1")
-    leader.raft = RaftView([member(manager, isLeader: true)])
+    leader.raft = RaftMembershipView([member(manager, isLeader: true)])
     guard case .success(.nodes(let reports)) = leader.ask(.listNodes(NodeFilter())) else {
       Issue.record("no list")
       return

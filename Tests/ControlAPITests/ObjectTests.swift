@@ -272,7 +272,7 @@ import Testing
   @Test("a cluster update replaces the whole spec, so omitted fields become zero") func replaces() {
     let leader = Leader()
     let version = cluster(leader).meta.version
-    #expect(leader.refusal(.updateCluster(version: version, settings(), KeyRotation())) == nil)
+    #expect(leader.refusal(.updateCluster(version: version, settings(), KeyRotationOptions())) == nil)
     let spec = cluster(leader).spec
     #expect(spec.taskHistoryRetentionLimit == 0 && spec.snapshotInterval == 0 && spec.heartbeatPeriod == nil)
     #expect(spec.annotations.name == "default")
@@ -293,19 +293,19 @@ import Testing
     let leader = Leader()
     let version = cluster(leader).meta.version
     #expect(
-      leader.refusal(.updateCluster(version: version, settings { $0.nodeCertExpiry = .minutes(59) }, KeyRotation()))?
+      leader.refusal(.updateCluster(version: version, settings { $0.nodeCertExpiry = .minutes(59) }, KeyRotationOptions()))?
         .message == rpc("InvalidArgument", "minimum certificate expiry time is: 1h0m0s"))
     #expect(
-      leader.refusal(.updateCluster(version: version, settings { $0.heartbeatPeriod = .seconds(-1) }, KeyRotation()))?
+      leader.refusal(.updateCluster(version: version, settings { $0.heartbeatPeriod = .seconds(-1) }, KeyRotationOptions()))?
         .message == rpc("InvalidArgument", "heartbeat time period cannot be a negative duration"))
     #expect(
-      leader.refusal(.updateCluster(version: 1, settings(), KeyRotation()))?.message
+      leader.refusal(.updateCluster(version: 1, settings(), KeyRotationOptions()))?.message
         == rpc("Unknown", "update out of sequence"))
   }
 
   @Test("a rotated token keeps the root's digest and gets another secret") func tokens() throws {
     let leader = Leader()
-    var rotation = KeyRotation()
+    var rotation = KeyRotationOptions()
     rotation.workerToken = true
     #expect(
       leader.refusal(.updateCluster(version: cluster(leader).meta.version, settings(), rotation)) == nil)
@@ -325,7 +325,7 @@ import Testing
   func unlockKey() {
     let leader = Leader()
     func change(_ isOn: Bool, renew: Bool = false) -> String {
-      var rotation = KeyRotation()
+      var rotation = KeyRotationOptions()
       rotation.unlockKey = renew
       let given = settings { $0.autoLockManagers = isOn }
       #expect(leader.refusal(.updateCluster(version: cluster(leader).meta.version, given, rotation)) == nil)
@@ -402,13 +402,13 @@ import Testing
   func order() {
     let leader = Leader()
     let store = leader.store
-    leader.api.submit(ControlCallID(1), creation("a"), raft: RaftView(), in: store, rng: &leader.rng)
-    leader.api.submit(ControlCallID(2), creation("b"), raft: RaftView(), in: store, rng: &leader.rng)
+    leader.api.submit(ControlCallID(1), creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+    leader.api.submit(ControlCallID(2), creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submit(
-      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftView(), in: store, rng: &leader.rng)
+      ControlCallID(3), .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     #expect(leader.api.takeAnswers().map(\.id) == [ControlCallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
-    leader.api.transact(&tx, rng: &leader.rng)
+    leader.api.writeChanges(&tx, rng: &leader.rng)
     #expect(tx.changes.count == 1)
     #expect(!leader.api.wantsToWrite, "one proposal is under way")
     #expect(leader.api.takeAnswers().isEmpty)
@@ -424,7 +424,7 @@ import Testing
     let leader = Leader()
     for id in 1...2 {
       leader.api.submit(
-        ControlCallID(UInt64(id)), creation("web"), raft: RaftView(), in: leader.store, rng: &leader.rng)
+        ControlCallID(UInt64(id)), creation("web"), raft: RaftMembershipView(), in: leader.store, rng: &leader.rng)
     }
     leader.settle()
     let answers = leader.api.takeAnswers()

@@ -23,7 +23,7 @@ import Testing
     var settings = ClusterSettings()
     change(&settings)
     let version = leader.store.cluster?.value.meta.version ?? 0
-    return leader.refusal(.updateCluster(version: version, settings, KeyRotation()))?.message
+    return leader.refusal(.updateCluster(version: version, settings, KeyRotationOptions()))?.message
   }
 
   /// Returns a new CA certificate and its key, in PEM format.
@@ -32,7 +32,7 @@ import Testing
     let key = P256.PrivateKey(rng: &rng)
     let der = DER.sequence(DER.integer([1]), DER.octets(key.bytes))
     return (
-      AuthorityCertificate.root(key: key, serial: [7], at: .zero), PEM.text("EC PRIVATE KEY", der)
+      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.text("EC PRIVATE KEY", der)
     )
   }
 
@@ -56,7 +56,7 @@ import Testing
     let block = try #require(PEM.blocks(in: after.crossSigned).first)
     let parts = try #require(DERValue(block.bytes)).parts
     let signature = try #require(DERValue(Array(parts[2].content.dropFirst()))).parts
-    let publicKey = try #require(AuthorityCertificate.all(in: before.rootCA.certificate)?.first?.publicKeyBits)
+    let publicKey = try #require(AuthorityCertificate.parseBundle(in: before.rootCA.certificate)?.first?.publicKeyBits)
     func number(_ value: DERValue) -> [UInt8] { Array(value.content.drop { $0 == 0 }) }
     #expect(
       P256.isValid(

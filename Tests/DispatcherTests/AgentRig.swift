@@ -10,7 +10,7 @@ import Testing
 struct AgentRig {
   var rig = Rig(Dispatcher(leader: nodeID(99)))
   private var lastCall: UInt64 = 0
-  private var mail = SortedMap<CallRef, [DispatcherReply]>()
+  private var mail = SortedMap<ManagerCallID, [DispatcherReply]>()
 
   init(nodes: [NodeState]) {
     rig.commit(
@@ -32,10 +32,10 @@ struct AgentRig {
 
   // MARK: Asking
 
-  mutating func call(_ call: DispatcherCall, from node: Int) -> CallRef {
+  mutating func call(_ call: DispatcherCall, from node: Int) -> ManagerCallID {
     lastCall += 1
-    let ref = CallRef(lastCall)
-    rig.component.serve(
+    let ref = ManagerCallID(lastCall)
+    rig.component.handleCall(
       call, from: nodeID(node), addr: "10.0.0.\(node)", ref: ref, in: rig.store, at: rig.now, rng: &rig.rng)
     return ref
   }
@@ -46,12 +46,12 @@ struct AgentRig {
     return description
   }
 
-  mutating func register(_ node: Int, _ hostname: String) -> CallRef {
+  mutating func register(_ node: Int, _ hostname: String) -> ManagerCallID {
     call(.session(description(hostname), resuming: nil), from: node)
   }
 
   /// Registers and waits for the batch.
-  mutating func join(_ node: Int) throws -> (session: SessionID, stream: CallRef) {
+  mutating func join(_ node: Int) throws -> (session: SessionID, stream: ManagerCallID) {
     let stream = register(node, "")
     pass(.milliseconds(100))
     let message = session(of: stream)
@@ -61,22 +61,22 @@ struct AgentRig {
   // MARK: Answers
 
   /// Returns the replies to a call that have arrived since the last check.
-  mutating func replies(to ref: CallRef) -> [DispatcherReply] {
+  mutating func replies(to ref: ManagerCallID) -> [DispatcherReply] {
     for (ref, reply) in rig.component.drainReplies() { mail[ref, default: []].append(reply) }
     return mail.removeValue(ref) ?? []
   }
 
   /// The last session message on a stream.
-  mutating func session(of ref: CallRef) -> SessionMessage? {
+  mutating func session(of ref: ManagerCallID) -> SessionMessage? {
     replies(to: ref).compactMap { if case .session(let message) = $0 { message } else { nil } }.last
   }
 
-  mutating func assignments(of ref: CallRef) -> [Assignments] {
+  mutating func assignments(of ref: ManagerCallID) -> [Assignments] {
     replies(to: ref).compactMap { if case .assignments(let message) = $0 { message } else { nil } }
   }
 
   /// Returns the error message of a rejected call.
-  mutating func refusal(of ref: CallRef) -> String? {
+  mutating func refusal(of ref: ManagerCallID) -> String? {
     replies(to: ref).compactMap { if case .refused(let error) = $0 { error.text } else { nil } }.last
   }
 

@@ -71,7 +71,7 @@ import Testing
   @Test("a changed list of managers is sent to every session") func managers() throws {
     var swarm = AgentRig(nodes: [.unknown, .unknown])
     let streams = try [1, 2].map { try swarm.join($0).stream }
-    swarm.rig.component.managersChanged([ManagerPeer(node: nodeID(1), addr: "10.0.0.1:2377")], at: swarm.rig.now)
+    swarm.rig.component.updateManagers([ManagerPeer(node: nodeID(1), addr: "10.0.0.1:2377")], at: swarm.rig.now)
     swarm.rig.commit([])
     for stream in streams { #expect(swarm.session(of: stream)?.managers.map(\.addr) == ["10.0.0.1:2377"]) }
   }

@@ -61,7 +61,7 @@ import Testing
     let swarm = RecordedSwarm.whole
     api.submit(ControlCallID(1), request, raft: swarm.raft, in: swarm.store, rng: &rng)
     var tx = Transaction(swarm.store, version: 200, at: .zero)
-    if api.wantsToWrite { api.transact(&tx, rng: &rng) }
+    if api.wantsToWrite { api.writeChanges(&tx, rng: &rng) }
     guard let answer = api.takeAnswers().first else { preconditionFailure("\(request) would have changed the swarm") }
     return answer.result
   }

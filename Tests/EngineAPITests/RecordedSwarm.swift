@@ -35,7 +35,7 @@ struct RecordedSwarm {
   }
 
   let store: Store
-  let raft: RaftView
+  let raft: RaftMembershipView
   /// The networks of the first engine, as inspecting shows them.
   let local: [NetworkView]
 
@@ -55,10 +55,10 @@ struct RecordedSwarm {
     let listed = RecordedSwarm.answer("/networks").array ?? []
     for json in listed where json["Scope"].string == "swarm" { put(.putNetwork(Shared(swarmNetwork(json)))) }
     self.store = store
-    raft = RaftView(
+    raft = RaftMembershipView(
       nodes.filter { !$0["ManagerStatus"].isNull }.map { json in
         let status = json["ManagerStatus"]
-        return RaftView.Member(
+        return RaftMembershipView.Member(
           node: id(json["ID"]), address: text(status["Addr"]), isLeader: status["Leader"].bool ?? false,
           isReachable: status["Reachability"].string == "reachable")
       })
@@ -109,8 +109,8 @@ private func instant(_ json: JSON) -> Instant {
   guard let date = Timestamp(rfc3339: text(json)) else { preconditionFailure("\(json) is no date") }
   return Epoch.fixed.instant(date)
 }
-private func meta(_ json: JSON) -> Meta {
-  var meta = Meta()
+private func meta(_ json: JSON) -> ObjectMeta {
+  var meta = ObjectMeta()
   meta.version = UInt64(json["Version"]["Index"].int ?? 0)
   meta.createdAt = instant(json["CreatedAt"])
   meta.updatedAt = instant(json["UpdatedAt"])

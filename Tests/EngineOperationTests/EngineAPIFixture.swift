@@ -74,7 +74,7 @@ struct EngineAPIFixture {
   mutating func open(_ method: String, _ target: String, _ body: JSON = .null, upgrades: Bool = false) -> RequestID {
     var request = EngineAPIFixture.request(method, target, body)
     if upgrades { request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")] }
-    return lab.open(request, at: HostID(0))
+    return lab.openRequest(request, at: HostID(0))
   }
 
   /// Opens a web socket, with the handshake of RFC 6455's example.
@@ -85,14 +85,14 @@ struct EngineAPIFixture {
       HTTPHeader("Sec-WebSocket-Version", "13"),
       HTTPHeader("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="),
     ]
-    return lab.open(request, at: HostID(0))
+    return lab.openRequest(request, at: HostID(0))
   }
 
   /// Returns the bytes that a stream delivers within the given duration.
   mutating func read(_ id: RequestID, for duration: Duration) -> [UInt8] {
     let end = lab.now + duration
     var bytes: [UInt8] = []
-    while let more = lab.read(id, by: end) { bytes += more }
+    while let more = lab.readResponseBody(id, by: end) { bytes += more }
     return bytes
   }
 

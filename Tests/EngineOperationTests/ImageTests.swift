@@ -52,7 +52,7 @@ import Testing
     var bench = EngineAPIFixture.plain()
     let stream = bench.open("POST", "/images/create?fromImage=nginx&tag=latest")
     _ = bench.read(stream, for: .milliseconds(100))
-    bench.lab.close(stream)
+    bench.lab.closeRequest(stream)
     bench.lab.advance(by: .seconds(30))
     #expect(try bench.get("/images/json") == [])
   }

@@ -199,9 +199,9 @@ import World
       try bench.post("/containers/create?name=\(name)", config, expecting: 201, on: node)
       try bench.post("/containers/\(name)/start", expecting: 204, on: node)
     }
-    bench.lab.apply(.kill(HostID(node)))
+    bench.lab.applyFault(.kill(HostID(node)))
     bench.lab.advance(by: .seconds(1))
-    bench.lab.apply(.restart(HostID(node)))
+    bench.lab.applyFault(.restart(HostID(node)))
     bench.lab.advance(by: .seconds(10))
     if node == 1 { #expect(try bench.refusal("GET", "/networks/lost", on: 1) == "404 network lost not found") }
     #expect(try bench.refusal("DELETE", "/networks/lost") == "204 ")

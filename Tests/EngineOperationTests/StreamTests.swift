@@ -23,7 +23,7 @@ import Testing
       &bench, ["AttachStdout": true, "AttachStderr": true, "Cmd": ["sh", "-c", "echo a; echo b >&2; exit 4"]])
     let stream = bench.open("POST", "/exec/\(id)/start", ["Detach": false, "Tty": false], upgrades: true)
     let now = bench.lab.now
-    let begun = bench.lab.head(of: stream, by: now)
+    let begun = bench.lab.waitForResponseHead(of: stream, by: now)
     let head = try #require(begun)
     #expect(head.status == 101)
     #expect(head.headers.prefix(3).map(\.name) == ["Content-Type", "Connection", "Upgrade"])
@@ -85,7 +85,7 @@ import Testing
     try bench.post(
       "/containers/create?name=c1", ["Image": "busybox", "Cmd": ["echo", "hi"], "AttachStdout": true], expecting: 201)
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdout=1&stderr=1", upgrades: true)
-    #expect(bench.lab.head(of: stream, by: bench.lab.now)?.status == 101)
+    #expect(bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.status == 101)
     try bench.post("/containers/c1/start", expecting: 204)
     #expect(frames(bench.read(stream, for: .seconds(2))) == ["1 hi\n"])
     #expect(bench.lab.hasEnded(stream))
@@ -94,7 +94,7 @@ import Testing
   @Test("the detach keys detach from a terminal without stopping the container") func detach() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh"], "Tty": true, "OpenStdin": true])
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdin=1&stdout=1", upgrades: true)
-    #expect(bench.lab.head(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream") == true)
+    #expect(bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream") == true)
     bench.lab.write(Array("echo $((6*7))\n".utf8), to: stream)
     #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("42\r\n"))
     bench.lab.write([16, 17], to: stream)
@@ -125,7 +125,7 @@ import Testing
   func webSocket() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh", "-c", "read x; echo got $x"], "OpenStdin": true])
     let socket = bench.openWebSocket("/containers/c1/attach/ws?stream=1&stdin=1&stdout=1")
-    let head = bench.lab.head(of: socket, by: bench.lab.now)
+    let head = bench.lab.waitForResponseHead(of: socket, by: bench.lab.now)
     #expect(head?.status == 101 && head?.header("Sec-WebSocket-Accept") == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
     // A ping, then `hi` and a line's end in two frames, the second cut in two; all masked with 01 02 03 04.
     bench.lab.write([0x89, 0x81, 1, 2, 3, 4, UInt8(ascii: "p") ^ 1, 0x02, 0x82, 1, 2, 3, 4], to: socket)
@@ -165,7 +165,7 @@ import Testing
     try bench.post("/containers/c1/kill", expecting: 204)
     let actions = JSON.parseStream(bench.read(stream, for: .seconds(1))).compactMap { $0["Action"].string }
     #expect(actions == ["kill", "die"])
-    bench.lab.close(stream)
+    bench.lab.closeRequest(stream)
     let all = JSON.parseStream(try bench.ask("GET", "/events?since=-5&until=1").body)
     #expect(all.contains { $0["Type"] == "container" && $0["Action"] == "start" && $0["from"] == "busybox" })
     let before = bench.lab.now

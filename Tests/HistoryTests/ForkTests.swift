@@ -32,7 +32,7 @@ import World
   @Test("changing a world does not affect its copy") func apart() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 1)
     var other = lab
-    other.apply(.kill(HostID(0)))
+    other.applyFault(.kill(HostID(0)))
     other.advance(by: .seconds(30))
     lab.advance(by: .seconds(30))
     var again = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 1)

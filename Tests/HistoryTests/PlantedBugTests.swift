@@ -41,7 +41,7 @@ import Testing
         node.role = .worker
         node.spec.annotations.labels["zone"] = "a"
         let believed = Shared(node)
-        storm.change(harm.leader) { $0.scheduler.nodes.put(believed) }
+        storm.change(harm.leader) { $0.scheduler.nodes.addOrUpdateNode(believed) }
       }
     },
     Bug(testDescription: "an allocator that forgets what it gave away", invariant: .addresses) { storm, harm in

@@ -16,9 +16,9 @@ import World
         var lab = try Simulation.makeSwarm(managers: managers, workers: 1, seed: 20 + UInt64(victim))
         lab.advance(by: .seconds(3))
         let host = HostID(victim)
-        lab.apply(.powerCut(host))
+        lab.applyFault(.powerCut(host))
         lab.advance(by: .seconds(away))
-        lab.apply(.restart(host))
+        lab.applyFault(.restart(host))
         let isBack = lab.advance(upTo: .seconds(30)) { world in
           guard world[host].localState == .active, let node = world[host].nodeID else { return false }
           let leader = world.hosts.first { world[$0].isLeading }

@@ -28,9 +28,9 @@ import Testing
     let leader = try #require(lab.leader)
     let victim = try #require(lab.world.hosts.first { $0 != leader && lab.world[$0].isManager })
     let (node, old) = (lab.world[victim].nodeID, try #require(lab.world[victim].raftID))
-    lab.apply(.kill(victim))
+    lab.applyFault(.kill(victim))
     lab.world.nodeSlots[victim].node.disk.remove(SwarmNode.walFile)
-    lab.apply(.restart(victim))
+    lab.applyFault(.restart(victim))
     #expect(lab.advance(upTo: .seconds(60)) { isWhole($0, managers: 3) })
     let new = try #require(lab.world[victim].raftID)
     #expect(new != old && lab.world[victim].nodeID == node)
@@ -44,14 +44,14 @@ import Testing
     let service: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]], "Mode": ["Global": [:]],
     ]
-    _ = try lab.call("POST", "/services/create", service, at: HostID(0))
+    _ = try lab.sendJSONRequest("POST", "/services/create", service, at: HostID(0))
     lab.advance(by: .seconds(10))
     let victim = HostID(1)
     #expect(!lab.world[victim].engine.containers.isEmpty)
-    lab.apply(.wipe(victim))
+    lab.applyFault(.wipe(victim))
     #expect(!lab.world[victim].isUp && lab.world.faults.active.map(\.fault) == [.wipe(victim)])
     lab.advance(by: .seconds(40))
-    lab.apply(.restart(victim))
+    lab.applyFault(.restart(victim))
     lab.advance(by: .seconds(10))
     #expect(lab.world.faults.active.isEmpty && lab.world[victim].isUp)
     #expect(lab.world[victim].localState == .inactive && lab.world[victim].engine.containers.isEmpty)
@@ -65,15 +65,15 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 2, workers: 0, seed: 5)
     let leader = try #require(lab.leader)
     let other = try #require(lab.world.hosts.first { $0 != leader })
-    let found = try lab.call("GET", "/nodes/\(lab.world[leader].nodeID?.description ?? "")", nil, at: other).json
+    let found = try lab.sendJSONRequest("GET", "/nodes/\(lab.world[leader].nodeID?.description ?? "")", nil, at: other).json
     let version = found["Version"]["Index"].int ?? 0
     let spec: JSON = ["Role": "worker", "Availability": "active"]
-    _ = try lab.call(
+    _ = try lab.sendJSONRequest(
       "POST", "/nodes/\(found["ID"].string ?? "")/update?version=\(version)", spec, at: other)
     #expect(lab.advance(upTo: .seconds(30)) { !$0[leader].isManager })
-    lab.apply(.kill(other))
+    lab.applyFault(.kill(other))
     lab.advance(by: .seconds(45))
-    lab.apply(.restart(other))
+    lab.applyFault(.restart(other))
     #expect(lab.advance(upTo: .seconds(180)) { $0[leader].certificateRole == .worker })
     lab.advance(by: .seconds(30))
     #expect(lab.world[other].raftMembers.count == 2 && lab.leader == nil)

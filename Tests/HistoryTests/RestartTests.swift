@@ -32,11 +32,11 @@ import World
   @Test("persisting a change writes only the change, not the whole state") func changesAreSmall() throws {
     var lab = try Simulation.idle(managers: 1, workers: 3, seed: 5)
     var kept = PersistedWorld(nodes: 4)
-    let whole = lab.changes(since: &kept).reduce(0) { $0 + $1.count }
-    _ = try lab.call("POST", "/configs/create", ["Name": "c", "Data": "eA=="], at: HostID(0))
-    let change = lab.changes(since: &kept).reduce(0) { $0 + $1.count }
+    let whole = lab.encodeDiskChanges(since: &kept).reduce(0) { $0 + $1.count }
+    _ = try lab.sendJSONRequest("POST", "/configs/create", ["Name": "c", "Data": "eA=="], at: HostID(0))
+    let change = lab.encodeDiskChanges(since: &kept).reduce(0) { $0 + $1.count }
     #expect(change > 0 && change < whole / 10 && change < 1_000, "\(change) of \(whole) bytes")
     lab.advance(by: .seconds(3))
-    #expect(lab.changes(since: &kept).reduce(0) { $0 + $1.count } < 100)
+    #expect(lab.encodeDiskChanges(since: &kept).reduce(0) { $0 + $1.count } < 100)
   }
 }

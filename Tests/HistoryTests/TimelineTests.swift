@@ -53,7 +53,7 @@ import World
   ) throws -> Simulation {
     var lab = try Simulation.idle(managers: managers, workers: workers, seed: seed)
     let spec = Self.service("web", replicas: replicas, sleep: sleep, isPublished: isPublished)
-    let said = try lab.call("POST", "/services/create", spec, at: HostID(0))
+    let said = try lab.sendJSONRequest("POST", "/services/create", spec, at: HostID(0))
     #expect(said.status == 201, "\(said.json.text)")
     #expect(lab.advance(upTo: .seconds(20)) { $0.running == Int(replicas) })
     lab.advance(by: .seconds(5))
@@ -66,17 +66,17 @@ import World
   {
     let id = try #require(lab.world[host].nodeID?.description)
     let asked = lab.leader ?? HostID(0)
-    let node = try lab.call("GET", "/nodes/\(id)", at: asked)
+    let node = try lab.sendJSONRequest("GET", "/nodes/\(id)", at: asked)
     let fields = (node.json["Spec"].fields ?? []).filter { $0.key != key } + [.init(key, .string(value))]
     let version = node.json["Version"]["Index"].int ?? 0
-    return try lab.call("POST", "/nodes/\(id)/update?version=\(version)", .object(fields), at: asked)
+    return try lab.sendJSONRequest("POST", "/nodes/\(id)/update?version=\(version)", .object(fields), at: asked)
   }
 
   @Test("a created service runs 0.15 to 0.35 s after the request on an idle swarm") func creation() throws {
     try expect("create to running", in: .milliseconds(150) ... .milliseconds(350)) { seed in
       var lab = try Simulation.idle(managers: 1, workers: 3, seed: seed)
       let start = lab.now
-      _ = try lab.call("POST", "/services/create", Self.service("web", replicas: 3), at: HostID(0))
+      _ = try lab.sendJSONRequest("POST", "/services/create", Self.service("web", replicas: 3), at: HostID(0))
       let runs = lab.advance(upTo: .seconds(5)) { $0.running == 3 }
       return (runs ? lab.now - start : nil, lab)
     }
@@ -103,7 +103,7 @@ import World
       var lab = try serving(1, 3, replicas: 4, seed: seed)
       let node = lab.world[HostID(2)].nodeID
       let lost = lab.world.tasks.count { $0.nodeID == node }
-      lab.apply(.powerCut(HostID(2)))
+      lab.applyFault(.powerCut(HostID(2)))
       let duration = lab.time(atMost: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
       if lost > 0 { replaced.append(lab.time(atMost: .seconds(60)) { $0.running(except: node) == 4 } ?? .zero) }
       return (duration, lab)
@@ -118,7 +118,7 @@ import World
     try expect("new leader to the dead one's Down", in: .seconds(27) ... .milliseconds(33_200)) { seed in
       var lab = try serving(3, 2, replicas: 3, seed: seed)
       let dead = lab.world[HostID(0)].nodeID
-      lab.apply(.powerCut(HostID(0)))
+      lab.applyFault(.powerCut(HostID(0)))
       elections.append(lab.time(atMost: .seconds(120)) { $0.hasLeader } ?? .zero)
       let start = lab.now
       // The others are heard of again within an agent's longest pause and a batch.
@@ -169,14 +169,14 @@ import World
         lab.checker = InvariantChecker()
         let address = lab.world[HostID(0)].ip
         let hello: JSON = ["ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(address)]
-        _ = try lab.call("POST", "/swarm/init", hello, at: HostID(0))
+        _ = try lab.sendJSONRequest("POST", "/swarm/init", hello, at: HostID(0))
         lab.advance(by: .seconds(5))
-        let token = try lab.call("GET", "/swarm", at: HostID(0)).json["JoinTokens"][role].string ?? ""
+        let token = try lab.sendJSONRequest("GET", "/swarm", at: HostID(0)).json["JoinTokens"][role].string ?? ""
         let start = lab.now
         let body: JSON = [
           "ListenAddr": "0.0.0.0:2377", "RemoteAddrs": [.string("\(address):2377")], "JoinToken": .string(token),
         ]
-        let said = try lab.call("POST", "/swarm/join", body, at: HostID(3))
+        let said = try lab.sendJSONRequest("POST", "/swarm/join", body, at: HostID(3))
         return (said.status == 200 ? lab.now - start : nil, lab)
       }
     }
@@ -215,14 +215,14 @@ import World
   {
     try expect("refusal without a quorum", in: .zero ... .milliseconds(21_100)) { seed in
       var lab = try Simulation.idle(managers: 3, workers: 0, seed: seed)
-      for host in [0, 1] { lab.apply(.powerCut(HostID(host))) }
+      for host in [0, 1] { lab.applyFault(.powerCut(HostID(host))) }
       let start = lab.now
-      let said = try lab.call("GET", "/nodes", at: HostID(2))
+      let said = try lab.sendJSONRequest("GET", "/nodes", at: HostID(2))
       let duration = lab.now - start
       #expect(said.status >= 500)
       lab.advance(by: .seconds(40))
       let later = lab.now
-      let again = try lab.call("GET", "/nodes", at: HostID(2))
+      let again = try lab.sendJSONRequest("GET", "/nodes", at: HostID(2))
       #expect(
         "\(again.json.text)" != ""
           && again.json["message"].string?.contains("The swarm does not have a leader.") == true)
@@ -235,14 +235,14 @@ import World
     try expect("join at a dead address", in: .seconds(19) ... .milliseconds(20_100)) { seed in
       var lab = try Simulation.idle(managers: 1, workers: 1, seed: seed)
       var bare = Simulation(Simulation.plan(managers: 2, workers: 0, seed: seed))
-      bare.apply(.powerCut(HostID(0)))
-      bare.apply(.cut(HostID(0)))
-      let token = try lab.call("GET", "/swarm", at: HostID(0)).json["JoinTokens"]["Worker"].string ?? ""
+      bare.applyFault(.powerCut(HostID(0)))
+      bare.applyFault(.cut(HostID(0)))
+      let token = try lab.sendJSONRequest("GET", "/swarm", at: HostID(0)).json["JoinTokens"]["Worker"].string ?? ""
       let start = bare.now
       let body: JSON = [
         "ListenAddr": "0.0.0.0:2377", "RemoteAddrs": ["192.168.99.100:2377"], "JoinToken": .string(token),
       ]
-      let said = try bare.call("POST", "/swarm/join", body, at: HostID(1))
+      let said = try bare.sendJSONRequest("POST", "/swarm/join", body, at: HostID(1))
       #expect(said.json["message"].string?.hasPrefix("Timeout was reached before node joined.") == true)
       return (bare.now - start, lab)
     }

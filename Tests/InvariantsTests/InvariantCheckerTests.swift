@@ -13,7 +13,7 @@ import World
 @Suite struct WatchTests {
   /// A service created over the API.
   static func create(_ name: String, replicas: Int64, in lab: inout Simulation) throws -> Simulation.JSONResponse {
-    try lab.call(
+    try lab.sendJSONRequest(
       "POST", "/services/create",
       [
         "Name": .string(name),
@@ -26,8 +26,8 @@ import World
   func healthy() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
     #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
-    #expect(Convergence.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
-    #expect(lab.advance(upTo: .seconds(30)) { Convergence.unmetConditions(in: $0).isEmpty })
+    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
+    #expect(lab.advance(upTo: .seconds(30)) { ConvergenceChecker.unmetConditions(in: $0).isEmpty })
     lab.advance(by: .seconds(5))
     let checker = try #require(lab.checker)
     #expect(checker.violations.isEmpty)
@@ -47,11 +47,11 @@ import World
 
   @Test("a swarm that lacks a node, a leader or a container has not converged") func unmet() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 6)
-    lab.apply(.kill(HostID(3)))
-    #expect(Convergence.unmetConditions(in: lab.world).contains("worker1 is down"))
-    for host in [0, 1] { lab.apply(.kill(HostID(host))) }
+    lab.applyFault(.kill(HostID(3)))
+    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains("worker1 is down"))
+    for host in [0, 1] { lab.applyFault(.kill(HostID(host))) }
     lab.advance(by: .seconds(40))
-    #expect(Convergence.unmetConditions(in: lab.world).contains("no manager leads"))
+    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains("no manager leads"))
   }
 
   @Test("acknowledging a write that was never committed is reported as a violation") func acknowledged() throws {
@@ -59,20 +59,20 @@ import World
     let id = try #require(ServiceID(Self.create("web", replicas: 1, in: &lab).json["ID"].string ?? ""))
     let cluster = try #require(lab.world[HostID(0)].clusterID)
     var checker = try #require(lab.checker)
-    checker.checkAcknowledged(.made(.service(id)), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.made(.service(id)), in: cluster, at: lab.now)
     #expect(checker.violations.isEmpty)
-    checker.checkAcknowledged(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.made(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
     #expect(checker.violations.map(\.invariant) == [.acknowledged])
     // What is there as it was before cannot have been changed or removed.
     let version = try #require(checker.committedStore(of: cluster)?.services[id]?.value.meta.version)
     for promise in [AcknowledgedWrite.changed(.service(id), from: version), .removed(.service(id))] {
       let before = checker.violations.count
-      checker.checkAcknowledged(promise, in: cluster, at: lab.now)
+      checker.checkAcknowledgedWrite(promise, in: cluster, at: lab.now)
       #expect(checker.violations.count == before + 1 && checker.violations.last?.invariant == .acknowledged)
     }
     let before = checker.violations.count
-    checker.checkAcknowledged(.changed(.service(id), from: version - 1), in: cluster, at: lab.now)
-    checker.checkAcknowledged(.removed(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.changed(.service(id), from: version - 1), in: cluster, at: lab.now)
+    checker.checkAcknowledgedWrite(.removed(.service(ServiceID(raw: 1))), in: cluster, at: lab.now)
     #expect(checker.violations.count == before)
   }
 
@@ -83,7 +83,7 @@ import World
     #expect(lab.checker != nil)
     lab.checker = InvariantChecker()
     let id = try #require(Self.create("web", replicas: 1, in: &lab).json["ID"].string)
-    #expect(try lab.call("DELETE", "/services/\(id)", at: HostID(0)).status == 200)
+    #expect(try lab.sendJSONRequest("DELETE", "/services/\(id)", at: HostID(0)).status == 200)
     #expect(lab.violations.isEmpty)
   }
 
@@ -92,14 +92,14 @@ import World
     var other = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 9)
     // Two copies of one swarm that elect different leaders in the same term make a world that no swarm may come to.
     #expect(lab.checker?.violations.isEmpty == true)
-    lab.apply(.kill(HostID(0)))
-    other.apply(.cut(HostID(0)))
-    other.apply(.kill(HostID(1)))
-    other.apply(.restart(HostID(1)))
+    lab.applyFault(.kill(HostID(0)))
+    other.applyFault(.cut(HostID(0)))
+    other.applyFault(.kill(HostID(1)))
+    other.applyFault(.restart(HostID(1)))
     lab.advance(by: .seconds(60))
     other.advance(by: .seconds(60))
     var checker = try #require(lab.checker)
-    checker.sweep(other.world)
+    checker.checkAllNodes(other.world)
     let invariants = Set(checker.violations.map(\.invariant))
     #expect(!invariants.isDisjoint(with: [.oneLeaderPerTerm, .committedForGood, .leaderCompleteness]))
   }

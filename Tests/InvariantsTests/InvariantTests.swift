@@ -21,7 +21,7 @@ import Testing
       index += 1
       let payload = Shared(ManagerLogEntry(changes: changes))
       let entry = RaftEntry(term: 1, index: index, kind: .normal, size: 1, payload: payload)
-      return record.commit(entry, at: now).broken.map(\.0)
+      return record.applyCommittedEntry(entry, at: now).broken.map(\.0)
     }
   }
 
@@ -162,11 +162,11 @@ import Testing
     var task = Self.placed(Self.task(1, of: user), on: here, .running)
     _ = rig.commit([.putTask(Shared(task))])
     let node = here.id
-    #expect(!rig.record.hasNeeded(there.id, secret) && rig.record.needs(node, secret))
+    #expect(!rig.record.hasEverNeededSecret(there.id, secret) && rig.record.needsSecret(node, secret))
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero) == [])
     task.status.state = .failed
     _ = rig.commit([.putTask(Shared(task))])
-    #expect(rig.record.hasNeeded(node, secret) && !rig.record.needs(node, secret))
+    #expect(rig.record.hasEverNeededSecret(node, secret) && !rig.record.needsSecret(node, secret))
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(10)) == [])
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(60)) == [])
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], isLed: true, at: .zero + .seconds(71)) == [secret])
@@ -270,9 +270,9 @@ import Testing
       ended.meta.createdAt = .zero + .seconds(1)
       _ = rig.commit([.putTask(Shared(ended))])
     }
-    #expect(rig.record.overlongHistories(at: .zero + .seconds(2)) == [])
-    #expect(rig.record.overlongHistories(at: .zero + .seconds(8)) == [], "nobody had a turn in between")
+    #expect(rig.record.taskHistoryViolations(at: .zero + .seconds(2)) == [])
+    #expect(rig.record.taskHistoryViolations(at: .zero + .seconds(8)) == [], "nobody had a turn in between")
     for _ in 0..<30 { _ = rig.commit([]) }
-    #expect(rig.record.overlongHistories(at: .zero + .seconds(9)).count == 1)
+    #expect(rig.record.taskHistoryViolations(at: .zero + .seconds(9)).count == 1)
   }
 }

@@ -13,7 +13,7 @@ import World
     plan.only = [2, 5]
     var storm = try Storm(plan)
     // In the place of a bug: managers that never come back.
-    let report = storm.run { harmed in for number in 0..<2 { harmed.lab.apply(.kill(HostID(number))) } }
+    let report = storm.run { harmed in for number in 0..<2 { harmed.lab.applyFault(.kill(HostID(number))) } }
     #expect(!report.isClean && report.labFile.contains("\nUNMET "))
     let document = try LabDocument(report.labFile)
     let run = LabRunner(document, file: "storm-3.lab.md", on: try InProcessBackend(document, seed: 1)).run()

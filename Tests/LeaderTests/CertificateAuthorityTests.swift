@@ -51,14 +51,14 @@ import Testing
   func newNodes() throws {
     for (token, role) in [("worker-token", NodeRole.worker), ("manager-token", .manager)] {
       var rig = Self.leader()
-      rig.component.serve(
-        .issue(csr: [1], token: token, availability: .drain, renewing: nil), ref: CallRef(1), in: rig.store)
+      rig.component.handleCall(
+        .issue(csr: [1], token: token, availability: .drain, renewing: nil), ref: ManagerCallID(1), in: rig.store)
       rig.run(for: .zero)
       let node = try #require(rig.store.nodes.values.first).value
       #expect(node.role == role && node.spec.desiredRole == role && node.spec.availability == .drain)
       #expect(node.spec.membership == .accepted && node.certificate.state == .pending)
-      rig.component.serve(.status(node.id), ref: CallRef(2), in: rig.store)
-      #expect(rig.component.drainReplies().map(\.ref) == [CallRef(1)])
+      rig.component.handleCall(.status(node.id), ref: ManagerCallID(2), in: rig.store)
+      #expect(rig.component.drainReplies().map(\.ref) == [ManagerCallID(1)])
       rig.run(for: .seconds(1))
       guard case .status(let certificate, _)? = rig.component.drainReplies().first?.reply else {
         Issue.record("no status")
@@ -72,7 +72,7 @@ import Testing
   @Test("no certificate is signed without a valid token, for a removed node, or before the cluster exists")
   func refusals() {
     func refusal(_ rig: inout Rig<CAServer>, _ call: CACall) -> String {
-      rig.component.serve(call, ref: CallRef(1), in: rig.store)
+      rig.component.handleCall(call, ref: ManagerCallID(1), in: rig.store)
       rig.run(for: .seconds(1))
       if case .refused(let error)? = rig.component.drainReplies().first?.reply { return error.text }
       return "none"
@@ -99,8 +99,8 @@ import Testing
     var promoted = Self.node(1, .issued)
     promoted.role = .manager
     rig.commit([.put(promoted)])
-    rig.component.serve(
-      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), ref: CallRef(1), in: rig.store)
+    rig.component.handleCall(
+      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), ref: ManagerCallID(1), in: rig.store)
     rig.run(for: .zero)
     #expect(Self.states(rig) == [.renew])
     rig.run(for: .seconds(1))

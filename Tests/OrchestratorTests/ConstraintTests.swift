@@ -122,6 +122,6 @@ struct ConstraintTests {
     #expect(try !(good + Constraint.parse(["node.role==worker"])).allow(node()))
     var placement = Placement()
     placement.constraints = ["node.role==worker", "nonsense"]
-    #expect(Constraint.of(placement).isEmpty)
+    #expect(Constraint.parseAll(placement).isEmpty)
   }
 }

@@ -17,15 +17,15 @@ struct DelayedStartsTests {
     return task
   }
 
-  private func drain(_ starts: inout DelayedStarts) -> [TaskID] {
+  private func drain(_ starts: inout DelayedStartQueue) -> [TaskID] {
     var due: [TaskID] = []
-    while let next = starts.popDue() { due.append(next.replacement) }
+    while let next = starts.popDueTask() { due.append(next.replacement) }
     return due
   }
 
   @Test("a start with no delay and no old task to wait for is due immediately")
   func atOnce() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)
     #expect(starts.nextDeadline == nil)
     #expect(starts.contains(new))
@@ -37,31 +37,31 @@ struct DelayedStartsTests {
 
   @Test("a delayed start notices the old task's exit even if it happens during the delay")
   func endDuringDelay() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
-    starts.observe(old(.shutdown))
+    starts.handleTaskChanged(old(.shutdown))
     #expect(!starts.hasDue)
-    starts.wake(at: start + .seconds(5))
+    starts.handleDeadline(at: start + .seconds(5))
     #expect(drain(&starts) == [new])
   }
 
   @Test("the wait for the old task times out after a minute, but a longer restart delay still applies")
   func timeout() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
-    starts.wake(at: start + .seconds(5))
+    starts.handleDeadline(at: start + .seconds(5))
     #expect(starts.nextDeadline == start + .seconds(60))
-    starts.wake(at: start + .seconds(60))
+    starts.handleDeadline(at: start + .seconds(60))
     #expect(drain(&starts) == [new])
     starts.add(new, of: nil, after: .seconds(90), waitingFor: old(), at: start)
     #expect(starts.nextDeadline == start + .seconds(90))
-    starts.wake(at: start + .seconds(90))
+    starts.handleDeadline(at: start + .seconds(90))
     #expect(drain(&starts) == [new])
   }
 
   @Test("losing a node releases only the delayed starts that wait for its tasks")
   func lostNode() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     starts.add(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
     starts.handleNodeLost(NodeID(raw: 8))
     #expect(!starts.hasDue)
@@ -71,25 +71,25 @@ struct DelayedStartsTests {
 
   @Test("a second delayed start of the same task replaces the first, even if that was due")
   func replaced() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     starts.add(new, of: nil, after: .zero, waitingFor: nil, at: start)
     starts.add(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     #expect(drain(&starts).isEmpty)
-    starts.observe(old(.failed))
-    starts.wake(at: start + .seconds(5))
+    starts.handleTaskChanged(old(.failed))
+    starts.handleDeadline(at: start + .seconds(5))
     #expect(drain(&starts) == [new])
     #expect(starts.nextDeadline == nil)
   }
 
   @Test("several delayed starts can wait for one task, and a cancelled one never fires")
   func several() {
-    var starts = DelayedStarts()
+    var starts = DelayedStartQueue()
     let others = [TaskID(raw: 3), TaskID(raw: 4)]
     for id in [new] + others { starts.add(id, of: nil, after: .zero, waitingFor: old(), at: start) }
     starts.cancel(others[0])
-    starts.observe(old(.complete))
+    starts.handleTaskChanged(old(.complete))
     #expect(drain(&starts) == [new, others[1]])
-    starts.wake(at: start + .hours(1))
+    starts.handleDeadline(at: start + .hours(1))
     #expect(!starts.hasDue)
   }
 }
@@ -112,14 +112,14 @@ struct RestartHistoryTests {
   @Test("restart attempts are counted per spec version")
   func versions() {
     var history = RestartHistory()
-    for _ in 0..<3 { history.record(task(), at: .zero) }
-    let asked = [3, 4].map { history.allowsAnother(after: task(), limit: $0, window: nil) }
+    for _ in 0..<3 { history.recordRestart(task(), at: .zero) }
+    let asked = [3, 4].map { history.allowsRestart(after: task(), limit: $0, window: nil) }
     #expect(asked == [false, true])
     func allowsOne(_ version: UInt64) -> Bool {
-      history.allowsAnother(after: task(version: version), limit: 1, window: nil)
+      history.allowsRestart(after: task(version: version), limit: 1, window: nil)
     }
     #expect(allowsOne(2))
-    history.record(task(version: 2), at: .zero)
+    history.recordRestart(task(version: 2), at: .zero)
     #expect(!allowsOne(2))
     #expect(allowsOne(1), "a task of an older version never exceeds the limit")
   }
@@ -127,9 +127,9 @@ struct RestartHistoryTests {
   @Test("a restart window counts the restarts between its start and the task's exit")
   func window() {
     var history = RestartHistory()
-    for created in [10, 20, 30] as [Int64] { history.record(task(created: created, window: 15), at: .zero) }
+    for created in [10, 20, 30] as [Int64] { history.recordRestart(task(created: created, window: 15), at: .zero) }
     func allows(_ ended: Int64, _ limit: UInt64) -> Bool {
-      history.allowsAnother(after: task(ended: ended, window: 15), limit: limit, window: .seconds(15))
+      history.allowsRestart(after: task(ended: ended, window: 15), limit: limit, window: .seconds(15))
     }
     #expect(!allows(15, 1) && allows(15, 2), "10")
     #expect(!allows(20, 1) && allows(20, 2), "10, not the restart at that very instant")

@@ -26,7 +26,7 @@ struct DirtyTestTests {
 
   private func replaces(_ change: (inout ServiceSpec) -> Void) -> Bool {
     let (task, service) = pair(change)
-    return isDirty(task, of: service, on: Node())
+    return isTaskOutdated(task, of: service, on: Node())
   }
 
   @Test("changing labels, replicas or update settings replaces no task")
@@ -69,9 +69,9 @@ struct DirtyTestTests {
   func sameVersion() {
     var (task, service) = pair { $0.setImage("v2") }
     service.specVersion = 0
-    #expect(!isDirty(task, of: service, on: Node()))
+    #expect(!isTaskOutdated(task, of: service, on: Node()))
     task.specVersion = nil
-    #expect(isDirty(task, of: service, on: Node()))
+    #expect(isTaskOutdated(task, of: service, on: Node()))
   }
 
   @Test("a placement change replaces only tasks whose node does not satisfy it")
@@ -79,14 +79,14 @@ struct DirtyTestTests {
     let (task, service) = pair { $0.constrain("node.labels.disk==ssd") }
     var fit = Node()
     fit.spec.annotations.labels["disk"] = "ssd"
-    #expect(!isDirty(task, of: service, on: fit))
-    #expect(isDirty(task, of: service, on: Node()))
-    #expect(isDirty(task, of: service, on: nil))
+    #expect(!isTaskOutdated(task, of: service, on: fit))
+    #expect(isTaskOutdated(task, of: service, on: Node()))
+    #expect(isTaskOutdated(task, of: service, on: nil))
     let (other, changed) = pair {
       $0.constrain("node.labels.disk==ssd")
       $0.setImage("v2")
     }
-    #expect(isDirty(other, of: changed, on: fit))
+    #expect(isTaskOutdated(other, of: changed, on: fit))
   }
 
   @Test("new registry credentials replace a task only before its image is pulled, or if it is not desired to run")
@@ -101,9 +101,9 @@ struct DirtyTestTests {
       (.starting, false), (.running, false), (.complete, true), (.failed, true),
     ] {
       var (task, service) = pair(state: state, change)
-      #expect(isDirty(task, of: service, on: Node()) == expected, "\(state)")
+      #expect(isTaskOutdated(task, of: service, on: Node()) == expected, "\(state)")
       task.desiredState = .shutdown
-      #expect(isDirty(task, of: service, on: Node()), "\(state), desired to shut down")
+      #expect(isTaskOutdated(task, of: service, on: Node()), "\(state), desired to shut down")
     }
   }
 }

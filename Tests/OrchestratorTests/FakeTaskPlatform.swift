@@ -43,7 +43,7 @@ struct FakeTaskPlatform: LeaderComponent {
     for (_, task) in store.tasks { plan(task.value, at: now) }
   }
 
-  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(_, let new?): plan(new.value, at: now)
     case .task(let old?, nil):
@@ -57,11 +57,11 @@ struct FakeTaskPlatform: LeaderComponent {
     }
   }
 
-  mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     while let (_, task) = steps.popFirst(upTo: now) { ready.append(task) }
   }
 
-  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     for id in ready {
       guard let task = tx.store.tasks[id]?.value, let next = planned[id] else { continue }
       if let node = task.nodeID, task.status.state >= .assigned, silent.contains(node) { continue }
@@ -135,7 +135,7 @@ struct FakeTaskPlatform: LeaderComponent {
 
   /// Returns the eligible node with the fewest tasks of the service.
   private func place(_ task: SwarmTask, in store: Store) -> NodeID? {
-    let constraints = Constraint.of(task.spec.placement)
+    let constraints = Constraint.parseAll(task.spec.placement)
     let fit = store.nodes.values.filter { $0.value.takesTasks && constraints.allow($0.value) }
     var load: [NodeID: Int] = [:]
     for other in task.serviceID.map({ store.tasks(of: $0) }) ?? [] where other.value.desiredState <= .complete {

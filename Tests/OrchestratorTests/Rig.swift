@@ -60,10 +60,10 @@ struct Rig {
         proposal = nil
         commit(changes, by: author)
       }
-      if let deadline = platform.nextDeadline, deadline <= now { platform.wake(in: store, at: now, rng: &rng) }
+      if let deadline = platform.nextDeadline, deadline <= now { platform.handleDeadline(in: store, at: now, rng: &rng) }
       for index in leaders.indices {
         if let deadline = leaders[index].nextDeadline, deadline <= now {
-          leaders[index].wake(in: store, at: now, rng: &rng)
+          leaders[index].handleDeadline(in: store, at: now, rng: &rng)
         }
       }
     }
@@ -85,9 +85,9 @@ struct Rig {
       version += 1
       var tx = Transaction(store, version: version, at: now)
       if writer == leaders.count {
-        platform.transact(&tx, rng: &rng)
+        platform.writeChanges(&tx, rng: &rng)
       } else {
-        leaders[writer].transact(&tx, rng: &rng)
+        leaders[writer].writeChanges(&tx, rng: &rng)
       }
       precondition(tx.refused.isEmpty, "refused: \(tx.refused)")
       if !tx.changes.isEmpty { proposal = (writer, tx.changes, now + latency) }
@@ -106,11 +106,11 @@ struct Rig {
     let events = changes.compactMap { store.apply($0) }
     for event in events {
       if case .task(let old, let new) = event { taskEvents.append((now, old?.value, new?.value)) }
-      platform.observe(event, in: store, at: now, rng: &rng)
-      for index in leaders.indices { leaders[index].observe(event, in: store, at: now, rng: &rng) }
+      platform.handleStoreEvent(event, in: store, at: now, rng: &rng)
+      for index in leaders.indices { leaders[index].handleStoreEvent(event, in: store, at: now, rng: &rng) }
     }
-    platform.commit(in: store, at: now, rng: &rng)
-    for index in leaders.indices { leaders[index].commit(in: store, at: now, rng: &rng) }
+    platform.didObserveCommit(in: store, at: now, rng: &rng)
+    for index in leaders.indices { leaders[index].didObserveCommit(in: store, at: now, rng: &rng) }
     invariant?(store, now)
   }
 

@@ -41,7 +41,7 @@ import Testing
       case 2:
         twin.committed = rng.int(in: twin.committed..<twin.terms.count + 1)
         log.commitUp(to: UInt64(twin.committed))
-        log.applyUp(to: UInt64(rng.int(in: Int(log.applied)..<twin.committed + 1)))
+        log.markAppliedUp(to: UInt64(rng.int(in: Int(log.applied)..<twin.committed + 1)))
       case 3:
         if log.applied == 0 { continue }
         let at = UInt64(rng.int(in: 1..<Int(log.applied) + 1))
@@ -55,7 +55,7 @@ import Testing
       case 4 where rng.chance(1, in: 4):
         let index = twin.last + UInt64(rng.below(50)) + 1
         log.restore(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
-        log.snapshotApplied(at: index)
+        log.markSnapshotApplied(at: index)
         twin.terms += Array(repeating: term, count: Int(index - twin.last))
         (twin.first, twin.committed) = (index + 1, Int(index))
       default: break

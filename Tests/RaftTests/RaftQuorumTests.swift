@@ -26,8 +26,8 @@ import Testing
         for refused in 0...voters - granted {
           let open = voters - granted - refused
           let ends = Set((0...open).map { (granted + $0) * 2 > voters })
-          let byHand: RaftQuorum.Tally = ends == [true] ? .won : ends == [false] ? .lost : .pending
-          #expect(RaftQuorum.tally(voters: voters, granted: granted, refused: refused) == byHand)
+          let byHand: RaftQuorum.VoteResult = ends == [true] ? .won : ends == [false] ? .lost : .pending
+          #expect(RaftQuorum.tallyVotes(voters: voters, granted: granted, refused: refused) == byHand)
         }
       }
     }

@@ -126,13 +126,13 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
   }
 
   @Test("a node that passes all filters resets the filter failure counts") func countsReset() {
-    var nodes = NodeSet()
-    nodes.put(Shared(node(1) { $0.spec.availability = .drain }))
-    nodes.put(Shared(node(2) { $0.status.state = .unknown }))
-    nodes.put(Shared(node(3)))
+    var nodes = SchedulerNodeSet()
+    nodes.addOrUpdateNode(Shared(node(1) { $0.spec.availability = .drain }))
+    nodes.addOrUpdateNode(Shared(node(2) { $0.status.state = .unknown }))
+    nodes.addOrUpdateNode(Shared(node(3)))
     var pipeline = FilterPipeline(for: task(1, of: service(1)))
     let explanations = [0, 1, 2, 0].map { position in
-      _ = pipeline.passes(nodes, position, held: 0)
+      _ = pipeline.checkNode(nodes, position, held: 0)
       return pipeline.explanation
     }
     let (one, two) = ("1 node not available for new tasks", "2 nodes not available for new tasks")

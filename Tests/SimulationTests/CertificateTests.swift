@@ -61,9 +61,9 @@ import World
   @Test("a worker whose certificate expired during a partition stays down until it joins again") func expired() throws {
     var lab = try CertificateTests.shortLived(seed: 9)
     let worker = HostID(2)
-    lab.apply(.cut(worker))
+    lab.applyFault(.cut(worker))
     lab.advance(by: .minutes(70))
-    lab.apply(.heal(worker))
+    lab.applyFault(.heal(worker))
     lab.advance(by: .minutes(3))
     func count(_ state: NodeState) -> Int? {
       lab.world.node(CertificateTests.leader).manager?.store.nodes.values.count { $0.value.status.state == state }
@@ -84,9 +84,9 @@ import World
   func expiredOnDisk() throws {
     var lab = try CertificateTests.shortLived(seed: 11)
     let worker = HostID(2)
-    lab.apply(.kill(worker))
+    lab.applyFault(.kill(worker))
     lab.advance(by: .minutes(70))
-    lab.apply(.restart(worker))
+    lab.applyFault(.restart(worker))
     lab.advance(by: .seconds(5))
     let info = try JSON.parse(lab.send(EngineRequest("GET", "/info"), to: worker).body)["Swarm"]
     #expect(info["LocalNodeState"].string == "error")

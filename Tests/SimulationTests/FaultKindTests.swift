@@ -22,7 +22,7 @@ import World
       "Name": "web", "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 8080]]],
       "TaskTemplate": ["ContainerSpec": container, "Placement": ["Constraints": ["node.hostname==worker1"]]],
     ]
-    _ = try lab.call("POST", "/services/create", spec, at: manager)
+    _ = try lab.sendJSONRequest("POST", "/services/create", spec, at: manager)
     lab.advance(by: .seconds(15))
     return lab
   }
@@ -30,7 +30,7 @@ import World
   @discardableResult
   private func chaos(_ line: String, _ lab: inout Simulation, then seconds: Int64 = 0) throws -> FaultOutcome {
     defer { lab.advance(by: .seconds(seconds)) }
-    return try lab.inject(line.split(separator: " ").map(String.init))
+    return try lab.injectFault(line.split(separator: " ").map(String.init))
   }
 
   private func errors(_ lab: Simulation) -> String {
@@ -38,12 +38,12 @@ import World
   }
 
   private func curl(_ lab: inout Simulation, _ url: String = "manager1:8080") -> Int32? {
-    lab.run(["curl", "-s", "-m", "3", url], at: .outside).status
+    lab.runCommand(["curl", "-s", "-m", "3", url], at: .outside).status
   }
 
   private func pull(_ image: String, at host: HostID, _ lab: inout Simulation) throws -> String {
     String(
-      decoding: try lab.send(Simulation.request("POST", "/images/create?fromImage=\(image)&tag=latest"), to: host).body,
+      decoding: try lab.send(Simulation.makeRequest("POST", "/images/create?fromImage=\(image)&tag=latest"), to: host).body,
       as: UTF8.self)
   }
 
@@ -86,21 +86,21 @@ import World
   @Test("a one-way block stops connections in one direction, and the overlay in both") func oneWay() throws {
     var lab = try swarm()
     try chaos("block-one-way manager1 worker1", &lab, then: 60)
-    #expect(lab.run(["ping", "-c1", "manager1"], at: .node(worker)).status == 0)
-    #expect(lab.run(["ping", "-c1", "worker1"], at: .node(manager)).status == 1)
+    #expect(lab.runCommand(["ping", "-c1", "manager1"], at: .node(worker)).status == 0)
+    #expect(lab.runCommand(["ping", "-c1", "worker1"], at: .node(manager)).status == 1)
     #expect(curl(&lab) == 28 && lab.world[worker].agent?.session.isActive == true)
     #expect(try chaos("unblock manager1 worker1", &lab) == .effective && curl(&lab) == 0)
   }
 
   @Test("a firewall that rejects fails a join within seconds, with no route to host") func reject() throws {
     var lab = try swarm()
-    let token = try lab.call("GET", "/swarm", at: manager).json["JoinTokens"]["Worker"]
-    _ = try lab.call("POST", "/swarm/leave", at: HostID(2))
+    let token = try lab.sendJSONRequest("GET", "/swarm", at: manager).json["JoinTokens"]["Worker"]
+    _ = try lab.sendJSONRequest("POST", "/swarm/leave", at: HostID(2))
     try chaos("reject-port manager1 2377", &lab)
     try chaos("reject-port manager1 8080", &lab)
     let join: JSON = ["ListenAddr": "0.0.0.0:2377", "RemoteAddrs": ["192.168.99.100:2377"], "JoinToken": token]
     #expect(
-      try lab.call("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("no route to host")
+      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("no route to host")
         == true)
     #expect(lab.world[HostID(2)].localState == .inactive && curl(&lab) == 7)
   }
@@ -109,8 +109,8 @@ import World
     var lab = try swarm()
     try chaos("mtu worker1 1350", &lab)
     #expect(curl(&lab) == 0)
-    #expect(lab.run(["ping", "-c1", "-s", "1322", "worker1"], at: .node(manager)).status == 0)
-    #expect(lab.run(["ping", "-c1", "-s", "1400", "worker1"], at: .node(manager)).status == 1)
+    #expect(lab.runCommand(["ping", "-c1", "-s", "1322", "worker1"], at: .node(manager)).status == 0)
+    #expect(lab.runCommand(["ping", "-c1", "-s", "1400", "worker1"], at: .node(manager)).status == 1)
     try chaos("mtu worker1 500", &lab)
     #expect(curl(&lab) == 28)
   }
@@ -132,7 +132,7 @@ import World
     try chaos("fill-disk manager1", &lab)
     let data = JSON.string(Base64.text([UInt8](repeating: 65, count: 450_000)))
     let stored = try (1...200).prefix {
-      try lab.call("POST", "/configs/create", ["Name": .string("c\($0)"), "Data": data], at: manager).status < 300
+      try lab.sendJSONRequest("POST", "/configs/create", ["Name": .string("c\($0)"), "Data": data], at: manager).status < 300
     }
     #expect((135...145).contains(stored.count) && !lab.world[manager].isManager)
     try chaos("heal all", &lab)
@@ -148,12 +148,12 @@ import World
     try chaos("skew workers -2h", &lab)
     try chaos("kill worker1 --for 1s", &lab, then: 5)
     #expect(
-      try lab.call("GET", "/info", at: worker).json["Swarm"]["Error"].string?.includes("not valid before") == true)
-    let token = try lab.call("GET", "/swarm", at: manager).json["JoinTokens"]["Worker"]
-    _ = try lab.call("POST", "/swarm/leave", at: HostID(2))
+      try lab.sendJSONRequest("GET", "/info", at: worker).json["Swarm"]["Error"].string?.includes("not valid before") == true)
+    let token = try lab.sendJSONRequest("GET", "/swarm", at: manager).json["JoinTokens"]["Worker"]
+    _ = try lab.sendJSONRequest("POST", "/swarm/leave", at: HostID(2))
     let join: JSON = ["ListenAddr": "0.0.0.0:2377", "RemoteAddrs": ["192.168.99.100:2377"], "JoinToken": token]
     #expect(
-      try lab.call("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("validating Root CA")
+      try lab.sendJSONRequest("POST", "/swarm/join", join, at: HostID(2)).json["message"].string?.includes("validating Root CA")
         == true)
   }
 
@@ -185,9 +185,9 @@ import World
   @Test("a label selector matches both node labels and engine labels") func labels() throws {
     let daemons: SortedMap<String, DaemonFlags> = ["worker2": try DaemonFlags(["--label", "zone=a"])]
     var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 3, daemons: daemons)
-    let node = try lab.call("GET", "/nodes/worker1", at: manager).json
+    let node = try lab.sendJSONRequest("GET", "/nodes/worker1", at: manager).json
     let spec: JSON = ["Role": "worker", "Availability": "active", "Labels": ["zone": "a"]]
-    _ = try lab.call(
+    _ = try lab.sendJSONRequest(
       "POST", "/nodes/\(node["ID"].string ?? "")/update?version=\(node["Version"]["Index"].text)", spec, at: manager)
     try chaos("kill label:zone=a", &lab)
     #expect(lab.world.faults.active.map(\.fault) == [.kill(worker), .kill(HostID(2))])

@@ -84,7 +84,7 @@ import Testing
 @Suite struct LastingFaultTests {
   func apply(_ text: String, to lab: inout Simulation) throws {
     for order in try FaultParser.parse(text.split(separator: " ").map(String.init), in: lab.world) {
-      lab.apply(order.fault, for: order.duration)
+      lab.applyFault(order.fault, for: order.duration)
     }
   }
 
@@ -172,7 +172,7 @@ import Testing
     let body: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]], "Mode": ["Replicated": ["Replicas": 1]],
     ]
-    _ = try lab.call("POST", "/services/create", body, at: leader)
+    _ = try lab.sendJSONRequest("POST", "/services/create", body, at: leader)
     lab.advance(by: .seconds(10))
     var later = FaultTargets(lab.world)
     let host = try #require(later.hosts("node-of(web.1)").first)

@@ -9,7 +9,7 @@ import World
 @Suite struct LaptopTests {
   /// The names of all containers on the laptop's own Docker, with their states.
   private func containers(in lab: inout Simulation) throws -> [String] {
-    let answer = try lab.call("GET", "/containers/json?all=1", at: lab.world.laptop)
+    let answer = try lab.sendJSONRequest("GET", "/containers/json?all=1", at: lab.world.laptop)
     return (answer.json.array ?? []).map { "\($0["Names"][0].string ?? "") \($0["State"].string ?? "")" }.sorted()
   }
 
@@ -19,7 +19,7 @@ import World
     #expect(!lab.world.hasLaptop)
     lab.advance(by: .seconds(60))
     #expect(try containers(in: &lab) == ["/manager1 running", "/worker1 running", "/worker2 running"])
-    let first = try lab.call("GET", "/containers/worker1/json", at: lab.world.laptop).json
+    let first = try lab.sendJSONRequest("GET", "/containers/worker1/json", at: lab.world.laptop).json
     #expect(first["State"]["StartedAt"].string?.hasPrefix("2026-01-01T00:00:00") == true)
     #expect(first["NetworkSettings"]["Networks"]["lab"]["IPAddress"].string == "192.168.99.101")
     #expect(lab.violations == [])
@@ -28,13 +28,13 @@ import World
   @Test("a machine's state changes are mirrored in its container, and vice versa")
   func bothWays() throws {
     var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 7)
-    lab.apply(.kill(HostID(1)))
+    lab.applyFault(.kill(HostID(1)))
     lab.advance(by: .seconds(1))
     #expect(try containers(in: &lab) == ["/manager1 running", "/worker1 exited"])
-    #expect(try lab.call("POST", "/containers/worker1/start", at: lab.world.laptop).status == 204)
+    #expect(try lab.sendJSONRequest("POST", "/containers/worker1/start", at: lab.world.laptop).status == 204)
     lab.advance(by: .seconds(1))
     #expect(lab.world.node(HostID(1)).isUp)
-    #expect(try lab.call("POST", "/containers/manager1/pause", at: lab.world.laptop).status == 204)
+    #expect(try lab.sendJSONRequest("POST", "/containers/manager1/pause", at: lab.world.laptop).status == 204)
     lab.advance(by: .seconds(1))
     #expect(lab.world.isFrozen(HostID(0)))
   }
@@ -44,15 +44,15 @@ import World
   func kept() throws {
     var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 7)
     for name in ["one", "two"] {
-      let made = try lab.call(
+      let made = try lab.sendJSONRequest(
         "POST", "/containers/create?name=\(name)",
         ["Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"]],
         at: lab.world.laptop)
       #expect(made.status == 201)
-      #expect(try lab.call("POST", "/containers/\(name)/start", at: lab.world.laptop).status == 204)
+      #expect(try lab.sendJSONRequest("POST", "/containers/\(name)/start", at: lab.world.laptop).status == 204)
     }
     lab.advance(by: .seconds(1))
-    #expect(try lab.call("DELETE", "/containers/one?force=1", at: lab.world.laptop).status == 204)
+    #expect(try lab.sendJSONRequest("DELETE", "/containers/one?force=1", at: lab.world.laptop).status == 204)
     lab.advance(by: .seconds(1))
     var world = lab.world
     let bytes = PersistedWorld.capture(of: &world).1

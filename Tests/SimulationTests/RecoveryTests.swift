@@ -13,13 +13,13 @@ import World
       var lab = try Simulation.makeSwarm(managers: 3, workers: 0, seed: seed)
       // With a log that is not applied in one piece, the survivor waits out its election timeout.
       let config: JSON = ["Name": "long", "Data": .string(String(repeating: "A", count: 100_000))]
-      _ = try lab.call("POST", "/configs/create", config, at: HostID(0))
+      _ = try lab.sendJSONRequest("POST", "/configs/create", config, at: HostID(0))
       lab.advance(by: .seconds(2))
-      lab.apply(.kill(HostID(0)))
-      lab.apply(.kill(HostID(1)))
+      lab.applyFault(.kill(HostID(0)))
+      lab.applyFault(.kill(HostID(1)))
       let began = lab.now
       let request: JSON = ["ListenAddr": "0.0.0.0:2377", "ForceNewCluster": true]
-      #expect(try lab.call("POST", "/swarm/init", request, at: HostID(2)).status == 200)
+      #expect(try lab.sendJSONRequest("POST", "/swarm/init", request, at: HostID(2)).status == 200)
       longest = max(longest, lab.now - began)
     }
     #expect(longest > .seconds(20), "no seed took longer than a join may")

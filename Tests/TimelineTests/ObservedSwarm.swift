@@ -75,12 +75,12 @@ struct ObservedSwarm {
 
   mutating func update(_ path: String, _ spec: JSON) throws {
     var copy = Simulation(world, checker: nil)
-    let version = try #require(try copy.call("GET", path, at: HostID(1)).json["Version"]["Index"].int)
+    let version = try #require(try copy.sendJSONRequest("GET", path, at: HostID(1)).json["Version"]["Index"].int)
     post("\(path)/update?version=\(version)", spec)
   }
 
   mutating func post(_ path: String, _ body: JSON, at node: Int = 1) {
-    accept { .request($0, node: HostID(node), Simulation.request("POST", path, body)) }
+    accept { .request($0, node: HostID(node), Simulation.makeRequest("POST", path, body)) }
     wait(seconds: 30)
   }
 

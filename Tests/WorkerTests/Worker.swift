@@ -104,8 +104,8 @@ struct Worker {
       for notice in notices.drain() {
         agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out)
       }
-      agent.wakeTasks(at: now, engine: &engine, into: &out)
-      agent.wakeSession(at: now, rng: &rng, into: &out)
+      agent.resumeDueTasks(at: now, engine: &engine, into: &out)
+      agent.handleSessionDeadline(at: now, rng: &rng, into: &out)
       perform(&out)
     }
     now = end
@@ -155,7 +155,7 @@ struct Worker {
     var actions = Outbox<AgentSession.Action>()
     agent.handleReply(activity, reply, at: now, rng: &rng, into: &actions)
     var out = Outbox<AgentAction>()
-    agent.perform(&actions, at: now, engine: &engine, into: &out)
+    agent.performSessionActions(&actions, at: now, engine: &engine, into: &out)
     perform(&out)
   }
 

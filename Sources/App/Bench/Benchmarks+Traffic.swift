@@ -39,10 +39,10 @@ extension Benchmarks {
       "Mode": ["Replicated": ["Replicas": .int(Int64(workers + 1))]],
       "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 8080]]],
     ]
-    _ = try lab.call("POST", "/services/create", service, at: HostID(0))
+    _ = try lab.sendJSONRequest("POST", "/services/create", service, at: HostID(0))
     lab.advance(by: .seconds(30))
     let url = "http://\(lab.world[HostID(0)].ip):8080/"
-    let took = try Clock.time { lab.run(["load", url, "--rate", "2000", "--for", "1s"], at: .outside) }
+    let took = try Clock.time { lab.runCommand(["load", url, "--rate", "2000", "--for", "1s"], at: .outside) }
     precondition(took.result.text().includes("2000 requests, 0 lost"), took.result.text())
     return took.wall
   }

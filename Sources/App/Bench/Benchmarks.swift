@@ -100,7 +100,7 @@ enum Benchmarks {
   /// Returns a swarm running the given number of replicas of one service.
   private static func running(_ replicas: Int, workers: Int) throws -> Simulation {
     var lab = try Simulation.makeSwarm(managers: 1, workers: workers, seed: 1, checker: nil)
-    _ = try lab.call("POST", "/services/create", service("web", replicas: replicas), at: HostID(0))
+    _ = try lab.sendJSONRequest("POST", "/services/create", service("web", replicas: replicas), at: HostID(0))
     var runs = false
     while !runs {
       lab.advance(by: .milliseconds(100))
@@ -140,7 +140,7 @@ enum Benchmarks {
       let idle = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
       return try best(of: 3) {
         var lab = idle
-        _ = try lab.call("POST", "/services/create", service("web", replicas: 200), at: HostID(0))
+        _ = try lab.sendJSONRequest("POST", "/services/create", service("web", replicas: 200), at: HostID(0))
         var count = 0
         while count < 200 {
           lab.advance(by: .milliseconds(100))
@@ -154,8 +154,8 @@ enum Benchmarks {
     get throws {
       var bench = SchedulerBenchmark(nodes: 1_000, tasks: 10_000, perService: 1_000)
       let took = try Clock.time {
-        _ = bench.decide()
-        return bench.commit()
+        _ = bench.runSchedulingPass()
+        return bench.commitDecisions()
       }
       precondition(took.result == 10_000, "\(took.result) tasks have a node")
       return took.wall
@@ -172,7 +172,7 @@ enum Benchmarks {
       let healthy = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 3, checker: nil)
       return try best(of: 5) {
         var lab = healthy
-        lab.apply(.kill(HostID(0)))
+        lab.applyFault(.kill(HostID(0)))
         guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
           throw BenchError(description: "nobody was elected")
@@ -185,7 +185,7 @@ enum Benchmarks {
     var lab = try running(count, workers: 3)
     return try median(
       (0..<50).map { _ in
-        try Clock.time { _ = try lab.send(Simulation.request("GET", "/tasks"), to: HostID(0)) }.wall
+        try Clock.time { _ = try lab.send(Simulation.makeRequest("GET", "/tasks"), to: HostID(0)) }.wall
       })
   }
 
@@ -195,7 +195,7 @@ enum Benchmarks {
       return try median(
         (0..<50).map { number in
           try Clock.time {
-            _ = try lab.call("POST", "/services/create", service("web\(number)", replicas: 1), at: HostID(0))
+            _ = try lab.sendJSONRequest("POST", "/services/create", service("web\(number)", replicas: 1), at: HostID(0))
           }.wall
         })
     }
@@ -235,11 +235,11 @@ enum Benchmarks {
     get throws {
       var lab = try running(100, workers: 3)
       var persisted = PersistedWorld(nodes: lab.world.hosts.count)
-      _ = lab.changes(since: &persisted)
+      _ = lab.encodeDiskChanges(since: &persisted)
       return try median(
         (0..<50).map { number in
-          _ = try lab.call("POST", "/services/create", service("more\(number)", replicas: 1), at: HostID(0))
-          return try Clock.time { _ = lab.changes(since: &persisted) }.wall
+          _ = try lab.sendJSONRequest("POST", "/services/create", service("more\(number)", replicas: 1), at: HostID(0))
+          return try Clock.time { _ = lab.encodeDiskChanges(since: &persisted) }.wall
         })
     }
   }

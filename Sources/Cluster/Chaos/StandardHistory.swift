@@ -17,9 +17,9 @@ public enum StandardHistory {
     attempt("POST", "/services/create", service(replicas: 4), of: &lab)
     lab.advance(by: .seconds(10))
     let first = lab.leader ?? HostID(0)
-    lab.apply(.kill(first))
+    lab.applyFault(.kill(first))
     lab.advance(by: .seconds(60))
-    lab.apply(.restart(first))
+    lab.applyFault(.restart(first))
     lab.advance(by: .seconds(20))
     scale(to: 7, of: &lab)
     lab.advance(by: .seconds(60))
@@ -42,6 +42,6 @@ public enum StandardHistory {
   /// Sends an API request to the leader and ignores errors, because a failure is part of the run too.
   @discardableResult
   private static func attempt(_ method: String, _ path: String, _ body: JSON?, of lab: inout Simulation) -> JSON {
-    (try? lab.call(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null
+    (try? lab.sendJSONRequest(method, path, body, at: lab.leader ?? HostID(0)))?.json ?? .null
   }
 }

@@ -10,24 +10,24 @@ extension Storm {
   /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
   /// judges the result.
   mutating func sendClientRequest(_ rng: inout SeededRNG) {
-    for visit in clientRequests where lab.hasEnded(visit) { lab.close(visit) }
+    for visit in clientRequests where lab.hasEnded(visit) { lab.closeRequest(visit) }
     clientRequests.removeAll(where: lab.hasEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
     guard let host = rng.pick(up) else { return }
     if rng.chance(1, in: 2) {
-      clientRequests.append(lab.start(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside))
+      clientRequests.append(lab.startCommand(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside))
       return
     }
     let containers = lab.world[host].engine.containers.filter { $0.task != nil && $0.state.isRunning }
     guard let container = rng.pick(containers), let name = rng.pick(["api", "tasks.api", "web"]) else { return }
-    clientRequests.append(lab.start(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
+    clientRequests.append(lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
   /// Requests port 8080 on every node whose tasks behind it are listening, and returns a message for each failure.
   mutating func lostRequests() -> [String] {
     var lost: [String] = []
-    for host in lab.world.hosts where lab.world[host].isUp && lab.isServed(8080, at: host) {
-      let report = lab.run(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside)
+    for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {
+      let report = lab.runCommand(Storm.curlCommand(lab.world[host].ip, 8080), at: .outside)
       if report.status != 0 {
         lost.append("\(lab.world[host].hostname):8080 is not answered: curl ends with \(report.status ?? -1)")
       }

@@ -96,7 +96,7 @@ public struct Storm: Sendable {
   /// Heals all faults.
   public mutating func heal() {
     while let last = broken.popLast() { healFault(last) }
-    for brief in lab.world.faults.active { lab.apply(.healFault(brief.id)) }
+    for brief in lab.world.faults.active { lab.applyFault(.healFault(brief.id)) }
     lab.checkAllInvariants()
     appendToLog("all is mended")
   }
@@ -114,12 +114,12 @@ public struct Storm: Sendable {
       users.repair(&lab)
       recordRescues()
       unmet = users.unmet(lab)
-      if unmet.isEmpty { unmet = Convergence.unmetConditions(in: lab.world) }
+      if unmet.isEmpty { unmet = ConvergenceChecker.unmetConditions(in: lab.world) }
       if unmet.isEmpty { unmet = lostRequests() }
     }
     // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
-      for fact in Convergence.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
+      for fact in ConvergenceChecker.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
     lab.checkAllInvariants()
     report.finish(lab, unmet: unmet, acknowledged: users.acknowledged, recovery: lab.now - start, diary: log)
@@ -147,7 +147,7 @@ public struct Storm: Sendable {
       kill(leader, .kill(leader), "kill leader")
     case 3:
       guard let host = rng.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
-      lab.apply(.cut(host))
+      lab.applyFault(.cut(host))
       broken.append(.cut(host))
       report.cuts += 1
       appendToLog("cut \(name(host))")
@@ -163,9 +163,9 @@ public struct Storm: Sendable {
     case 6:
       // A restart so quick that the swarm hardly notices it.
       guard let host = rng.pick(up) else { return }
-      lab.apply(.kill(host))
+      lab.applyFault(.kill(host))
       lab.advance(by: rng.duration(in: .milliseconds(1)..<Duration.seconds(2)))
-      lab.apply(.restart(host))
+      lab.applyFault(.restart(host))
       report.kills += 1
       appendToLog("kill and restart \(name(host))")
     default: users.disruptContainer(&lab, rng: &rng).map { appendToLog($0) }
@@ -184,7 +184,7 @@ public struct Storm: Sendable {
       // This cut heals automatically.
       let duration = rng.duration(in: .seconds(1)..<Duration.seconds(40))
       if broken.contains(.cut(host)) { return }
-      lab.apply(.cut(host), for: duration)
+      lab.applyFault(.cut(host), for: duration)
       report.cuts += 1
       appendToLog("cut \(name(host)) for \(duration)")
     case 6:
@@ -209,14 +209,14 @@ public struct Storm: Sendable {
 
   private mutating func injectLasting(_ fault: Fault) {
     if broken.contains(.lasting(fault)) { return }
-    lab.apply(fault)
+    lab.applyFault(fault)
     broken.append(.lasting(fault))
     report.cuts += 1
     appendToLog(FaultParser.commandText(for: fault, in: lab.world))
   }
 
   private mutating func kill(_ host: HostID, _ fault: Fault, _ word: String) {
-    lab.apply(fault)
+    lab.applyFault(fault)
     broken.append(.down(host))
     report.kills += 1
     appendToLog("\(word) \(name(host))")
@@ -226,7 +226,7 @@ public struct Storm: Sendable {
     // The world has one block per pair of nodes, so healing one of two overlapping partitions would affect the other.
     let isNew = !broken.contains { if case .apart(let a, let b) = $0 { overlaps(a, b, some, others) } else { false } }
     if !isNew { return }
-    for a in some { for b in others { lab.apply(.block(a, b)) } }
+    for a in some { for b in others { lab.applyFault(.block(a, b)) } }
     broken.append(.apart(some, others))
     report.cuts += 1
     appendToLog("partition \(some.map(name)) | \(others.map(name))")
@@ -247,17 +247,17 @@ public struct Storm: Sendable {
   private mutating func healFault(_ what: InjectedFault) {
     switch what {
     case .down(let host):
-      lab.apply(.restart(host))
+      lab.applyFault(.restart(host))
       report.restarts += 1
       appendToLog("restart \(name(host))")
     case .cut(let host):
-      lab.apply(.heal(host))
+      lab.applyFault(.heal(host))
       appendToLog("heal \(name(host))")
     case .apart(let some, let others):
-      for a in some { for b in others { lab.apply(.unblock(a, b)) } }
+      for a in some { for b in others { lab.applyFault(.unblock(a, b)) } }
       appendToLog("join \(some.map(name)) | \(others.map(name))")
     case .lasting(let fault):
-      for active in lab.world.faults.active where active.fault == fault { lab.apply(.healFault(active.id)) }
+      for active in lab.world.faults.active where active.fault == fault { lab.applyFault(.healFault(active.id)) }
       appendToLog("mend \(FaultParser.commandText(for: fault, in: lab.world))")
     }
   }

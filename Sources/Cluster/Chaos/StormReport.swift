@@ -8,7 +8,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// The storm's parameters.
   public let plan: StormPlan
   /// The invariant violations that were found.
-  public private(set) var violations: [Violation] = []
+  public private(set) var violations: [InvariantViolation] = []
   /// The convergence conditions that were still unmet when the recovery timeout expired.
   public private(set) var unmet: [String] = []
   /// The log of the steps, one line each.
@@ -26,7 +26,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
   /// How many user requests succeeded.
   public private(set) var acknowledged = 0
   /// The invariant checker's statistics.
-  public private(set) var checkCounts = CheckCounts()
+  public private(set) var checkCounts = InvariantCheckCounts()
   /// How long the swarm took to recover.
   public private(set) var recovery = Duration.zero
   /// How many simulation events were handled.
@@ -80,7 +80,7 @@ public struct StormReport: Sendable, CustomStringConvertible {
 
   mutating func finish(_ lab: Simulation, unmet: [String], acknowledged: Int, recovery: Duration, diary: [String]) {
     violations = lab.checker?.violations ?? []
-    checkCounts = lab.checker?.counts ?? CheckCounts()
+    checkCounts = lab.checker?.counts ?? InvariantCheckCounts()
     // A violation ends the storm early, so unmet conditions are meaningless then.
     self.unmet = violations.isEmpty ? unmet : []
     self.acknowledged = acknowledged

@@ -109,7 +109,7 @@ extension StormUsers {
   }
 
   private mutating func repair(_ service: Service, _ store: Store, at leader: HostID, _ lab: inout Simulation) {
-    let isShort = !Convergence.unmetConditions(service, in: store).isEmpty
+    let isShort = !ConvergenceChecker.unmetConditions(service, in: store).isEmpty
     let duration = trackCondition("service \(service.name) is short", isSo: isShort, lab.now)
     let timeout = StormTimeouts.update(of: service.spec.value, nodeCount: lab.world.hosts.count)
     let isStuck = duration.map { $0 > timeout } ?? false

@@ -95,9 +95,9 @@ struct StormUsers: Sendable {
         waiting.append(one)
         continue
       }
-      let head = lab.head(of: one.request, by: lab.now)
-      let body = lab.read(one.request, by: lab.now) ?? []
-      lab.close(one.request)
+      let head = lab.waitForResponseHead(of: one.request, by: lab.now)
+      let body = lab.readResponseBody(one.request, by: lab.now) ?? []
+      lab.closeRequest(one.request)
       let json = (try? JSON.parse(body)) ?? .null
       if let status = head?.status, status < 300 {
         recordSuccess(one.intent, json)
@@ -125,7 +125,7 @@ struct StormUsers: Sendable {
   mutating func send(
     _ method: String, _ path: String, _ body: JSON?, _ intent: Intent = .other, at host: HostID, _ lab: inout Simulation
   ) {
-    let request = lab.open(Simulation.request(method, path, body), at: host)
+    let request = lab.openRequest(Simulation.makeRequest(method, path, body), at: host)
     pending.append(PendingRequest(request: request, what: "\(method) \(path)", intent: intent))
   }
 

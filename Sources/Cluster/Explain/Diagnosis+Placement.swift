@@ -7,7 +7,7 @@ import World
 
 /// Diagnoses tasks that cannot be scheduled on any node.
 extension Diagnosis {
-  mutating func examinePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+  mutating func diagnosePlacement(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     var stuck = tally.wanted.first(where: \.isStuck)
     // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
@@ -24,8 +24,8 @@ extension Diagnosis {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
       switch obstacle.filter {
       case .ready:
-        let fitting = nodes.filter(Constraint.of(placement).allow)
-        examineMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isPresent))
+        let fitting = nodes.filter(Constraint.parseAll(placement).allow)
+        diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isPresent))
         for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
           suggestUpdate(of: node, "--availability", "active", in: swarm)
         }
@@ -57,9 +57,9 @@ extension Diagnosis {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
     let free = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isInvalid && $0.spec.availability == .active && Constraint.of(task.placement).allow($0) }
+      .filter { !$0.isInvalid && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0) }
       .map { swarm.unreserved(on: $0, besides: service.id) }
-    func fitting(_ field: KeyPath<Resources, Int64>, least: Int64) -> Int64? {
+    func largestFittingAmount(_ field: KeyPath<Resources, Int64>, least: Int64) -> Int64? {
       var amount = reserved[keyPath: field]
       while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired
       {
@@ -69,19 +69,19 @@ extension Diagnosis {
       return amount < least ? 0 : amount
     }
     var flags: [String] = []
-    if let memory = fitting(\.memoryBytes, least: 8 << 20) {
+    if let memory = largestFittingAmount(\.memoryBytes, least: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
       addCause(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
-    if let cpus = fitting(\.nanoCPUs, least: 10_000_000) {
+    if let cpus = largestFittingAmount(\.nanoCPUs, least: 10_000_000) {
       let each = Double(reserved.nanoCPUs) / 1e9
       let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
       addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
       flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
     }
     if flags.isEmpty { flags = reserved.generic.flatMap { ["--generic-resource-rm", $0.kind] } }
-    if !flags.isEmpty { suggestDocker(["service", "update", "--detach"] + flags + [service.name]) }
+    if !flags.isEmpty { suggestDockerCommand(["service", "update", "--detach"] + flags + [service.name]) }
   }
 }

@@ -11,7 +11,7 @@ import World
 
 /// Diagnoses services whose tasks fail, wait or are being replaced.
 extension Diagnosis {
-  mutating func examine(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
+  mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmRows) {
     let tally = TaskTally(of: service, in: swarm.store)
     let verb = service.spec.value.mode.isJob ? "completed" : "running"
     kind = "service"
@@ -29,22 +29,22 @@ extension Diagnosis {
     if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
     let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isPresent).sorted()
     let isShort = !tally.isFull || service.isUpdating
-    examineMachines(hosts.filter { isShort || !world[$0].isUp })
-    examineUpdate(of: service, tally)
-    if !tally.isFull { examinePlacement(of: service, tally, in: swarm) }
-    examineFailures(of: service, tally, in: swarm)
-    if !tally.isFull { examineWaits(of: service, tally) }
+    diagnoseMachines(hosts.filter { isShort || !world[$0].isUp })
+    diagnoseUpdate(of: service, tally)
+    if !tally.isFull { diagnosePlacement(of: service, tally, in: swarm) }
+    diagnoseFailedTasks(of: service, tally, in: swarm)
+    if !tally.isFull { diagnoseWaitingTasks(of: service, tally) }
   }
 
   mutating func suggestUpdate(of service: Service, _ flags: String...) {
-    suggestDocker(["service", "update", "--detach"] + flags + [service.name])
+    suggestDockerCommand(["service", "update", "--detach"] + flags + [service.name])
   }
 
   private mutating func suggestRollback(of service: Service) {
-    if service.previousSpec != nil { suggestDocker(["service", "rollback", "--detach", service.name]) }
+    if service.previousSpec != nil { suggestDockerCommand(["service", "rollback", "--detach", service.name]) }
   }
 
-  private mutating func examineUpdate(of service: Service, _ tally: TaskTally) {
+  private mutating func diagnoseUpdate(of service: Service, _ tally: TaskTally) {
     guard service.isUpdating, let status = service.updateStatus else { return }
     let spec = service.spec.value
     let isRollback = status.state == .rollbackStarted || status.state == .rollbackPaused
@@ -63,13 +63,13 @@ extension Diagnosis {
       addCause("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
       suggestUpdate(of: service, "--update-monitor", "5s")
     }
-    examineFaults { if case .registry = $0 { true } else { false } }
+    diagnoseActiveFaults { if case .registry = $0 { true } else { false } }
     suggestRollback(of: service)
   }
 
   /// Diagnoses tasks of the current spec that failed or exited. If the service has all its tasks, only those from the
   /// last minute count.
-  private mutating func examineFailures(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
+  private mutating func diagnoseFailedTasks(of service: Service, _ tally: TaskTally, in swarm: SwarmRows) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
       let state = task.status.state
@@ -78,12 +78,12 @@ extension Diagnosis {
         && (!tally.isFull || world.now - task.timestamp < .minutes(1))
     }
     var groups = SortedMap<String, [SwarmTask]>()
-    for task in ended { groups[error(of: task, in: swarm), default: []].append(task) }
+    for task in ended { groups[failureMessage(of: task, in: swarm), default: []].append(task) }
     for (error, tasks) in groups.prefix(5) {
       let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.name) }).sorted()
       let what = error.isEmpty ? "the program ended with exit code 0, and a service's must keep running" : error
       addCause("\(tasks.count) of its last tasks ended on \(nodes.englishList): \(what).")
-      suggest(forError: error, of: service, in: swarm)
+      suggestRemedies(forError: error, of: service, in: swarm)
     }
     if ended.isEmpty || tally.wanted.count(where: { !$0.status.state.isTerminal }) >= tally.desired { return }
     if let policy = spec.task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0 {
@@ -95,22 +95,22 @@ extension Diagnosis {
 
   /// Returns a task's error. A container stopped for a failed health check may exit with 0, so its health is checked
   /// too.
-  private func error(of task: SwarmTask, in swarm: SwarmRows) -> String {
+  private func failureMessage(of task: SwarmTask, in swarm: SwarmRows) -> String {
     guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isPresent(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
     else { return task.status.error }
     return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""
   }
 
-  private mutating func suggest(forError error: String, of service: Service, in swarm: SwarmRows) {
+  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmRows) {
     let task = service.spec.value.task
-    if error.includes("No such image") { examineFaults { if case .registry = $0 { true } else { false } } }
-    if error.includes("no space left") { examineFaults { if case .fullDisk = $0 { true } else { false } } }
+    if error.includes("No such image") { diagnoseActiveFaults { if case .registry = $0 { true } else { false } } }
+    if error.includes("no space left") { diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } } }
     if error.includes("bind source path does not exist") {
       let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
       let nodes = swarm.store.nodes.values.map(\.value)
-        .filter { !$0.isInvalid && Constraint.of(task.placement).allow($0) }.map { swarm.name($0.id) }.sorted()
-      if nodes.count <= 10 { suggest(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
+        .filter { !$0.isInvalid && Constraint.parseAll(task.placement).allow($0) }.map { swarm.name($0.id) }.sorted()
+      if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
       for mount in paths { suggestUpdate(of: service, "--mount-rm", mount.target) }
     }
     suggestRollback(of: service)
@@ -122,7 +122,7 @@ extension Diagnosis {
     }
   }
 
-  private mutating func examineWaits(of service: Service, _ tally: TaskTally) {
+  private mutating func diagnoseWaitingTasks(of service: Service, _ tally: TaskTally) {
     let waits: [(TaskState, String)] = [
       (.new, "for an address: one of its networks has none left"), (.preparing, "for the image, volumes and networks"),
       (.ready, "for the restart delay, or for the task that it replaces to stop"),
@@ -141,7 +141,7 @@ extension Diagnosis {
     if !hasNoRoom || service.spec.value.mode.isGlobal { return }
     // Tasks may hold the addresses that their nodes need, so that none of them runs.
     for count in [tally.good.count, tally.wanted.count { $0.status.state > .pending } / 2] where count > 0 {
-      suggestDocker(["service", "scale", "--detach", "\(service.name)=\(count)"])
+      suggestDockerCommand(["service", "scale", "--detach", "\(service.name)=\(count)"])
     }
   }
 }

@@ -27,30 +27,30 @@ struct Diagnosis {
       guard let swarm = swarms.first(where: { $0.store.services.contains(id) }),
         let service = swarm.store.services[id]?.value
       else { return }
-      examineQuorum(of: swarm)
-      examine(service, task: task.flatMap { swarm.store.tasks[$0]?.value }, in: swarm)
+      diagnoseQuorum(of: swarm)
+      diagnoseService(service, task: task.flatMap { swarm.store.tasks[$0]?.value }, in: swarm)
     case .node(let host):
-      examine(host, in: swarms.first { Self.member(host, in: $0) != nil } ?? swarms.first)
+      diagnoseNode(host, in: swarms.first { Self.swarmNode(host, in: $0) != nil } ?? swarms.first)
     }
   }
 
   mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
-  mutating func suggest(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
+  mutating func suggestRemedy(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
   /// Suggests a docker command on the leader, if there is one.
-  mutating func suggestDocker(_ words: [String]) {
-    if let manager { suggest([.command(on: manager, ["docker"] + words)]) }
+  mutating func suggestDockerCommand(_ words: [String]) {
+    if let manager { suggestRemedy([.command(on: manager, ["docker"] + words)]) }
   }
 
   mutating func suggestUpdate(of node: Node, _ flags: String..., in swarm: SwarmRows) {
     let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
-    suggestDocker(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
+    suggestDockerCommand(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
   }
 
   // MARK: Nodes
 
   /// Returns a machine's swarm node. If it has joined more than once, the newest node counts.
-  private static func member(_ host: HostID, in swarm: SwarmRows) -> Node? {
+  private static func swarmNode(_ host: HostID, in swarm: SwarmRows) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname
     return own
@@ -59,18 +59,18 @@ struct Diagnosis {
       }
   }
 
-  private mutating func examine(_ host: HostID, in swarm: SwarmRows?) {
+  private mutating func diagnoseNode(_ host: HostID, in swarm: SwarmRows?) {
     name = world.name(of: host)
     state = "Node \(name) is in no swarm."
-    examineMachines([host])
-    if let swarm { examineQuorum(of: swarm) }
+    diagnoseMachines([host])
+    if let swarm { diagnoseQuorum(of: swarm) }
     if world[host].isUp, world[host].localState == .inactive { suggestJoining(host, swarm) }
-    guard let swarm, let node = Self.member(host, in: swarm) else { return }
+    guard let swarm, let node = Self.swarmNode(host, in: swarm) else { return }
     state = "Node \(name) is a \(node.role.word): \(node.status.state.word), \(node.spec.availability.word)."
     if node.status.state != .ready {
       addCause("The leader has it as \(node.status.state.word): \(node.status.message).")
       // The cause of the missing heartbeats may be on the managers' side.
-      examineMachines(managers(of: swarm))
+      diagnoseMachines(managerHosts(of: swarm))
     }
     if node.spec.availability != .active {
       addCause("Its availability is \(node.spec.availability.word), so it gets no new tasks.")
@@ -83,26 +83,26 @@ struct Diagnosis {
     let leader = manager.flatMap(world.host(named:))
     guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
       if swarm == nil {
-        suggest([.command(on: name, ["docker", "swarm", "init", "--advertise-addr", world[host].ip])])
+        suggestRemedy([.command(on: name, ["docker", "swarm", "init", "--advertise-addr", world[host].ip])])
       }
       return
     }
     let address = "\(world[leader].ip):\(SwarmNode.managerPort)"
-    suggest([.command(on: name, ["docker", "swarm", "join", "--token", token, address])])
+    suggestRemedy([.command(on: name, ["docker", "swarm", "join", "--token", token, address])])
   }
 
   /// Adds causes and remedies for the machines that are off, stopped, locked or affected by a fault.
-  mutating func examineMachines(_ hosts: [HostID]) {
+  mutating func diagnoseMachines(_ hosts: [HostID]) {
     let off = hosts.filter { !world.isOn($0) }.map(world.name)
     if !off.isEmpty {
       addCause("\(off.englishList) \(off.count == 1 ? "is" : "are") switched off.")
-      suggest([.chaos(["restart"] + off)])
+      suggestRemedy([.chaos(["restart"] + off)])
     }
     for host in hosts where world.isOn(host) {
       let name = world.name(of: host)
       if !world[host].isUp {
         addCause("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
-        suggest([.command(on: name, ["systemctl", "start", "docker"])])
+        suggestRemedy([.command(on: name, ["systemctl", "start", "docker"])])
       } else if world[host].localState == .locked {
         addCause("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
       } else if case .error(let reason) = world[host].localState {
@@ -110,30 +110,30 @@ struct Diagnosis {
       }
     }
     let involved = Set(hosts)
-    examineFaults { $0.downedHost == nil && $0.hosts.contains(where: involved.contains) }
+    diagnoseActiveFaults { $0.downedHost == nil && $0.hosts.contains(where: involved.contains) }
   }
 
-  mutating func examineFaults(where isRelevant: (Fault) -> Bool) {
+  mutating func diagnoseActiveFaults(where isRelevant: (Fault) -> Bool) {
     let faults = world.faults.active.filter { isRelevant($0.fault) }
     for active in faults.prefix(5) {
       let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
       let words = FaultParser.commandText(for: active.fault, in: world)
       addCause("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
-      suggest([.chaos(["heal", active.id.description])])
+      suggestRemedy([.chaos(["heal", active.id.description])])
     }
     if faults.count > 5 { addCause("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
-    if faults.count > 1 { suggest([.chaos(["heal", "all"])]) }
+    if faults.count > 1 { suggestRemedy([.chaos(["heal", "all"])]) }
   }
 
   // MARK: The quorum
 
-  private func managers(of swarm: SwarmRows) -> [HostID] {
+  private func managerHosts(of swarm: SwarmRows) -> [HostID] {
     swarm.store.nodes.values.filter { $0.value.role == .manager }.compactMap { swarm.host(of: $0.value.id) }
       .filter(world.isPresent).sorted()
   }
 
-  private mutating func examineQuorum(of swarm: SwarmRows) {
-    let hosts = managers(of: swarm)
+  private mutating func diagnoseQuorum(of swarm: SwarmRows) {
+    let hosts = managerHosts(of: swarm)
     let running = hosts.filter { world[$0].isManager && !world.isFrozen($0) }
     let count = swarm.store.nodes.values.count { $0.value.role == .manager }
     if running.count > count / 2, let leader = running.first(where: { world[$0].isLeading }) {
@@ -142,9 +142,9 @@ struct Diagnosis {
     addCause(
       "The swarm has no leader, so nothing is scheduled or changed: a quorum is \(count / 2 + 1) of \(count) managers "
         + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
-    examineMachines(hosts)
+    diagnoseMachines(hosts)
     guard let survivor = running.first else { return }
     let words = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
-    suggest([.command(on: world.name(of: survivor), words)])
+    suggestRemedy([.command(on: world.name(of: survivor), words)])
   }
 }

@@ -19,10 +19,10 @@ public struct Explanation {
     if simulation.world.plan.engine.real != nil { return }
     var trials = RemedyTester(of: subject, from: simulation.scratchCopy)
     let goal = diagnosis.kind == "node" ? "the node is Ready and active" : "the service has all its tasks"
-    if let wait = trials.run([]).recovery {
+    if let wait = trials.tryRemedy([]).recovery {
       isHealthy = wait == .zero
       outlook = isHealthy ? "Nothing needs doing." : "It needs no help: left alone, \(goal) after \(wait.seconds) s."
-    } else if let (found, wait) = trials.search(diagnosis.remedies) {
+    } else if let (found, wait) = trials.findWorkingRemedy(diagnosis.remedies) {
       steps = found
       outlook = "This helps. In a copy of the lab, \(goal) \(wait.seconds) s later:"
     } else if trials.isExhausted {

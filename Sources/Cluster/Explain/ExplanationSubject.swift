@@ -52,7 +52,7 @@ enum ExplanationSubject {
 
   /// Returns the IDs of the service's running tasks (none for a node), or nil if the service or node is unhealthy.
   /// Comparing two results detects a restart.
-  func health(in world: World) -> [TaskID]? {
+  func runningTasksIfHealthy(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {
     case .node(let host):

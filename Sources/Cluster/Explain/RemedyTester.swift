@@ -40,13 +40,13 @@ struct RemedyTester {
   var isExhausted: Bool { eventsLeft <= 0 }
 
   /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
-  mutating func search(_ remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
+  mutating func findWorkingRemedy(_ remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
     var queue = remedies
     var seen = remedies
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
       let steps = queue.removeFirst()
       trialsLeft -= 1
-      let (recovery, world) = run(steps)
+      let (recovery, world) = tryRemedy(steps)
       if let recovery { return (steps, recovery) }
       guard let world else { continue }
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
@@ -59,18 +59,18 @@ struct RemedyTester {
   }
 
   /// Runs a remedy. Returns the time until the subject was healthy, if ever, and the final world unless a step failed.
-  mutating func run(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
+  mutating func tryRemedy(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
-    func spent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
-    defer { eventsLeft -= spent() }
-    for step in steps where !copy.perform(step) { return (nil, nil) }
+    func eventsSpent() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
+    defer { eventsLeft -= eventsSpent() }
+    for step in steps where !copy.performRemedyStep(step) { return (nil, nil) }
     let began = copy.now
-    var health = subject.health(in: copy.world)
+    var health = subject.runningTasksIfHealthy(in: copy.world)
     var since = began
-    while spent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
+    while eventsSpent() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
-      let present = subject.health(in: copy.world)
+      let present = subject.runningTasksIfHealthy(in: copy.world)
       if present != health {
         health = present
         since = copy.now
@@ -82,19 +82,19 @@ struct RemedyTester {
 
 extension Simulation {
   /// Performs a step and returns whether it succeeded. Commands run as by `docker exec` in the node's container.
-  fileprivate mutating func perform(_ step: RemedyStep) -> Bool {
+  fileprivate mutating func performRemedyStep(_ step: RemedyStep) -> Bool {
     switch step {
-    case .chaos(let words): return (try? inject(words)) != nil
+    case .chaos(let words): return (try? injectFault(words)) != nil
     case .wait(let duration):
       advance(by: duration)
       return true
     case .command(let node, let words):
       let laptop = world.laptop
       let config = ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON
-      guard let id = (try? call("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
-        (try? call("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
+      guard let id = (try? sendJSONRequest("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
+        (try? sendJSONRequest("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
       else { return false }
-      return (try? call("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
+      return (try? sendJSONRequest("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
     }
   }
 }

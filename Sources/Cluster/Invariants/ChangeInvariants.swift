@@ -5,7 +5,7 @@ import SwarmStore
 
 /// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
 extension SwarmCheckerState {
-  func check(_ event: StoreEvent, at now: Instant, _ findings: inout Findings) {
+  func checkTaskEvent(_ event: StoreEvent, at now: Instant, _ findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
     checkTransition(from: old?.value, to: new.value, &findings)
     if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned {
@@ -18,7 +18,7 @@ extension SwarmCheckerState {
   /// leader's own transaction checks the actual writer.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
-  private func checkTransition(from old: SwarmTask?, to new: SwarmTask, _ findings: inout Findings) {
+  private func checkTransition(from old: SwarmTask?, to new: SwarmTask, _ findings: inout CheckResults) {
     guard let old else {
       if new.status.state != .new {
         findings.broken.append((.taskStates, "task \(new.name) was made \(new.status.state.word)"))
@@ -43,7 +43,7 @@ extension SwarmCheckerState {
   ///
   /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
   /// too, and an update that finds a task of its own spec makes none.
-  mutating func checkSlot(_ place: ServiceSlot, before: Int, made: [TaskID], _ findings: inout Findings) {
+  mutating func checkSlot(_ place: ServiceSlot, before: Int, made: [TaskID], _ findings: inout CheckResults) {
     guard var occupancy = places[place] else { return }
     defer { places[place] = occupancy.count == 0 ? nil : occupancy }
     let count = occupancy.tasks.count
@@ -52,7 +52,7 @@ extension SwarmCheckerState {
     for id in occupancy.tasks where excess > 0 && made.contains(id) {
       guard let task = store.tasks[id]?.value, let version = task.specVersion else { continue }
       let state = task.serviceID.flatMap { store.services[$0]?.value.updateStatus?.state }
-      let overlap = SlotOccupancy.Overlap(version: version, isRollback: state == .rollbackStarted)
+      let overlap = SlotOccupancy.OverlappingUpdate(version: version, isRollback: state == .rollbackStarted)
       guard !occupancy.overlaps.contains(overlap),
         startsFirst(task) || mayReplaceEndedGlobalTask(task)
       else { continue }
@@ -97,7 +97,7 @@ extension SwarmCheckerState {
   /// before which the stage for preassigned tasks may have been waiting for its commit.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
-  private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout Findings) {
+  private func checkPlacement(_ task: SwarmTask, at now: Instant, _ findings: inout CheckResults) {
     let name = "task \(task.name)"
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
     let node = store.nodes[id]?.value
@@ -142,7 +142,7 @@ private struct NodeUsage {
     if node.status.state != .ready { found.append("the node is \(node.status.state.word)") }
     if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.word)") }
     let placement = task.spec.placement
-    if !Constraint.of(placement).allow(node) { found.append("its constraints do not allow the node") }
+    if !Constraint.parseAll(placement).allow(node) { found.append("its constraints do not allow the node") }
     if let limit = placement?.maxReplicas, limit > 0, replicas > limit {
       found.append("it is one of \(replicas) replicas, limit \(limit)")
     }
@@ -166,11 +166,11 @@ private struct NodeUsage {
   private func hasEnough(_ offered: [GenericResource], for given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1
-    case .discrete(let kind, _): return sum(generic, kind) <= sum(offered, kind)
+    case .discrete(let kind, _): return totalDiscreteAmount(generic, kind) <= totalDiscreteAmount(offered, kind)
     }
   }
 
-  private func sum(_ resources: [GenericResource], _ kind: String) -> Int64 {
+  private func totalDiscreteAmount(_ resources: [GenericResource], _ kind: String) -> Int64 {
     resources.reduce(0) { total, resource in
       if case .discrete(kind, let value) = resource { total + value } else { total }
     }

@@ -15,7 +15,7 @@ import World
 /// not want; secrets are only on the nodes that currently need them.
 ///
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
-public enum Convergence {
+public enum ConvergenceChecker {
   /// Describes each convergence condition that is not met; empty once converged. All swarms in the world are checked.
   public static func unmetConditions(in world: World) -> [String] {
     var missing: [String] = []
@@ -75,7 +75,7 @@ public enum Convergence {
     let running = tasks.filter { $0.desiredState == .running && $0.status.state == .running }
     // A job has no updater, so a rolled-back job stays in the state `rollback_started` forever.
     if !spec.mode.isJob, let state = service.updateStatus?.state, state == .updating || state == .rollbackStarted {
-      let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(describe)
+      let open = tasks.filter { $0.desiredState <= .running && $0.status.state != .running }.map(describeTaskState)
       return ["service \(spec.name) is \(state.word), with \(running.count) running and \(open)"]
     }
     switch spec.mode {
@@ -85,10 +85,10 @@ public enum Convergence {
       // A permanently pending task may share its slot with a running one, which replaced a task that ended meanwhile.
       let isOnce = Set(running.map(\.slot)).count == running.count
       if isOnce && slots.count == Int(clamping: replicas) { return [] }
-      let wanted = tasks.filter { $0.desiredState <= .running }.map(describe)
+      let wanted = tasks.filter { $0.desiredState <= .running }.map(describeTaskState)
       return ["service \(spec.name) runs \(running.count) of \(replicas) replicas: \(wanted)"]
     case .global:
-      let constraints = Constraint.of(spec.task.placement)
+      let constraints = Constraint.parseAll(spec.task.placement)
       let wanted = store.nodes.values.filter { box in
         box.value.status.state == .ready && box.value.spec.availability == .active && constraints.allow(box.value)
       }
@@ -105,13 +105,13 @@ public enum Convergence {
           task.status.state != .complete, let node = task.nodeID.flatMap({ store.nodes[$0]?.value })
         else { return false }
         return node.status.state == .ready && node.spec.availability == .active
-          && Constraint.of(spec.task.placement).allow(node)
+          && Constraint.parseAll(spec.task.placement).allow(node)
       }
       return open.map { "job \(spec.name) has not completed: \($0.name) is \($0.status.state.word)" }
     }
   }
 
-  private static func describe(_ task: SwarmTask) -> String {
+  private static func describeTaskState(_ task: SwarmTask) -> String {
     "\(task.slot): \(task.status.state.word), desired \(task.desiredState.word) \(task.status.error)"
   }
 

@@ -17,12 +17,12 @@ public enum AcknowledgedWrite: Sendable, Equatable {
 /// Checks acknowledged writes against the committed state. A separate invariant checks that committed entries persist.
 extension InvariantChecker {
   /// Reports a violation if a write that was acknowledged to a client is not committed.
-  public mutating func checkAcknowledged(_ promise: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {
-    guard let facts = violation(of: promise, in: cluster) else { return }
-    report(.acknowledged, now, facts)
+  public mutating func checkAcknowledgedWrite(_ promise: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {
+    guard let facts = describeViolation(of: promise, in: cluster) else { return }
+    reportViolation(.acknowledged, now, facts)
   }
 
-  private func violation(of promise: AcknowledgedWrite, in cluster: ClusterID) -> String? {
+  private func describeViolation(of promise: AcknowledgedWrite, in cluster: ClusterID) -> String? {
     switch promise {
     case .made(let object):
       wasEverCommitted(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"

@@ -32,11 +32,11 @@ import World
 /// Source: tigerbeetle/tigerbeetle `src/testing/cluster/state_checker.zig` (checkers that follow commits from outside).
 public struct InvariantChecker: Sendable {
   /// The violations found so far, in order, up to `limit`.
-  public private(set) var violations: [Violation] = []
+  public private(set) var violations: [InvariantViolation] = []
   /// The maximum number of violations that are recorded.
   public static let limit = 50
   /// Statistics about the checks performed.
-  public private(set) var counts = CheckCounts()
+  public private(set) var counts = InvariantCheckCounts()
 
   private let mode: Mode
   private let sweepsAlways: Bool
@@ -91,22 +91,22 @@ public struct InvariantChecker: Sendable {
   public func committedIndex(of cluster: ClusterID) -> UInt64 { swarms[cluster]?.committed ?? 0 }
 
   /// Checks the invariants that the last event or input may have affected.
-  public mutating func check(at world: World) {
+  public mutating func checkAfterEvent(at world: World) {
     if forcedClusters != world.forcedClusters {
       resetSwarmState()
-      recordSplit(in: world)
+      recordSplitBrain(in: world)
     }
     forcedClusters = world.forcedClusters
     if let host = world.touchedHost { checkNode(at: host, in: world) }
     if !world.trafficObservations.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
-      if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { sweep(world) }
+      if swarms.reduce(world.hosts.count, { $0 + $1.value.places.count }) <= sweepLimit { checkAllNodes(world) }
     }
   }
 
   /// Checks all invariants on all nodes.
-  public mutating func sweep(_ world: World) {
+  public mutating func checkAllNodes(_ world: World) {
     counts.sweeps += 1
     for host in world.hosts { checkNode(at: host, in: world) }
     for host in world.hosts where world[host].isUp {
@@ -115,12 +115,12 @@ public struct InvariantChecker: Sendable {
       checkSecrets(at: host, in: world, cluster)
     }
     for cluster in swarms.keys {
-      let found = swarms.update(cluster) { $0.overlongHistories(at: world.now) } ?? []
-      for facts in found { report(.history, world.now, facts) }
+      let found = swarms.update(cluster) { $0.taskHistoryViolations(at: world.now) } ?? []
+      for facts in found { reportViolation(.history, world.now, facts) }
     }
   }
 
-  private mutating func recordSplit(in world: World) {
+  private mutating func recordSplitBrain(in world: World) {
     guard let host = world.touchedHost, let cluster = world[host].clusterID,
       world.hosts.contains(where: { $0 != host && world[$0].clusterID == cluster && world[$0].raftStatus != nil })
     else { return }
@@ -132,11 +132,11 @@ public struct InvariantChecker: Sendable {
       switch sighting {
       case .dealt(let node, let container, let owner):
         if !world.shouldKnow(node, thatGone: container, on: owner) { continue }
-        report(.rotation, at: node, in: world, "container \(container.short) on \(world[owner].hostname)")
+        reportViolation(.rotation, at: node, in: world, "container \(container.short) on \(world[owner].hostname)")
       case .exchanged: break
       case .named(let name, let addresses, let node):
         for address in addresses where !world.isKnown(address, as: name, by: node) {
-          report(.names, at: node, in: world, "\(name) is said to be \(address)")
+          reportViolation(.names, at: node, in: world, "\(name) is said to be \(address)")
         }
       }
     }
@@ -147,19 +147,19 @@ public struct InvariantChecker: Sendable {
     guard let node = world[host].nodeID, !held.isEmpty || !swarms[existing: cluster].needlessSince.isEmpty else {
       return
     }
-    for secret in held where !swarms[existing: cluster].hasNeeded(node, secret) {
-      report(.secrets, at: host, in: world, "no task of the node ever used secret \(secret)")
+    for secret in held where !swarms[existing: cluster].hasEverNeededSecret(node, secret) {
+      reportViolation(.secrets, at: host, in: world, "no task of the node ever used secret \(secret)")
     }
     // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
     for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, isLed: isLed, at: world.now) {
-      report(.secrets, at: host, in: world, "no task of the node has used secret \(secret) for a minute")
+      reportViolation(.secrets, at: host, in: world, "no task of the node has used secret \(secret) for a minute")
     }
   }
 
   private mutating func reportRejectedWrites(_ host: HostID, in world: World) {
     let moves = world[host].refusedMoves
-    for move in moves.dropFirst(refused[host] ?? 0) { report(.taskMoves, at: host, in: world, move.description) }
+    for move in moves.dropFirst(refused[host] ?? 0) { reportViolation(.taskMoves, at: host, in: world, move.description) }
     refused[host] = moves.count
   }
 
@@ -186,11 +186,11 @@ public struct InvariantChecker: Sendable {
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
     if status.committed > known { checkNewCommits(host, after: known, status, cluster, in: world) }
     if splits[cluster] == true { return swarms[cluster] = nil }
-    if let last, status.applied > last.applied { checkApplied(host, after: last.applied, status, cluster, in: world) }
+    if let last, status.applied > last.applied { checkAppliedEntries(host, after: last.applied, status, cluster, in: world) }
   }
 
   /// Checks that a manager's newly applied entries produced the same objects as in the checker's store.
-  private mutating func checkApplied(
+  private mutating func checkAppliedEntries(
     _ host: HostID, after known: UInt64, _ status: RaftStatus, _ cluster: ClusterID, in world: World
   ) {
     let record = swarms[existing: cluster]
@@ -198,7 +198,7 @@ public struct InvariantChecker: Sendable {
     for index in (known + 1)...status.applied {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
       for change in changes where !store.agrees(with: record.store, on: change) {
-        report(.storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
+        reportViolation(.storesAgree, at: host, in: world, "entry \(index) was applied differently than on other managers")
         return
       }
     }
@@ -209,17 +209,17 @@ public struct InvariantChecker: Sendable {
     counts.elections += 1
     let record = swarms[existing: cluster]
     if let other = record.leaders[status.term], other != id {
-      report(.oneLeaderPerTerm, at: host, in: world, "\(id) leads in term \(status.term), and so did \(other)")
+      reportViolation(.oneLeaderPerTerm, at: host, in: world, "\(id) leads in term \(status.term), and so did \(other)")
     }
     swarms[existing: cluster].recordLeader(id, term: status.term, at: world.now)
     // A candidate may learn that it won only after a later election; it need not have the entries of later terms.
     guard let newest = record.log.last, newest.value.term < status.term else { return }
     if status.lastIndex < newest.key {
-      report(
+      reportViolation(
         .leaderCompleteness, at: host, in: world,
         "leads in term \(status.term) with a log up to \(status.lastIndex); \(newest.key) was committed")
     } else if let own = world[host].logEntry(at: newest.key), own.term != newest.value.term {
-      report(
+      reportViolation(
         .leaderCompleteness, at: host, in: world,
         "has term \(own.term) at \(newest.key), where term \(newest.value.term) was committed")
     }
@@ -235,7 +235,7 @@ public struct InvariantChecker: Sendable {
       if let other = swarms[existing: cluster].log[index] {
         if !other.isSame(as: entry) {
           if splits.contains(cluster) { return splits[cluster] = true }
-          report(
+          reportViolation(
             .committedForGood, at: host, in: world,
             "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")
         }
@@ -247,9 +247,9 @@ public struct InvariantChecker: Sendable {
         return
       }
       counts.entries += 1
-      let found = swarms[existing: cluster].commit(entry, at: world.now)
+      let found = swarms[existing: cluster].applyCommittedEntry(entry, at: world.now)
       counts.placements += found.placements
-      for (invariant, facts) in found.broken { report(invariant, world.now, "\(facts) (entry \(index))") }
+      for (invariant, facts) in found.broken { reportViolation(invariant, world.now, "\(facts) (entry \(index))") }
     }
   }
 
@@ -260,28 +260,28 @@ public struct InvariantChecker: Sendable {
     counts.comparisons += 1
     compared[host] = status.applied
     if let difference = store.difference(from: record.store) {
-      report(.storesAgree, at: host, in: world, "at index \(status.applied): \(difference)")
+      reportViolation(.storesAgree, at: host, in: world, "at index \(status.applied): \(difference)")
     }
   }
 
-  private mutating func report(_ invariant: Invariant, at host: HostID, in world: World, _ facts: String) {
-    report(invariant, world.now, facts, node: world[host].hostname)
+  private mutating func reportViolation(_ invariant: Invariant, at host: HostID, in world: World, _ facts: String) {
+    reportViolation(invariant, world.now, facts, node: world[host].hostname)
   }
 
-  mutating func report(_ invariant: Invariant, _ now: Instant, _ facts: String, node: String = "") {
+  mutating func reportViolation(_ invariant: Invariant, _ now: Instant, _ facts: String, node: String = "") {
     if violations.count >= InvariantChecker.limit
       || violations.contains(where: { $0.invariant == invariant && $0.facts == facts })
     {
       return
     }
-    let violation = Violation(invariant: invariant, instant: now, node: node, facts: facts)
+    let violation = InvariantViolation(invariant: invariant, instant: now, node: node, facts: facts)
     if mode == .traps { preconditionFailure("invariant violated: \(violation)") }
     violations.append(violation)
   }
 }
 
 /// Counts the checks performed, so that tests can verify that the checker did real work.
-public struct CheckCounts: Sendable, Equatable {
+public struct InvariantCheckCounts: Sendable, Equatable {
   /// The number of times that a manager was checked because its Raft status changed.
   public var looks = 0
   /// The number of full sweeps.

@@ -36,14 +36,14 @@ struct ResourceClaims: Sendable {
   private var owners = SortedMap<ExclusiveResource, [Owner]>()
   private var conflicts: [(Invariant, String)] = []
 
-  mutating func claim(_ task: SwarmTask) { for good in resources(of: task) { claim(good, .task(task.id)) } }
-  mutating func claim(_ service: Service) { for good in resources(of: service) { claim(good, .service(service.id)) } }
-  mutating func claim(_ node: Node) { for good in resources(of: node) { claim(good, .node(node.id)) } }
-  mutating func release(_ task: SwarmTask) { for good in resources(of: task) { release(good, .task(task.id)) } }
+  mutating func claim(_ task: SwarmTask) { for good in exclusiveResources(of: task) { claim(good, .task(task.id)) } }
+  mutating func claim(_ service: Service) { for good in exclusiveResources(of: service) { claim(good, .service(service.id)) } }
+  mutating func claim(_ node: Node) { for good in exclusiveResources(of: node) { claim(good, .node(node.id)) } }
+  mutating func release(_ task: SwarmTask) { for good in exclusiveResources(of: task) { release(good, .task(task.id)) } }
   mutating func release(_ service: Service) {
-    for good in resources(of: service) { release(good, .service(service.id)) }
+    for good in exclusiveResources(of: service) { release(good, .service(service.id)) }
   }
-  mutating func release(_ node: Node) { for good in resources(of: node) { release(good, .node(node.id)) } }
+  mutating func release(_ node: Node) { for good in exclusiveResources(of: node) { release(good, .node(node.id)) } }
 
   /// Returns whether a task holds the same resources before and after a change, as it does for most changes.
   static func holdSameResources(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
@@ -74,9 +74,9 @@ struct ResourceClaims: Sendable {
   }
 
   /// Returns a task's addresses and host ports, which it holds until it has ended.
-  private func resources(of task: SwarmTask) -> [ExclusiveResource] {
+  private func exclusiveResources(of task: SwarmTask) -> [ExclusiveResource] {
     if task.status.state > .running { return [] }
-    var goods = addresses(task.networks)
+    var goods = addressResources(task.networks)
     guard let node = task.nodeID, task.status.state >= .assigned else { return goods }
     for port in task.endpoint?.ports ?? [] where port.mode == .host && port.publishedPort != 0 {
       goods.append(.hostPort(node, port.protocol, port.publishedPort))
@@ -84,7 +84,7 @@ struct ResourceClaims: Sendable {
     return goods
   }
 
-  private func resources(of service: Service) -> [ExclusiveResource] {
+  private func exclusiveResources(of service: Service) -> [ExclusiveResource] {
     var goods: [ExclusiveResource] = []
     for vip in service.endpoint?.virtualIPs ?? [] where !vip.addr.isEmpty {
       goods.append(.address(vip.network, withoutPrefixLength(vip.addr)))
@@ -95,9 +95,9 @@ struct ResourceClaims: Sendable {
     return goods
   }
 
-  private func resources(of node: Node) -> [ExclusiveResource] { addresses(node.attachments) }
+  private func exclusiveResources(of node: Node) -> [ExclusiveResource] { addressResources(node.attachments) }
 
-  private func addresses(_ attachments: [NetworkAttachment]) -> [ExclusiveResource] {
+  private func addressResources(_ attachments: [NetworkAttachment]) -> [ExclusiveResource] {
     attachments.flatMap { attachment in
       attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, withoutPrefixLength($0)) }
     }

@@ -39,10 +39,10 @@ struct SlotOccupancy: Sendable {
   /// The tasks that are desired to run.
   var tasks: [TaskID] = []
   /// The updates that have added an extra task since the slot last had at most one.
-  var overlaps: [Overlap] = []
+  var overlaps: [OverlappingUpdate] = []
 
   /// Identifies an update by its target spec version, and by whether it is a rollback, which may reuse a version.
-  struct Overlap: Equatable, Sendable {
+  struct OverlappingUpdate: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool
   }

@@ -8,12 +8,12 @@ extension SwarmCheckerState {
   ///
   /// The reaper checks a slot only after a task was created there, and loses its queue with the leadership. So a slot
   /// counts only if its newest task was created under the current leader and limit, and commits have succeeded since.
-  mutating func overlongHistories(at now: Instant) -> [String] {
+  mutating func taskHistoryViolations(at now: Instant) -> [String] {
     var found: [String] = []
     var present = SortedMap<ServiceSlot, Bool>()
     for (place, occupancy) in places where occupancy.count > 1 {
       guard let spec = store.services[place.service]?.value.spec.value, let limit = historyLimit(place),
-        occupancy.count > limit, isOverlong(place)
+        occupancy.count > limit, shouldHaveBeenReaped(place)
       else { continue }
       present[place] = true
       guard let since = overlong[place] else {
@@ -46,7 +46,7 @@ extension SwarmCheckerState {
   }
 
   /// Returns whether the reaper should have checked a slot and could have deleted a task there.
-  private func isOverlong(_ place: ServiceSlot) -> Bool {
+  private func shouldHaveBeenReaped(_ place: ServiceSlot) -> Bool {
     let tasks = store.tasks(of: place.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == place }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {
       return false
@@ -63,14 +63,14 @@ extension SwarmCheckerState {
   ) -> [SecretID] {
     let isReady = isLed && store.nodes[node]?.value.status.state == .ready
     var overdue: [SecretID] = []
-    for secret in held where isReady && !needs(node, secret) {
+    for secret in held where isReady && !needsSecret(node, secret) {
       let use = SecretUse(node, secret)
       let since = max(needlessSince[use] ?? now, leadingSince)
       needlessSince[use] = since
       if now - since > SwarmCheckerState.secretGracePeriod { overdue.append(secret) }
     }
     for use in needlessSince.keys where use.node == node {
-      if !isReady || needs(node, use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
+      if !isReady || needsSecret(node, use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
     }
     return overdue
   }

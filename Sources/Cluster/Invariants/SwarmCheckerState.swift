@@ -28,7 +28,7 @@ struct CommittedEntry: Sendable {
 /// The invariant checker's state for one swarm: its leaders, its committed entries and the resulting store.
 struct SwarmCheckerState: Sendable {
   /// The results of checking one committed entry.
-  struct Findings {
+  struct CheckResults {
     var broken: [(Invariant, String)] = []
     var placements = 0
   }
@@ -89,8 +89,8 @@ struct SwarmCheckerState: Sendable {
     var ignored = SortedMap<ServiceSlot, Int>()
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
-      if case .task(let old, let new) = event { track(TaskChange(old: old, new: new), &ignored) }
-      track(event, at: .zero)
+      if case .task(let old, let new) = event { trackNewTask(TaskChange(old: old, new: new), &ignored) }
+      trackNewObject(event, at: .zero)
     }
   }
 
@@ -101,14 +101,14 @@ struct SwarmCheckerState: Sendable {
   }
 
   /// Whether a task of the node has ever used the secret.
-  func hasNeeded(_ node: NodeID, _ secret: SecretID) -> Bool { secretUses.contains(SecretUse(node, secret)) }
+  func hasEverNeededSecret(_ node: NodeID, _ secret: SecretID) -> Bool { secretUses.contains(SecretUse(node, secret)) }
   /// Whether a task of the node that has not ended uses the secret.
-  func needs(_ node: NodeID, _ secret: SecretID) -> Bool { (secretUses[SecretUse(node, secret)] ?? 0) > 0 }
+  func needsSecret(_ node: NodeID, _ secret: SecretID) -> Bool { (secretUses[SecretUse(node, secret)] ?? 0) > 0 }
   /// Whether the object was ever committed.
   func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
 
   /// Applies a committed Raft entry to the checker's store, and checks the invariants on the changed objects.
-  mutating func commit(_ entry: RaftEntry<ManagerLogEntry>, at now: Instant) -> Findings {
+  mutating func applyCommittedEntry(_ entry: RaftEntry<ManagerLogEntry>, at now: Instant) -> CheckResults {
     committed = entry.index
     commits += 1
     log[entry.index] = CommittedEntry(entry)
@@ -116,18 +116,18 @@ struct SwarmCheckerState: Sendable {
       log[entry.index - SwarmCheckerState.kept] = nil
       firstKept = entry.index - SwarmCheckerState.kept + 1
     }
-    var findings = Findings()
+    var findings = CheckResults()
     if case .change = entry.kind { return findings }
     guard case .changes(let changes)? = entry.payload?.value.body else { return findings }
     let events = changes.compactMap { store.apply($0) }
     // Release before claiming: a resource that changes owner within one transaction is not a conflict.
     let tasks = Self.netTaskChanges(events)
     var before = SortedMap<ServiceSlot, Int>()
-    for change in tasks { release(change, &before) }
-    for change in tasks { track(change, &before) }
-    for event in events { release(event) }
-    for event in events { track(event, at: now) }
-    for event in events { check(event, at: now, &findings) }
+    for change in tasks { untrackOldTask(change, &before) }
+    for change in tasks { trackNewTask(change, &before) }
+    for event in events { untrackOldObject(event) }
+    for event in events { trackNewObject(event, at: now) }
+    for event in events { checkTaskEvent(event, at: now, &findings) }
     let made = tasks.filter { $0.old == nil }.compactMap { $0.new?.value.id }
     for (place, count) in before {
       checkSlot(place, before: count, made: made, &findings)
@@ -167,7 +167,7 @@ struct SwarmCheckerState: Sendable {
     return changes
   }
 
-  private mutating func release(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func untrackOldTask(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
     guard let old = change.old?.value else { return }
     if !change.keepsGoods { claims.release(old) }
     adjustSecretUses(old, by: -1)
@@ -177,7 +177,7 @@ struct SwarmCheckerState: Sendable {
     if old.isWanted { places[existing: place].tasks.removeAll { $0 == old.id } }
   }
 
-  private mutating func track(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func trackNewTask(_ change: TaskChange, _ before: inout SortedMap<ServiceSlot, Int>) {
     guard let new = change.new?.value else { return }
     if !change.keepsGoods { claims.claim(new) }
     adjustSecretUses(new, by: 1)
@@ -189,7 +189,7 @@ struct SwarmCheckerState: Sendable {
 
   // MARK: Other objects
 
-  private mutating func release(_ event: StoreEvent) {
+  private mutating func untrackOldObject(_ event: StoreEvent) {
     switch event {
     case .service(let old?, _): claims.release(old.value)
     case .node(let old?, _): claims.release(old.value)
@@ -197,7 +197,7 @@ struct SwarmCheckerState: Sendable {
     }
   }
 
-  private mutating func track(_ event: StoreEvent, at now: Instant) {
+  private mutating func trackNewObject(_ event: StoreEvent, at now: Instant) {
     switch event {
     // An entry may write an object twice; only the final version counts.
     case .service(_, let new?):

@@ -41,7 +41,7 @@ public enum Invariant: String, Sendable, CaseIterable {
 }
 
 /// A violation of an invariant, with its time, node and details.
-public struct Violation: Sendable, CustomStringConvertible {
+public struct InvariantViolation: Sendable, CustomStringConvertible {
   public let invariant: Invariant
   /// The time at which the violation was detected.
   public let instant: Instant

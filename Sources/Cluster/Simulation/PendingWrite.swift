@@ -30,13 +30,13 @@ struct PendingWrite: Sendable {
       guard let version else { return nil }
       if segments[0] == "nodes", let node = NodeID(segments[1]) {
         kind = .given(.changedNode(node, from: version))
-      } else if let object = Self.object(segments[0], segments[1], in: store) {
+      } else if let object = Self.resolveObjectID(segments[0], segments[1], in: store) {
         kind = .given(.changed(object, from: version))
       } else {
         return nil
       }
     case ("DELETE", 2):
-      guard let object = Self.object(segments[0], segments[1], in: store) else { return nil }
+      guard let object = Self.resolveObjectID(segments[0], segments[1], in: store) else { return nil }
       kind = .given(.removed(object))
     default: return nil
     }
@@ -48,12 +48,12 @@ struct PendingWrite: Sendable {
     case .given(let promise): return promise
     case .make(let collection):
       guard let json = try? JSON.parse(body), let id = json["ID"].string ?? json["Id"].string else { return nil }
-      return Self.object(collection, id).map(AcknowledgedWrite.made)
+      return Self.parseObjectID(collection, id).map(AcknowledgedWrite.made)
     }
   }
 
   /// Parses an object ID. Node-local networks have longer IDs and yield nil, as they are not in the swarm's store.
-  private static func object(_ collection: String, _ id: String) -> SwarmObjectID? {
+  private static func parseObjectID(_ collection: String, _ id: String) -> SwarmObjectID? {
     switch collection {
     case "services": ServiceID(id).map(SwarmObjectID.service)
     case "networks": NetworkID(id).map(SwarmObjectID.network)
@@ -63,12 +63,12 @@ struct PendingWrite: Sendable {
     }
   }
 
-  private static func object(_ collection: String, _ text: String, in store: Store) -> SwarmObjectID? {
+  private static func resolveObjectID(_ collection: String, _ text: String, in store: Store) -> SwarmObjectID? {
     switch collection {
-    case "services": (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? object(collection, text)
-    case "networks": (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? object(collection, text)
-    case "secrets": (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? object(collection, text)
-    case "configs": (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? object(collection, text)
+    case "services": (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? parseObjectID(collection, text)
+    case "networks": (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? parseObjectID(collection, text)
+    case "secrets": (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? parseObjectID(collection, text)
+    case "configs": (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? parseObjectID(collection, text)
     default: nil
     }
   }

@@ -26,29 +26,29 @@ public struct CommandReport: Sendable {
 /// Runs network commands on the simulated machines, or on a machine outside them.
 extension Simulation {
   /// Runs a network command such as `curl` or `ping` until it exits. It is stopped if it still runs at `limit`.
-  public mutating func run(
+  public mutating func runCommand(
     _ words: [String], at origin: Origin, input: [UInt8] = [], by limit: Instant? = nil
   ) -> CommandReport {
-    let id = begin(.run(nextRequest(), at: origin, words))
+    let id = beginRequest(.run(nextRequestID(), at: origin, words))
     if !input.isEmpty { write(input, to: id) }
     closeWriting(id)
-    return finish(id, by: limit ?? now + Simulation.timeout)
+    return waitForCommand(id, by: limit ?? now + Simulation.timeout)
   }
 
   /// Starts a network command in the background. Use `hasEnded` to poll it, and `closeRequest` to release it.
-  public mutating func start(_ words: [String], at origin: Origin) -> RequestID {
-    let id = begin(.run(nextRequest(), at: origin, words))
+  public mutating func startCommand(_ words: [String], at origin: Origin) -> RequestID {
+    let id = beginRequest(.run(nextRequestID(), at: origin, words))
     closeWriting(id)
     return id
   }
 
   /// Returns whether all tasks that a node knows behind a routing mesh port are listening.
-  public mutating func isServed(_ port: UInt16, at host: HostID) -> Bool { world.isServed(port, at: host) }
+  public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool { world.isServed(port, at: host) }
 
-  private mutating func finish(_ id: RequestID, by limit: Instant) -> CommandReport {
+  private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> CommandReport {
     waitForEnd(of: id, by: limit)
     let report = commandReport(of: id)
-    close(id)
+    closeRequest(id)
     return report
   }
 }

@@ -45,10 +45,10 @@ extension Simulation: SwarmSetupClient {
 
   /// Sends several requests concurrently, and runs the world until all responses arrive.
   public mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    let open = requests.map { self.open($0.request, at: HostID($0.node)) }
+    let open = requests.map { self.openRequest($0.request, at: HostID($0.node)) }
     return open.map { request in
-      defer { close(request) }
-      return head(of: request, by: now + Simulation.timeout)
+      defer { closeRequest(request) }
+      return waitForResponseHead(of: request, by: now + Simulation.timeout)
     }
   }
 

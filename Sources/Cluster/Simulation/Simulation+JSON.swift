@@ -20,7 +20,7 @@ extension Simulation {
   }
 
   /// Builds a request for the current API version, with an optional JSON body.
-  public static func request(_ method: String, _ path: String, _ body: JSON? = nil) -> EngineRequest {
+  public static func makeRequest(_ method: String, _ path: String, _ body: JSON? = nil) -> EngineRequest {
     guard let body else { return EngineRequest(method, "/v1.51\(path)") }
     return EngineRequest(
       method, "/v1.51\(path)", headers: [HTTPHeader("Content-Type", "application/json")], body: Array(body.text.utf8))
@@ -29,10 +29,10 @@ extension Simulation {
   /// Sends a request to a node and runs the world until the response arrives.
   ///
   /// Throws if the node is down or does not respond within `timeout`.
-  public mutating func call(
+  public mutating func sendJSONRequest(
     _ method: String, _ path: String, _ body: JSON? = nil, at host: HostID, timeout: Duration = Simulation.timeout
   ) throws(EngineUnreachableError) -> JSONResponse {
-    JSONResponse(try send(Simulation.request(method, path, body), to: host, timeout: timeout))
+    JSONResponse(try send(Simulation.makeRequest(method, path, body), to: host, timeout: timeout))
   }
 
   /// The swarm's current leader; the first leader, if there are several swarms.

@@ -3,7 +3,7 @@ import World
 
 extension Simulation {
   /// Encodes the changes to the machines' disks since `persisted`, for a server to save, and updates `persisted`.
-  public mutating func changes(since persisted: inout PersistedWorld) -> [[UInt8]] {
+  public mutating func encodeDiskChanges(since persisted: inout PersistedWorld) -> [[UInt8]] {
     persisted.encodeChanges(in: &world)
   }
 
@@ -15,7 +15,7 @@ extension Simulation {
   public mutating func restart(from persisted: inout PersistedWorld, inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }
     var read = persisted
-    let changes = changes(since: &persisted)
+    let changes = encodeDiskChanges(since: &persisted)
     precondition(read.applyChanges(changes), "what was written cannot be read")
     persisted = read
     dropAllConnections()

@@ -89,7 +89,7 @@ public struct Simulation: Sendable {
     if checker == nil && recorder == nil && timeline == nil { return world.run(until: limit, atMost: events) }
     for handled in 0..<events {
       if timeline?.run(&world, until: limit, atMost: 1) ?? world.run(until: limit, atMost: 1) == 0 { return handled }
-      checker?.check(at: world)
+      checker?.checkAfterEvent(at: world)
       recorder?.recordEvent(world)
     }
     return events
@@ -107,7 +107,7 @@ public struct Simulation: Sendable {
   }
 
   /// Runs a full sweep of the invariant checker now.
-  public mutating func checkAllInvariants() { checker?.sweep(world) }
+  public mutating func checkAllInvariants() { checker?.checkAllNodes(world) }
 
   /// Passes an input to the world after all events of the current instant, so a replay needs only its instant.
   public mutating func accept(_ input: Input) {
@@ -116,7 +116,7 @@ public struct Simulation: Sendable {
     if checker != nil, case .request(let id, let host, let request) = input { trackWrite(id, at: host, request) }
     if case .hangUp(let id) = input { pendingWrites[id] = nil }
     timeline?.accept(input, into: &world) ?? world.accept(input)
-    checker?.check(at: world)
+    checker?.checkAfterEvent(at: world)
     recorder?.recordEvent(world)
   }
 
@@ -128,7 +128,7 @@ public struct Simulation: Sendable {
   public mutating func send(
     _ request: EngineRequest, to host: HostID, timeout: Duration = Simulation.timeout
   ) throws(EngineUnreachableError) -> EngineResponse {
-    let id = open(request, at: host)
+    let id = openRequest(request, at: host)
     let limit = world.now + timeout
     while streams[id]?.isEnded == false {
       if !stepTowards(limit) { break }
@@ -143,18 +143,18 @@ public struct Simulation: Sendable {
   }
 
   /// Sends a request with a streaming response, without advancing time.
-  public mutating func open(_ request: EngineRequest, at host: HostID) -> RequestID {
-    begin(.request(nextRequest(), node: host, request))
+  public mutating func openRequest(_ request: EngineRequest, at host: HostID) -> RequestID {
+    beginRequest(.request(nextRequestID(), node: host, request))
   }
 
   /// Returns a new request ID.
-  mutating func nextRequest() -> RequestID {
+  mutating func nextRequestID() -> RequestID {
     lastRequest += 1
     return RequestID(lastRequest)
   }
 
   /// Submits an input that opens a request, without advancing time.
-  mutating func begin(_ input: Input) -> RequestID {
+  mutating func beginRequest(_ input: Input) -> RequestID {
     guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
     streams[id] = ResponseBuffer()
     accept(input)
@@ -171,7 +171,7 @@ public struct Simulation: Sendable {
   func commandReport(of id: RequestID) -> CommandReport { streams[id]?.report ?? CommandReport() }
 
   /// Runs the world until the head of a streaming response arrives, at most until `limit`, and returns that head.
-  public mutating func head(of id: RequestID, by limit: Instant) -> EngineResponse? {
+  public mutating func waitForResponseHead(of id: RequestID, by limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
       if !stepTowards(limit) { break }
     }
@@ -179,7 +179,7 @@ public struct Simulation: Sendable {
   }
 
   /// Runs the world until more of a streaming response arrives, and returns it; nil at its end or at `limit`.
-  public mutating func read(_ id: RequestID, by limit: Instant) -> [UInt8]? {
+  public mutating func readResponseBody(_ id: RequestID, by limit: Instant) -> [UInt8]? {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
       if stream.isEnded { return nil }
@@ -210,7 +210,7 @@ public struct Simulation: Sendable {
   }
 
   /// Closes a request's connection and discards its response.
-  public mutating func close(_ id: RequestID) {
+  public mutating func closeRequest(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
     if !stream.isEnded { accept(.hangUp(id)) }
     collectOutputs()
@@ -219,14 +219,14 @@ public struct Simulation: Sendable {
   // MARK: Faults
 
   /// Injects or heals a fault.
-  public mutating func apply(_ fault: Fault, for duration: Duration? = nil) {
+  public mutating func applyFault(_ fault: Fault, for duration: Duration? = nil) {
     accept(.fault(fault, for: duration))
     collectOutputs()
   }
 
   /// Parses and applies a fault that is given as command-line arguments.
   @discardableResult
-  public mutating func inject(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
+  public mutating func injectFault(_ words: [String]) throws(FaultParser.ParseError) -> FaultOutcome {
     run(until: now)
     let actions = try FaultParser.parse(words, in: world)
     let outcome = FaultOutcome(of: actions, in: world)
@@ -264,7 +264,7 @@ public struct Simulation: Sendable {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
     guard let promise = pending.acknowledgedWrite(answeredBy: bytes.rendered(with: .fixed)) else { return }
-    checker?.checkAcknowledged(promise, in: pending.cluster, at: world.now)
+    checker?.checkAcknowledgedWrite(promise, in: pending.cluster, at: world.now)
   }
 
   /// Removes and returns the world's outputs, for a server that forwards them itself.

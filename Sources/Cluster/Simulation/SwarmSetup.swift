@@ -37,23 +37,23 @@ public struct SwarmSetup {
     let creation: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
-    try expect(
-      client.sendAndWait(0, Simulation.request("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
-    let swarm = try expect(client.sendAndWait(0, Simulation.request("GET", "/swarm")), "the join tokens")
+    try requireSuccess(
+      client.sendAndWait(0, Simulation.makeRequest("POST", "/swarm/init", creation)), "swarm init on \(nodes[0].name)")
+    let swarm = try requireSuccess(client.sendAndWait(0, Simulation.makeRequest("GET", "/swarm")), "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {
-      try expect(client.sendAndWait(node, join(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
+      try requireSuccess(client.sendAndWait(node, makeJoinRequest(node, tokens["Manager"])), "swarm join of \(nodes[node].name)")
     }
     let workers = Array(managers..<nodes.count)
-    let answers = client.sendAllAndWait(workers.map { ($0, join($0, tokens["Worker"])) })
-    for (node, answer) in zip(workers, answers) { try expect(answer, "swarm join of \(nodes[node].name)") }
+    let answers = client.sendAllAndWait(workers.map { ($0, makeJoinRequest($0, tokens["Worker"])) })
+    for (node, answer) in zip(workers, answers) { try requireSuccess(answer, "swarm join of \(nodes[node].name)") }
     try awaitReady(through: &client)
   }
 
   private func awaitReady(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
     var ready = 0
     for _ in 0..<1200 {
-      if let answer = client.sendAndWait(0, Simulation.request("GET", "/nodes")), answer.status == 200,
+      if let answer = client.sendAndWait(0, Simulation.makeRequest("GET", "/nodes")), answer.status == 200,
         let seen = (try? JSON.parse(answer.body))?.array
       {
         ready = seen.count { $0["Status"]["State"].string == "ready" }
@@ -65,8 +65,8 @@ public struct SwarmSetup {
     throw SwarmSetupError(reason: "only \(ready) of \(nodes.count) nodes became Ready in time")
   }
 
-  private func join(_ node: Int, _ token: JSON) -> EngineRequest {
-    Simulation.request(
+  private func makeJoinRequest(_ node: Int, _ token: JSON) -> EngineRequest {
+    Simulation.makeRequest(
       "POST", "/swarm/join",
       [
         "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[node].address),
@@ -75,7 +75,7 @@ public struct SwarmSetup {
   }
 
   @discardableResult
-  private func expect(_ answer: EngineResponse?, _ what: String) throws(SwarmSetupError) -> EngineResponse {
+  private func requireSuccess(_ answer: EngineResponse?, _ what: String) throws(SwarmSetupError) -> EngineResponse {
     guard let answer else { throw SwarmSetupError(reason: "\(what): no answer") }
     if answer.status < 300 { return answer }
     let message = (try? JSON.parse(answer.body))?["message"].string

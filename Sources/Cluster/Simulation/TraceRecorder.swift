@@ -6,7 +6,7 @@ import World
 /// Like all observers, it is outside the world and does not affect it.
 public struct TraceRecorder: Sendable {
   /// An event, with the trace hash after it.
-  public struct Line: Sendable, Equatable, CustomStringConvertible {
+  public struct EventLine: Sendable, Equatable, CustomStringConvertible {
     public var instant: Instant
     /// The number of events handled so far.
     public var number: UInt64
@@ -20,7 +20,7 @@ public struct TraceRecorder: Sendable {
   }
 
   /// An input, with its position among the events, because several events may share an instant.
-  public struct Entry: Sendable {
+  public struct RecordedInput: Sendable {
     /// The number of events handled before the input.
     public var number: UInt64
     public var instant: Instant
@@ -28,9 +28,9 @@ public struct TraceRecorder: Sendable {
   }
 
   /// The event lines recorded so far.
-  public private(set) var lines: [Line] = []
+  public private(set) var lines: [EventLine] = []
   /// The inputs recorded so far.
-  public private(set) var inputs: [Entry] = []
+  public private(set) var inputs: [RecordedInput] = []
   private let keepsLines: Bool
 
   /// Creates an empty recorder. With `keepsLines` false, it keeps only the inputs that a replay needs.
@@ -38,7 +38,7 @@ public struct TraceRecorder: Sendable {
 
   /// Records an input, before it is passed to the world.
   public mutating func recordInput(_ input: Input, into world: World) {
-    inputs.append(Entry(number: world.handledEvents, instant: world.now, input: input))
+    inputs.append(RecordedInput(number: world.handledEvents, instant: world.now, input: input))
   }
 
   /// Replays the recorded inputs on a fresh world, and then runs that world until `end`.
@@ -54,11 +54,11 @@ public struct TraceRecorder: Sendable {
   /// Records the event that the world has just handled.
   public mutating func recordEvent(_ world: World) {
     if !keepsLines { return }
-    lines.append(Line(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
+    lines.append(EventLine(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
   }
 
   /// Returns the first pair of lines that differ between two recordings; nil if one is a prefix of the other.
-  public func firstDifference(from other: TraceRecorder) -> (mine: Line, theirs: Line)? {
+  public func firstDifference(from other: TraceRecorder) -> (mine: EventLine, theirs: EventLine)? {
     zip(lines, other.lines).first { $0 != $1 }.map { ($0, $1) }
   }
 }

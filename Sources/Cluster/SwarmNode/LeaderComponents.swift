@@ -113,8 +113,8 @@ struct CommitDeliveryVisitor: LeaderComponentVisitor {
   var rng: SeededRNG
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
     if place == writer { part.didCommitWrite(in: store, at: now) }
-    for event in events { part.observe(event, in: store, at: now, rng: &rng) }
-    part.commit(in: store, at: now, rng: &rng)
+    for event in events { part.handleStoreEvent(event, in: store, at: now, rng: &rng) }
+    part.didObserveCommit(in: store, at: now, rng: &rng)
   }
 }
 
@@ -124,7 +124,7 @@ struct ComponentDeadlineVisitor: LeaderComponentVisitor {
   let now: Instant
   var rng: SeededRNG
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
-    if let due = part.nextDeadline, due <= now { part.wake(in: store, at: now, rng: &rng) }
+    if let due = part.nextDeadline, due <= now { part.handleDeadline(in: store, at: now, rng: &rng) }
   }
 }
 
@@ -135,7 +135,7 @@ struct PendingWriteVisitor: LeaderComponentVisitor {
   var hasWritten = false
   mutating func visit(_ part: inout some LeaderComponent, _ place: Int) {
     if !part.wantsToWrite { return }
-    part.transact(&transaction, rng: &rng)
+    part.writeChanges(&transaction, rng: &rng)
     hasWritten = !transaction.changes.isEmpty
   }
 }

@@ -88,7 +88,7 @@ extension Manager {
     into out: inout Outbox<ManagerAction>
   ) {
     lastNumber += 1
-    let ref = CallRef(lastNumber)
+    let ref = ManagerCallID(lastNumber)
     let timeout =
       switch call {
       case .control, .logs: Manager.engineTimeout
@@ -104,7 +104,7 @@ extension Manager {
   ///
   /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
   private mutating func dispatchCall(
-    _ ref: CallRef, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
+    _ ref: ManagerCallID, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[ref] else { return }
@@ -137,7 +137,7 @@ extension Manager {
   }
 
   private mutating func serveAsLeader(
-    _ ref: CallRef, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ref: ManagerCallID, _ pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
@@ -152,9 +152,9 @@ extension Manager {
         return
       }
       if serveLogBrokerCall(call, from: node, ref: ref, into: &out) { break }
-      components?.value.dispatcher.serve(
+      components?.value.dispatcher.handleCall(
         call, from: node, addr: pending.caller.ip, ref: ref, in: store, at: now, rng: &rng)
-    case .ca(let call): components?.value.ca.serve(call, ref: ref, in: store)
+    case .ca(let call): components?.value.ca.handleCall(call, ref: ref, in: store)
     case .logs(let selector): components?.value.logs.subscribe(selector, ref: ref, in: store)
     case .join(let node, let addr): handleRaftJoinRequest(ref, node: node, addr: addr, at: now, rng: &rng, into: &out)
     case .control(let request):
@@ -166,7 +166,7 @@ extension Manager {
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
   private mutating func serveLogBrokerCall(
-    _ call: DispatcherCall, from node: NodeID, ref: CallRef, into out: inout Outbox<ManagerAction>
+    _ call: DispatcherCall, from node: NodeID, ref: ManagerCallID, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
     switch call {
@@ -181,7 +181,7 @@ extension Manager {
       components?.value.logs.publish(lines, isDone: isDone, for: subscription, from: node)
       sendReply(ref, .dispatcher(.taken), into: &out)
     } else {
-      components?.value.logs.listen(node, ref: ref)
+      components?.value.logs.registerListener(node, ref: ref)
     }
     return true
   }
@@ -216,7 +216,7 @@ extension Manager {
   }
 
   /// Sends a reply to a call's origin.
-  mutating func sendReply(_ ref: CallRef, _ reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
+  mutating func sendReply(_ ref: ManagerCallID, _ reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls[ref] else { return }
     switch pending.origin {
     case .remote(let remote):
@@ -234,7 +234,7 @@ extension Manager {
     if let ref = forwards[number] { sendReply(ref, reply, into: &out) }
   }
 
-  private mutating func cancelCall(_ ref: CallRef, into out: inout Outbox<ManagerAction>) {
+  private mutating func cancelCall(_ ref: ManagerCallID, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls.removeValue(ref) else { return }
     waitingForLeader.removeAll { $0 == ref }
     if case .remote(let remote) = pending.origin { remoteCalls[remote] = nil }

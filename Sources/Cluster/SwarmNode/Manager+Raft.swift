@@ -139,7 +139,7 @@ extension Manager {
     compactionIndex = nil
     let payload = ManagerLogEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
-    _ = durable.add(.snapshot(snapshot))
+    _ = durable.applyRecord(.snapshot(snapshot))
     raft.compact(to: snapshot)
     out.post(.rewrite(RaftWAL.encodeFile(durable.records)))
   }
@@ -295,7 +295,7 @@ extension Manager {
       peers[id] = nil
     }
     let managers = members
-    components?.value.dispatcher.managersChanged(managers, at: now)
+    components?.value.dispatcher.updateManagers(managers, at: now)
   }
 
   // MARK: Joining
@@ -305,7 +305,7 @@ extension Manager {
   /// If the node is already a member that has replicated entries, it lost that log along with its role, so the old
   /// member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
   mutating func handleRaftJoinRequest(
-    _ ref: CallRef, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
+    _ ref: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if let known = raftID(of: node) {
@@ -328,7 +328,7 @@ extension Manager {
 
   /// Proposes a joining node as a Raft member if the probe reached it (`refusal` is nil), or else rejects the join.
   public mutating func handleProbeResult(
-    _ ref: CallRef, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ref: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     guard probes.removeValue(ref) != nil, case .join(let node, let addr)? = calls[ref]?.call else { return }
     if let refusal {
@@ -343,7 +343,7 @@ extension Manager {
   }
 
   private mutating func proposeMember(
-    _ ref: CallRef, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant,
+    _ ref: ManagerCallID, _ change: RaftMembershipChange, _ node: NodeID, _ addr: String, at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {

@@ -33,7 +33,7 @@ public struct Manager: Sendable {
   var components: CopyOnWriteBox<LeaderComponents>?
   /// Whether this manager leads and has proposed its bootstrap, whose commit starts the leader components.
   var isBootstrapping = false
-  var bootstrap: Bootstrap
+  var bootstrap: SwarmBootstrap
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
   /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
@@ -42,17 +42,17 @@ public struct Manager: Sendable {
   var peerConnections = SortedMap<ConnectionID, RaftID>()
   /// The inbound connections of members that this manager does not know yet. It has no other way to reply to them.
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
-  var calls = SortedMap<CallRef, PendingManagerCall>()
+  var calls = SortedMap<ManagerCallID, PendingManagerCall>()
   /// The pending calls that arrived over connections.
-  var remoteCalls = SortedMap<RemoteCallID, CallRef>()
-  var forwards = SortedMap<UInt64, CallRef>()
+  var remoteCalls = SortedMap<RemoteCallID, ManagerCallID>()
+  var forwards = SortedMap<UInt64, ManagerCallID>()
   var lastNumber: UInt64 = 0
-  var waitingForLeader: [CallRef] = []
+  var waitingForLeader: [ManagerCallID] = []
   var leaderPoll: Instant?
   /// The earliest timeout of a forwarded control API request. That request may already have been answered.
   var forwardDeadline: Instant?
-  var joinsInFlight = SortedMap<UInt64, CallRef>()
-  var probes = SortedMap<CallRef, Instant>()
+  var joinsInFlight = SortedMap<UInt64, ManagerCallID>()
+  var probes = SortedMap<ManagerCallID, Instant>()
   /// The node IDs of the members whose removal this manager has observed.
   var removedNodes = SortedMap<RaftID, NodeID>()
   /// Whether this member has been removed from Raft and is waiting to be stopped.
@@ -76,7 +76,7 @@ public struct Manager: Sendable {
 
   /// Creates the first manager of a new swarm.
   public static func makeForNewSwarm(
-    node: NodeID, addr: String, bootstrap: Bootstrap, at now: Instant, rng: inout SeededRNG
+    node: NodeID, addr: String, bootstrap: SwarmBootstrap, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let member = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
     let id = RaftID(drawnFrom: &rng)
@@ -88,8 +88,8 @@ public struct Manager: Sendable {
   public static func makeForRaftJoin(
     node: NodeID, addr: String, id: RaftID, members: [RaftMember<ManagerLogEntry>], at now: Instant, rng: inout SeededRNG
   ) -> Manager {
-    let raft = RaftNode.joining(id, members: members, at: now, rng: &rng)
-    return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: Bootstrap())
+    let raft = RaftNode.makeJoiningMember(id, members: members, at: now, rng: &rng)
+    return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: SwarmBootstrap())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
@@ -97,7 +97,7 @@ public struct Manager: Sendable {
     node: NodeID, addr: String, durable: RaftPersistedState<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let raft = RaftNode(restarting: durable, at: now, rng: &rng)
-    var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: Bootstrap())
+    var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: SwarmBootstrap())
     if let snapshot = durable.snapshot { manager.loadSnapshot(snapshot) }
     if durable.entries.reduce(0, { $0 + $1.size }) > longLogBytes { manager.compactionIndex = durable.commit }
     return manager
@@ -105,7 +105,7 @@ public struct Manager: Sendable {
 
   private init(
     node: NodeID, addr: String, raft: RaftNode<ManagerLogEntry>, durable: RaftPersistedState<ManagerLogEntry>,
-    bootstrap: Bootstrap
+    bootstrap: SwarmBootstrap
   ) {
     self.node = node
     self.addr = addr
@@ -135,10 +135,10 @@ public struct Manager: Sendable {
   }
 
   /// Raft's membership as this manager sees it.
-  public var view: RaftView {
-    RaftView(
+  public var view: RaftMembershipView {
+    RaftMembershipView(
       memberList.map { id, node, addr, isReachable in
-        RaftView.Member(node: node, address: addr, isLeader: raft.status.leader == id, isReachable: isReachable)
+        RaftMembershipView.Member(node: node, address: addr, isLeader: raft.status.leader == id, isReachable: isReachable)
       })
   }
 
@@ -235,7 +235,7 @@ public struct Manager: Sendable {
   ) {
     isBootstrapping = true
     var transaction = Transaction(store, version: raft.status.committed, at: now)
-    bootstrap.write(node: node, &transaction, rng: &rng)
+    bootstrap.createInitialObjects(node: node, &transaction, rng: &rng)
     if transaction.changes.isEmpty {
       startLeaderComponents(at: now, rng: &rng, into: &out)
     } else {
@@ -257,7 +257,7 @@ public struct Manager: Sendable {
     fresh.roles.view = view
     fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
-    fresh.dispatcher.managersChanged(members, at: now)
+    fresh.dispatcher.updateManagers(members, at: now)
     var visitor = ComponentStartVisitor(store: store, now: now, rng: rng)
     fresh.visitAll(&visitor)
     rng = visitor.rng
@@ -293,12 +293,12 @@ public struct Manager: Sendable {
     }
     for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(ref, .logs(reply), into: &out) }
     for reply in components?.value.control.takeAnswers() ?? [] {
-      sendReply(CallRef(reply.id.raw), .control(reply.result), into: &out)
+      sendReply(ManagerCallID(reply.id.raw), .control(reply.result), into: &out)
     }
     for order in components?.value.roles.drainActions() ?? [] { performRoleAction(order, at: now, rng: &rng) }
   }
 
-  private mutating func performRoleAction(_ action: RoleManager.Action, at now: Instant, rng: inout SeededRNG) {
+  private mutating func performRoleAction(_ action: RoleManager.RaftAction, at now: Instant, rng: inout SeededRNG) {
     switch action {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
@@ -319,7 +319,7 @@ public enum ManagerAction: Sendable {
   /// Connect to a Raft peer, also for call forwarding; `handlePeerConnected` or `handlePeerDisconnected` follows.
   case dialPeer(RaftID, addr: String)
   /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
-  case probe(CallRef, addr: String)
+  case probe(ManagerCallID, addr: String)
   /// Close a connection.
   case close(ConnectionID)
   /// Append these records to the log on disk, in order, and call `resumeAfterPersist` once they are durable.

@@ -151,13 +151,13 @@ extension SwarmNode {
     }
     if news.isEmpty { return }
     var actions = Outbox<AgentAction>()
-    swarm?.agent?.perform(&news, at: now, engine: &docker.value, into: &actions)
+    swarm?.agent?.performSessionActions(&news, at: now, engine: &docker.value, into: &actions)
     performAgentActions(&actions, at: now)
   }
 
   /// Applies a dispatcher session message: updates the known managers and trust root, and reacts to a role change.
   private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
-    for peer in message.managers { swarm?.remotes.recordListed(peer) }
+    for peer in message.managers { swarm?.remotes.recordListedManager(peer) }
     swarm?.remotes.keepOnly(message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
     let node = message.node.value
@@ -211,9 +211,9 @@ extension SwarmNode {
       var actions = Outbox<AgentAction>()
       // A heartbeat must not touch the engine, which may be shared copy-on-write with snapshots of the node.
       if swarm?.agent?.hasTasksDue(at: now) == true {
-        swarm?.agent?.wakeTasks(at: now, engine: &docker.value, into: &actions)
+        swarm?.agent?.resumeDueTasks(at: now, engine: &docker.value, into: &actions)
       }
-      swarm?.agent?.wakeSession(at: now, rng: &rng, into: &actions)
+      swarm?.agent?.handleSessionDeadline(at: now, rng: &rng, into: &actions)
       performAgentActions(&actions, at: now)
     }
     if let due = swarm?.manager?.value.findNextDeadline(), due <= now {

@@ -132,7 +132,7 @@ extension SwarmNode {
     if isFirst {
       identity.advertiseAddr = swarm?.joinAdvertise ?? ""
       identity.listenAddr = swarm?.joinListen ?? ""
-      if let addr = swarm?.joinAddr { swarm?.remotes.recordListed(ManagerPeer(node: nil, addr: addr)) }
+      if let addr = swarm?.joinAddr { swarm?.remotes.recordListedManager(ManagerPeer(node: nil, addr: addr)) }
       identity.remotes = swarm?.remotes ?? ManagerPicker()
     }
     swarm?.identity = identity

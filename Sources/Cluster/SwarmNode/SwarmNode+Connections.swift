@@ -125,7 +125,7 @@ extension SwarmNode {
   }
 
   private mutating func reportProbeResult(
-    _ ref: CallRef, refusal: APIError?, at now: Instant
+    _ ref: ManagerCallID, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.handleProbeResult(ref, refusal: refusal, at: now, rng: &rng, into: &out)

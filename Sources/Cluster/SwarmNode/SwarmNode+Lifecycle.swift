@@ -29,8 +29,8 @@ extension SwarmNode {
     cluster.id = ClusterID(drawnFrom: &rng)
     cluster.spec = request.spec
     cluster.rootCA = RootCA(at: now, rng: &rng)
-    cluster.joinTokens.worker = cluster.rootCA.joinToken(rng: &rng)
-    cluster.joinTokens.manager = cluster.rootCA.joinToken(rng: &rng)
+    cluster.joinTokens.worker = cluster.rootCA.makeJoinToken(rng: &rng)
+    cluster.joinTokens.manager = cluster.rootCA.makeJoinToken(rng: &rng)
     if request.spec.autoLockManagers { cluster.unlockKey = UnlockKey(rng: &rng).text }
     cluster.defaultAddressPool = request.addressPool ?? []
     cluster.subnetSize = request.subnetSize
@@ -50,7 +50,7 @@ extension SwarmNode {
     member.waiting = id
     member.waitDeadline = now + SwarmMembership.joinTimeout
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
-    var bootstrap = Bootstrap()
+    var bootstrap = SwarmBootstrap()
     bootstrap.cluster = cluster
     bootstrap.certificate = identity.certificate
     bootstrap.availability = request.availability

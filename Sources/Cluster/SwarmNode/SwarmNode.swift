@@ -26,7 +26,7 @@ public struct SwarmNode: Sendable {
     /// This manager's connection to another Raft member.
     case peer
     /// The leader's check that a joining manager is reachable.
-    case probe(CallRef, addr: String)
+    case probe(ManagerCallID, addr: String)
     /// The agent's connection to a manager.
     case agent(ManagerPeer)
     /// A certificate request to the manager at this address.

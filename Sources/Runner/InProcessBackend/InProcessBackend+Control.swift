@@ -14,7 +14,7 @@ extension InProcessBackend {
     switch command {
     case .fault(let words):
       defer { simulation.collectOutputs() }
-      do { return .fault(try simulation.inject(words)) } catch { throw error.labError }
+      do { return .fault(try simulation.injectFault(words)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.listing(of: simulation.world))
     case .clock(let change): return .clock(try set(change, for: program))
@@ -58,8 +58,8 @@ extension InProcessBackend {
 
   private func run(_ words: [String], at place: LabLocation, for program: any CLIHost & Waiter) -> Int32 {
     let host = place == .laptop ? nil : simulation.world.host(named: place.name)
-    let id = simulation.start(words, at: host.map(Origin.node) ?? .outside)
-    defer { simulation.close(id) }
+    let id = simulation.startCommand(words, at: host.map(Origin.node) ?? .outside)
+    defer { simulation.closeRequest(id) }
     while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
     {
       let hasEnded = simulation.hasEnded(id)

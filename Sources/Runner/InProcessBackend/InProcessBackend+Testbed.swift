@@ -50,7 +50,7 @@ extension InProcessBackend: Testbed {
         "--for=\(LoadPlan.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedProbe(
-      simulation.start(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
+      simulation.startCommand(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
   }
 }
 
@@ -72,7 +72,7 @@ private final class SimulatedProbe: RunningProbe {
     }
   }
 
-  func stop() { backend.simulation.close(id) }
+  func stop() { backend.simulation.closeRequest(id) }
 }
 
 extension World {

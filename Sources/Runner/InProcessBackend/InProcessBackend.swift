@@ -91,7 +91,7 @@ package final class InProcessBackend: ClusterBackend {
     guard let host = place == .laptop ? simulation.world.laptop : simulation.world.host(named: place.name) else {
       throw EngineUnreachableError(reason: "there is no node \(place.name)")
     }
-    return SimulatedExchange(simulation.open(DateRewriting.rewrite(request, with: .fixed), at: host), on: self)
+    return SimulatedExchange(simulation.openRequest(DateRewriting.rewrite(request, with: .fixed), at: host), on: self)
   }
 
   package func files(of node: String) -> FileTree? {
@@ -132,6 +132,6 @@ private final class SimulatedExchange: EngineExchange {
 
   func close() {
     last = response
-    backend.simulation.close(id)
+    backend.simulation.closeRequest(id)
   }
 }

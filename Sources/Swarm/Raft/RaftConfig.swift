@@ -26,7 +26,7 @@ public struct RaftConfig: Sendable {
   public init() {}
 
   /// Traps if the configuration is invalid.
-  func check() {
+  func assertValid() {
     precondition(tick > .zero, "a tick takes time")
     precondition(heartbeatTicks > 0, "a leader must send heartbeats")
     precondition(electionTicks > heartbeatTicks, "an election timeout must outlast a heartbeat")

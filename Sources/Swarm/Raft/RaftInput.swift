@@ -21,7 +21,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
 }
 
 /// The immediate result of passing a `RaftInput` to `RaftNode.step`.
-public enum RaftOutcome: Hashable, Sendable {
+public enum RaftStepResult: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
   case noted
   /// The proposal was appended to the leader's log at this index. It succeeded if the entry that is eventually

@@ -43,7 +43,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
     committed = start
     applied = start
     firstUnsaved = start + 1
-    for entry in entries where entry.index > start { push(entry) }
+    for entry in entries where entry.index > start { appendEntry(entry) }
     firstUnsaved = lastIndex + 1
   }
 
@@ -66,7 +66,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   var lastTerm: UInt64 { term(at: lastIndex) ?? 0 }
 
   /// Whether the log has an entry of this index and term.
-  func matches(_ index: UInt64, _ term: UInt64) -> Bool { self.term(at: index) == term }
+  func hasEntry(_ index: UInt64, _ term: UInt64) -> Bool { self.term(at: index) == term }
 
   /// Returns whether a candidate's log with this last index and term is at least as current as ours (Raft §5.4.1).
   func isUpToDate(lastIndex theirs: UInt64, lastTerm: UInt64) -> Bool {
@@ -113,7 +113,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   // MARK: Writing
 
-  private mutating func push(_ entry: RaftEntry<Payload>) {
+  private mutating func appendEntry(_ entry: RaftEntry<Payload>) {
     precondition(entry.index == lastIndex + 1, "entry \(entry.index) does not follow \(lastIndex)")
     let last = chunks.count - 1
     if last >= 0 && chunks[last].count < Self.chunkSize {
@@ -140,19 +140,19 @@ struct RaftLog<Payload: Sendable>: Sendable {
   mutating func append(_ entries: some Sequence<RaftEntry<Payload>>) {
     for entry in entries {
       truncate(from: entry.index)
-      push(entry)
+      appendEntry(entry)
     }
   }
 
   /// Appends a leader's entries if the log matches the preceding index and term, and advances the commit index.
   ///
   /// Returns the last index that is now known to agree, or nil if the logs differ before the entries.
-  mutating func accept(
+  mutating func appendIfMatching(
     after previousIndex: UInt64, _ previousTerm: UInt64, _ entries: [RaftEntry<Payload>], commit: UInt64
   ) -> UInt64? {
-    if !matches(previousIndex, previousTerm) { return nil }
+    if !hasEntry(previousIndex, previousTerm) { return nil }
     // Entries that are there already stay: a late, shorter append must not cut off what followed it (Raft §5.3).
-    if let first = entries.firstIndex(where: { !matches($0.index, $0.term) }) { append(entries[first...]) }
+    if let first = entries.firstIndex(where: { !hasEntry($0.index, $0.term) }) { append(entries[first...]) }
     let lastAgreed = previousIndex + UInt64(entries.count)
     commitUp(to: min(commit, lastAgreed))
     return lastAgreed
@@ -166,7 +166,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   }
 
   /// Records that the driver has applied the log up to `index`.
-  mutating func applyUp(to index: UInt64) {
+  mutating func markAppliedUp(to index: UInt64) {
     precondition(index >= applied && index <= committed, "applied \(index) is not in \(applied)...\(committed)")
     applied = index
   }
@@ -186,7 +186,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   }
 
   /// Records that the leader's snapshot has been applied.
-  mutating func snapshotApplied(at index: UInt64) {
+  mutating func markSnapshotApplied(at index: UInt64) {
     if isSnapshotPending && snapshot?.index == index { isSnapshotPending = false }
     applied = max(applied, index)
   }

@@ -7,7 +7,7 @@ extension RaftNode {
   // MARK: Roles
 
   /// Resets the election and replication state, at the start of every change of role or term.
-  private mutating func reset(term new: UInt64, _ rng: inout SeededRNG) {
+  private mutating func resetElectionState(term new: UInt64, _ rng: inout SeededRNG) {
     if term != new {
       precondition(new > term, "terms do not go back from \(term) to \(new)")
       term = new
@@ -27,21 +27,21 @@ extension RaftNode {
   }
 
   mutating func becomeFollower(term: UInt64, of leader: RaftID?, _ rng: inout SeededRNG) {
-    reset(term: term, &rng)
+    resetElectionState(term: term, &rng)
     role = .follower
     self.leader = leader
   }
 
   private mutating func becomeCandidate(_ rng: inout SeededRNG) {
     precondition(role != .leader, "a leader does not campaign")
-    reset(term: term + 1, &rng)
+    resetElectionState(term: term + 1, &rng)
     role = .candidate
     vote = id
   }
 
   private mutating func becomeLeader(_ rng: inout SeededRNG) {
     precondition(role == .candidate, "only a candidate is elected")
-    reset(term: term, &rng)
+    resetElectionState(term: term, &rng)
     role = .leader
     leader = id
     if let own = peerIndex(of: id) {
@@ -51,7 +51,7 @@ extension RaftNode {
     // Uncommitted entries may include a membership change, so no new change is allowed until they are applied.
     pendingChangeIndex = log.lastIndex
     // Entries of earlier terms are committed by way of this one (Raft §5.4.2, §8).
-    append(.empty, nil, size: 0)
+    appendEntry(.empty, nil, size: 0)
   }
 
   // MARK: Campaigning
@@ -76,7 +76,7 @@ extension RaftNode {
     if !votes.contains(where: { $0.voter == voter }) { votes.append((voter, isGranted)) }
     let counted = votes.filter { peerIndex(of: $0.voter) != nil }
     let granted = counted.count { $0.isGranted }
-    switch RaftQuorum.tally(voters: peers.count, granted: granted, refused: counted.count - granted) {
+    switch RaftQuorum.tallyVotes(voters: peers.count, granted: granted, refused: counted.count - granted) {
     case .pending: break
     case .won:
       becomeLeader(&rng)

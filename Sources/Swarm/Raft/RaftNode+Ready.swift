@@ -63,9 +63,9 @@ extension RaftNode {
   public mutating func advance(rng: inout SeededRNG) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
-    if let snapshot = done.snapshot { load(snapshot) }
+    if let snapshot = done.snapshot { loadMembership(snapshot) }
     for entry in done.committed {
-      if case .change(let change) = entry.kind { apply(change, entry.payload) }
+      if case .change(let change) = entry.kind { applyMembershipChange(change, entry.payload) }
     }
     let applied = done.committed.last?.index ?? log.applied
     if reportedSoftState.role == .leader && applied >= done.lastIndex { isReadyToLead = true }
@@ -76,8 +76,8 @@ extension RaftNode {
         recordVote(true, from: id, &rng)
       }
     }
-    if let snapshot = done.snapshot { log.snapshotApplied(at: snapshot.index) }
-    if let last = done.committed.last { log.applyUp(to: max(last.index, log.applied)) }
+    if let snapshot = done.snapshot { log.markSnapshotApplied(at: snapshot.index) }
+    if let last = done.committed.last { log.markAppliedUp(to: max(last.index, log.applied)) }
     campaignIfAlone(&rng)
   }
 
@@ -96,19 +96,19 @@ extension RaftNode {
   // MARK: Membership
 
   /// Replaces the member list with the snapshot's list. Removed members stay removed.
-  private mutating func load(_ snapshot: RaftSnapshot<Payload>) {
+  private mutating func loadMembership(_ snapshot: RaftSnapshot<Payload>) {
     membership = RaftMembership(
       members: snapshot.membership.members, removed: membership.removed + snapshot.membership.removed)
   }
 
   /// Applies a committed membership change.
-  private mutating func apply(_ change: RaftMembershipChange, _ payload: Shared<Payload>?) {
+  private mutating func applyMembershipChange(_ change: RaftMembershipChange, _ payload: Shared<Payload>?) {
     switch change.action {
     case .add:
-      membership.set(RaftMember(id: change.member, payload: payload))
-      setVoter(change.member)
+      membership.addOrUpdate(RaftMember(id: change.member, payload: payload))
+      addVoter(change.member)
     case .update:
-      if membership[change.member] != nil { membership.set(RaftMember(id: change.member, payload: payload)) }
+      if membership[change.member] != nil { membership.addOrUpdate(RaftMember(id: change.member, payload: payload)) }
     case .remove:
       membership.remove(change.member)
       peers.removeAll { $0.id == change.member }

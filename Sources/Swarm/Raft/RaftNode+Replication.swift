@@ -9,7 +9,7 @@ extension RaftNode {
 
   /// Appends an entry to the leader's log and returns its index. It counts towards the quorum once it is persisted.
   @discardableResult
-  mutating func append(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> UInt64 {
+  mutating func appendEntry(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)
     log.append(CollectionOfOne(entry))
     selfAcknowledgements.append(SelfAcknowledgement(term: term, index: entry.index))
@@ -19,15 +19,15 @@ extension RaftNode {
   /// Whether this member accepts proposals: it is the leader, is still a voter and is not transferring leadership.
   var mayPropose: Bool { role == .leader && peerIndex(of: id) != nil && transferee == nil }
 
-  mutating func propose(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
+  mutating func propose(_ kind: RaftEntryKind, _ payload: Shared<Payload>?, size: Int) -> RaftStepResult {
     precondition(size >= 0, "a proposal of \(size) bytes")
     if !mayPropose { return .dropped }
-    let index = append(kind, payload, size: size)
+    let index = appendEntry(kind, payload, size: size)
     broadcastAppend()
     return .appended(index: index, term: term)
   }
 
-  mutating func propose(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, size: Int) -> RaftOutcome {
+  mutating func propose(_ change: RaftMembershipChange, _ payload: Shared<Payload>?, size: Int) -> RaftStepResult {
     if !mayPropose { return .dropped }
     // Two majorities that are one member apart overlap; two changes at once could make them disjoint.
     if pendingChangeIndex > log.applied {
@@ -181,7 +181,7 @@ extension RaftNode {
       log.commitUp(to: min(commit, log.lastIndex))
       send(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
-      let isRestored = restore(snapshot)
+      let isRestored = restoreSnapshot(snapshot)
       send(.appendReply(index: isRestored ? log.lastIndex : log.committed), to: message.from)
     case .vote, .voteReply, .appendReply, .appendRejection, .heartbeatReply, .timeoutNow, .transferLeadership:
       preconditionFailure("not a leader's message")
@@ -195,7 +195,7 @@ extension RaftNode {
     if previousIndex < log.committed {
       // An old append. What is committed is known to agree.
       send(.appendReply(index: log.committed), to: leader)
-    } else if let agreed = log.accept(after: previousIndex, previousTerm, entries, commit: commit) {
+    } else if let agreed = log.appendIfMatching(after: previousIndex, previousTerm, entries, commit: commit) {
       send(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.
@@ -205,15 +205,15 @@ extension RaftNode {
   }
 
   /// Replaces the log with the leader's snapshot, unless the log already covers it. Returns whether it was replaced.
-  private mutating func restore(_ snapshot: RaftSnapshot<Payload>) -> Bool {
+  private mutating func restoreSnapshot(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if snapshot.index <= log.committed || !snapshot.voters.contains(id) { return false }
-    if log.matches(snapshot.index, snapshot.term) {
+    if log.hasEntry(snapshot.index, snapshot.term) {
       log.commitUp(to: snapshot.index)
       return false
     }
     log.restore(snapshot)
     peers = []
-    for voter in snapshot.voters { setVoter(voter) }
+    for voter in snapshot.voters { addVoter(voter) }
     return true
   }
 }

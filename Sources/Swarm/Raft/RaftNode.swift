@@ -115,7 +115,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let change = RaftMembershipChange(.add, id)
     node.log.append([RaftEntry(term: 1, index: 1, kind: .change(change), size: size, payload: payload)])
     node.log.commitUp(to: 1)
-    node.setVoter(id)
+    node.addVoter(id)
     node.campaignsIfAlone = true
     return node
   }
@@ -123,7 +123,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Creates a member that a leader has just added. Its log is empty until the leader replicates to it.
   ///
   /// `members` is what the leader's answer to the join listed.
-  public static func joining(
+  public static func makeJoiningMember(
     _ id: RaftID, members: [RaftMember<Payload>], config: RaftConfig = RaftConfig(), at now: Instant,
     rng: inout SeededRNG
   ) -> RaftNode {
@@ -134,13 +134,13 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     _ durable: RaftPersistedState<Payload>, membership: RaftMembership<Payload>, _ config: RaftConfig, _ now: Instant,
     _ rng: inout SeededRNG
   ) {
-    config.check()
+    config.assertValid()
     id = durable.owner
     self.config = config
     self.membership = membership
     log = RaftLog(snapshot: durable.snapshot, entries: durable.entries)
     nextTick = now + rng.duration(in: .nanoseconds(1)..<config.tick + .nanoseconds(1))
-    for voter in durable.snapshot?.voters ?? [] { setVoter(voter) }
+    for voter in durable.snapshot?.voters ?? [] { addVoter(voter) }
     savedHardState = durable.hardState
     savedHardState.commit = durable.commit
     log.commitUp(to: durable.commit)
@@ -163,10 +163,10 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ///
   /// The RNG is used only for election timeouts.
   @discardableResult
-  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftOutcome {
+  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftStepResult {
     switch input {
-    case .wake: wake(at: now, &rng)
-    case .message(let message): handle(message, &rng)
+    case .wake: tickIfDue(at: now, &rng)
+    case .message(let message): handleMessage(message, &rng)
     case .propose(let payload, let size): return propose(.normal, payload, size: size)
     case .proposeChange(let change, let payload, let size): return propose(change, payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
@@ -179,7 +179,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   // MARK: Ticks
 
-  private mutating func wake(at now: Instant, _ rng: inout SeededRNG) {
+  private mutating func tickIfDue(at now: Instant, _ rng: inout SeededRNG) {
     if now < nextTick { return }
     let missed = (now - nextTick).nanoseconds / config.tick.nanoseconds
     nextTick += config.tick * (missed + 1)
@@ -213,7 +213,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Messages
 
   /// Handles a message: first compares its term with the current term, then dispatches on its kind.
-  private mutating func handle(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
+  private mutating func handleMessage(_ message: RaftMessage<Payload>, _ rng: inout SeededRNG) {
     if message.isReply && peerIndex(of: message.from) == nil { return }
     if message.term > term {
       if case .vote(_, _, let isTransfer) = message.kind, !isTransfer, isInLease { return }
@@ -269,7 +269,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   func peerIndex(of voter: RaftID) -> Int? { peers.firstIndex { $0.id == voter } }
 
   /// Adds `voter` to the voters, unless it is already included.
-  mutating func setVoter(_ voter: RaftID) {
+  mutating func addVoter(_ voter: RaftID) {
     let index = peers.firstIndex { $0.id >= voter } ?? peers.count
     if index < peers.count && peers[index].id == voter { return }
     // The new voter's log is probably empty; the first probe finds out. The voter starts as active, so that the next

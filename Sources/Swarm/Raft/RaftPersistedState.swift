@@ -60,7 +60,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   public var commit: UInt64 { max(min(hardState.commit, lastIndex), snapshot?.index ?? 0) }
 
   /// Applies a record. Returns false and changes nothing if the record cannot follow the previous records.
-  public mutating func add(_ record: RaftRecord<Payload>) -> Bool {
+  public mutating func applyRecord(_ record: RaftRecord<Payload>) -> Bool {
     switch record {
     case .owner(let id): return id == owner
     case .hardState(let state): hardState = state
@@ -89,7 +89,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   /// Adds the records that a `RaftReady` asks to be persisted.
   public mutating func persist(_ records: [RaftRecord<Payload>]) {
     for record in records {
-      let isKnown = add(record)
+      let isKnown = applyRecord(record)
       precondition(isKnown, "a member's records follow each other")
     }
   }
@@ -156,31 +156,31 @@ extension RaftRecord: Archivable where Payload: Archivable {
   }
 
   private func write(to a: inout Archive) {
-    func tag(_ number: UInt64) {
+    func writeTag(_ number: UInt64) {
       var number = number
       a.field(&number)
     }
     switch self {
     case .owner(var owner):
-      tag(1)
+      writeTag(1)
       a.field(&owner)
     case .hardState(var state):
-      tag(2)
+      writeTag(2)
       a.field(&state)
     case .entry(var entry):
-      tag(3)
+      writeTag(3)
       a.field(&entry)
     case .snapshot(var snapshot):
-      tag(4)
+      writeTag(4)
       a.field(&snapshot)
     case .truncation(var index):
-      tag(5)
+      writeTag(5)
       a.field(&index)
     }
   }
 
   private static func read(from a: inout Archive) -> RaftRecord {
-    func filled<Field: Archivable>(_ blank: Field) -> Field {
+    func decodeField<Field: Archivable>(_ blank: Field) -> Field {
       var field = blank
       a.field(&field)
       return field
@@ -192,9 +192,9 @@ extension RaftRecord: Archivable where Payload: Archivable {
       var owner = RaftID(1)
       a.field(&owner)
       return .owner(owner)
-    case 2: return .hardState(filled(RaftHardState()))
-    case 3: return .entry(filled(RaftEntry()))
-    case 4: return .snapshot(filled(RaftSnapshot()))
+    case 2: return .hardState(decodeField(RaftHardState()))
+    case 3: return .entry(decodeField(RaftEntry()))
+    case 4: return .snapshot(decodeField(RaftSnapshot()))
     case 5:
       var index: UInt64 = 0
       a.field(&index)

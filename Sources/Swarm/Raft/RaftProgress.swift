@@ -38,7 +38,7 @@ public struct RaftProgress: Hashable, Sendable {
   /// Whether sending to the follower is paused.
   public var isPaused: Bool { state == .snapshot || isFlowPaused }
 
-  private mutating func enter(_ state: State) {
+  private mutating func resetState(_ state: State) {
     isFlowPaused = false
     pendingSnapshot = 0
     self.state = state
@@ -48,20 +48,20 @@ public struct RaftProgress: Hashable, Sendable {
   /// Switches to the probe state, starting after the snapshot if one was sent, and otherwise after the match index.
   mutating func becomeProbe() {
     let sent = state == .snapshot ? pendingSnapshot : 0
-    enter(.probe)
+    resetState(.probe)
     next = max(match, sent) + 1
     sentCommit = min(sentCommit, next - 1)
   }
 
   /// Starts pipelining appends, beginning after the match index.
   mutating func becomeReplicate() {
-    enter(.replicate)
+    resetState(.replicate)
     next = match + 1
   }
 
   /// Switches to the snapshot state, which pauses appends until the snapshot at this index has been delivered.
   mutating func becomeSnapshot(at index: UInt64) {
-    enter(.snapshot)
+    resetState(.snapshot)
     pendingSnapshot = index
     next = index + 1
     sentCommit = index

@@ -3,7 +3,7 @@
 /// Source: etcd-io/raft `quorum/majority.go`; Raft §5.2, §5.3.
 enum RaftQuorum {
   /// The state of an election.
-  enum Tally: Hashable, Sendable {
+  enum VoteResult: Hashable, Sendable {
     /// The election is undecided.
     case pending
     /// A majority has said yes.
@@ -16,7 +16,7 @@ enum RaftQuorum {
   static func majority(of count: Int) -> Int { count / 2 + 1 }
 
   /// Returns the state of an election, given the numbers of granted and rejected votes.
-  static func tally(voters: Int, granted: Int, refused: Int) -> Tally {
+  static func tallyVotes(voters: Int, granted: Int, refused: Int) -> VoteResult {
     if granted >= majority(of: voters) { return .won }
     return granted + (voters - granted - refused) >= majority(of: voters) ? .pending : .lost
   }

@@ -27,7 +27,7 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   /// Creates a member list, leaving out members that are also in `removed`.
   public init(members: [RaftMember<Payload>] = [], removed: [RaftID] = []) {
     for id in removed { remove(id) }
-    for member in members { set(member) }
+    for member in members { addOrUpdate(member) }
   }
 
   /// The member with this ID, or nil.
@@ -37,7 +37,7 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   public func isRemoved(_ id: RaftID) -> Bool { removed.contains(id) }
 
   /// Adds a member or replaces its metadata. A member that was removed is not added again.
-  mutating func set(_ member: RaftMember<Payload>) {
+  mutating func addOrUpdate(_ member: RaftMember<Payload>) {
     if isRemoved(member.id) { return }
     let place = members.firstIndex { $0.id >= member.id } ?? members.count
     if place < members.count && members[place].id == member.id {

@@ -71,26 +71,26 @@ public enum RaftWAL {
     var durable: RaftPersistedState<Payload>?
     var offset = magic.count
     while bytes.count - offset >= headSize {
-      let length = word(bytes, offset)
-      guard word(bytes, offset + 4) == ~length else { throw .corrupt(offset: offset) }
+      let length = readUInt32(bytes, offset)
+      guard readUInt32(bytes, offset + 4) == ~length else { throw .corrupt(offset: offset) }
       let start = offset + headSize
       if bytes.count - start < Int(length) { break }
       let end = start + Int(length)
       let body = Array(bytes[start..<end])
-      guard word(bytes, offset + 8) == checkSum([body]), let record = RaftRecord<Payload>(archived: body) else {
+      guard readUInt32(bytes, offset + 8) == checkSum([body]), let record = RaftRecord<Payload>(archived: body) else {
         // The last record's bytes may have reached the disk in part and out of order.
         if end == bytes.count { break }
         throw .corrupt(offset: offset)
       }
       if case .owner(let id) = record, durable == nil { durable = RaftPersistedState(owner: id) }
-      guard durable?.add(record) == true else { throw .outOfOrder(offset: offset) }
+      guard durable?.applyRecord(record) == true else { throw .outOfOrder(offset: offset) }
       offset = end
     }
     guard let durable else { throw .noOwner }
     return (durable, offset)
   }
 
-  private static func word(_ bytes: [UInt8], _ offset: Int) -> UInt32 {
+  private static func readUInt32(_ bytes: [UInt8], _ offset: Int) -> UInt32 {
     (0..<4).reduce(0) { $0 | UInt32(bytes[offset + $1]) << UInt32(8 * $1) }
   }
 

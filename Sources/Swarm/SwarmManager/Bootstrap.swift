@@ -5,7 +5,7 @@ import SwarmStore
 /// The objects that the first leader of a new swarm creates: the cluster, the predefined networks and its own node.
 ///
 /// On a swarm that exists already it writes nothing. Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
-public struct Bootstrap: Sendable {
+public struct SwarmBootstrap: Sendable {
   /// The cluster object that `swarm init` requested; nil on a manager that joined an existing swarm.
   public var cluster: Cluster?
   /// The first node's own certificate.
@@ -18,7 +18,7 @@ public struct Bootstrap: Sendable {
   public init() {}
 
   /// Creates those initial objects that are not in the store yet.
-  public func write(node id: NodeID, _ tx: inout Transaction, rng: inout SeededRNG) {
+  public func createInitialObjects(node id: NodeID, _ tx: inout Transaction, rng: inout SeededRNG) {
     if let cluster, tx.store.cluster == nil { tx.put(cluster) }
     if let certificate, !tx.store.nodes.contains(id), tx.store.nodes.isEmpty {
       var node = Node()

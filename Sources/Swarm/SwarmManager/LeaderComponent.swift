@@ -16,26 +16,26 @@ public protocol LeaderComponent: Sendable {
   /// Initializes the component from the whole store when this manager becomes the leader.
   mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG)
   /// Handles one change of a commit; `store` already contains the whole commit.
-  mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG)
+  mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called after all changes of a commit have been observed.
-  mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG)
+  mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG)
   /// Called when `nextDeadline` has passed.
-  mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG)
+  mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG)
   /// The time at which `handleDeadline` must be called, or nil if there is none.
   var nextDeadline: Instant? { get }
   /// Whether `writeChanges` should be called as soon as no other store write is in flight.
   var wantsToWrite: Bool { get }
   /// Reads the store and writes the component's changes in one transaction.
-  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG)
+  mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG)
   /// Called when the changes from `writeChanges` have been committed, before the commit's events.
   mutating func didCommitWrite(in store: Store, at now: Instant)
 }
 
 extension LeaderComponent {
   /// Does nothing, for components without deadlines.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing, for components that decide at each event.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing, for components that learn of their writes by events.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {}
   /// Nil, for components without deadlines.

@@ -119,7 +119,7 @@ public struct BlacklistedCertificate: Sendable, Equatable, Archivable {
 public struct Cluster: StoreObject {
   /// The cluster's ID, which is also the organisation in its certificates.
   public var id = ClusterID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   public var spec = ClusterSpec()
   /// The current root CA.
   public var rootCA = RootCA()

@@ -11,7 +11,7 @@ import SimBase
 /// Source: moby/swarmkit `api/objects.proto` (`Volume`), `manager/csi/manager.go`.
 public struct ClusterVolume: StoreObject {
   public var id = VolumeID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   /// The volume's spec; only labels and availability may change.
   public var spec = ClusterVolumeSpec()
   /// Whether the volume was removed and is waiting for its plugin to delete it.

@@ -121,10 +121,10 @@ public enum DispatcherReply: Sendable {
 }
 
 /// Identifies a call in progress on a manager. The manager assigns the numbers and never reuses them.
-public struct CallRef: Hashable, Comparable, Sendable {
+public struct ManagerCallID: Hashable, Comparable, Sendable {
   public var number: UInt64
   public init(_ number: UInt64) { self.number = number }
-  public static func < (a: CallRef, b: CallRef) -> Bool { a.number < b.number }
+  public static func < (a: ManagerCallID, b: ManagerCallID) -> Bool { a.number < b.number }
 }
 
 /// Selects the tasks and lines of a log request. Source: moby/swarmkit `api/logbroker.proto`.

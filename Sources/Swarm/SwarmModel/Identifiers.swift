@@ -39,7 +39,7 @@ public typealias Labels = SortedMap<String, String>
 /// The version and timestamps of a stored object.
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Meta`).
-public struct Meta: Sendable, Equatable, Archivable {
+public struct ObjectMeta: Sendable, Equatable, Archivable {
   /// The store's Raft index when the transaction that last wrote the object began. Updates must name it.
   public var version: UInt64 = 0
   /// The leader's clock when the object was created.
@@ -82,5 +82,5 @@ public protocol StoreObject: Archivable, Equatable {
   associatedtype Tag
   var id: ID<Tag> { get set }
   /// The object's version and timestamps.
-  var meta: Meta { get set }
+  var meta: ObjectMeta { get set }
 }

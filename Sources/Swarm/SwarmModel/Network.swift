@@ -90,7 +90,7 @@ public struct NetworkSpec: Sendable, Equatable, Archivable {
 /// A swarm network. Source: moby/swarmkit `api/objects.proto` (`Network`).
 public struct Network: StoreObject {
   public var id = NetworkID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   public var spec = NetworkSpec()
   /// The driver in use and its state (VXLAN ids); nil until allocated.
   public var driverState: Driver?

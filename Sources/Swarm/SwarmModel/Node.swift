@@ -154,7 +154,7 @@ public struct NodeStatus: Sendable, Equatable, Archivable {
 /// Source: moby/swarmkit `api/objects.proto` (`Node`). `ManagerStatus` is not stored: it is computed when asked.
 public struct Node: StoreObject {
   public var id = NodeID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   public var spec = NodeSpec()
   /// The node's self-reported description; nil until it first registers.
   public var description: NodeDescription?

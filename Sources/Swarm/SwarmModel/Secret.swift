@@ -3,7 +3,7 @@ import SimBase
 /// A secret. Its data goes only to nodes whose tasks need it and never back to a user.
 public struct Secret: StoreObject {
   public var id = SecretID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   /// Name and labels; only labels may change.
   public var annotations = Annotations()
   /// The secret's content: 1 to 511,999 bytes, or empty if a driver provides it.
@@ -31,7 +31,7 @@ public struct Secret: StoreObject {
 /// A swarm config, which is like a secret except that its data can be read back.
 public struct Config: StoreObject {
   public var id = ConfigID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   /// Name and labels; only labels may change.
   public var annotations = Annotations()
   /// The config's content: 1 to 1,023,999 bytes.

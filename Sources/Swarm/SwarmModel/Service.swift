@@ -120,7 +120,7 @@ public struct JobStatus: Sendable, Equatable, Archivable {
 /// Source: moby/swarmkit `api/objects.proto` (`Service`).
 public struct Service: StoreObject {
   public var id = ServiceID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   /// The service's spec, which is shared with every task created from it.
   public var spec = Shared(ServiceSpec())
   /// The spec's version: the service version in the update request that set it, or 0 after creation.

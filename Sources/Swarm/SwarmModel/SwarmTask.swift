@@ -64,7 +64,7 @@ public struct ContainerStatus: Sendable, Equatable, Archivable {
 /// Source: moby/swarmkit `api/objects.proto` (`Task`).
 public struct SwarmTask: StoreObject {
   public var id = TaskID(raw: 0)
-  public var meta = Meta()
+  public var meta = ObjectMeta()
   /// The service spec that the task was created from.
   public var serviceSpec = SwarmTask.blankSpec
   /// The version of `serviceSpec`; nil for a task without a service.

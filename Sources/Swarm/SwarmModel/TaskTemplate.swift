@@ -4,7 +4,7 @@ import SimBase
 /// The service, node and task values for expanding templates in a task, such as `{{.Service.Name}}-{{.Task.Slot}}`.
 ///
 /// Source: moby/swarmkit `template/context.go`, `template/template.go`, `template/expand.go`.
-public struct TaskTemplate: Sendable {
+public struct TaskTemplateContext: Sendable {
   /// The service's ID.
   public var serviceID = ""
   /// The service's name.
@@ -27,8 +27,8 @@ public struct TaskTemplate: Sendable {
   public var slot = ""
 
   /// Placeholder values for validating a spec's templates before any task exists.
-  public static let placeholder: TaskTemplate = {
-    var trial = TaskTemplate()
+  public static let placeholder: TaskTemplateContext = {
+    var trial = TaskTemplateContext()
     trial.serviceID = "serviceid"
     trial.serviceName = "servicename"
     trial.nodeID = "nodeid"
@@ -69,25 +69,25 @@ public struct TaskTemplate: Sendable {
         String(entry[entry.index(after: equals)...]), of: { "expanding env failed: expanding env \(entry.goQuoted)" })
       result.env[index] = entry[...equals] + value
     }
-    for index in result.mounts.indices { try expand(&result.mounts[index]) }
+    for index in result.mounts.indices { try expandMount(&result.mounts[index]) }
     result.hostname = try expand(result.hostname, of: { "expanding hostname failed" })
     return result
   }
 
-  private func expand(_ mount: inout Mount) throws(TemplateError) {
+  private func expandMount(_ mount: inout Mount) throws(TemplateError) {
     let source = mount.source
     let target = mount.target
     mount.source = try expand(source, of: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
     mount.target = try expand(target, of: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
     guard var options = mount.volumeOptions else { return }
-    options.labels = try expand(options.labels, of: "expanding mounts failed: expanding volume labels")
+    options.labels = try expandLabels(options.labels, of: "expanding mounts failed: expanding volume labels")
     if let driver = options.driver, let settings = driver.options {
-      options.driver?.options = try expand(settings, of: "expanding mounts failed: expanding volume driver config")
+      options.driver?.options = try expandLabels(settings, of: "expanding mounts failed: expanding volume driver config")
     }
     mount.volumeOptions = options
   }
 
-  private func expand(_ map: Labels, of place: String) throws(TemplateError) -> Labels {
+  private func expandLabels(_ map: Labels, of place: String) throws(TemplateError) -> Labels {
     var result = map
     for (key, value) in map {
       result[key] = try expand(value, of: { "\(place): expanding map entry \(key.goQuoted)=\(value.goQuoted)" })
@@ -108,20 +108,20 @@ public struct TaskTemplate: Sendable {
   /// Expands the templates in a string.
   func expand(_ text: String) throws(TemplateError) -> String {
     return try Template(text, name: "expansion", functions: TaskTemplateFunctions())
-      .run(on: .pointer(.structure(Self.context), context(Self.context)), missingKeyIsError: true)
+      .run(on: .pointer(.structure(Self.context), makeRootValue(Self.context)), missingKeyIsError: true)
   }
 
   /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and
   /// variables.
-  public func expand(_ data: [UInt8], payload: TaskPayloadFunctions) throws(TemplateError) -> [UInt8] {
+  public func expand(_ data: [UInt8], payload: SecretTemplateFunctions) throws(TemplateError) -> [UInt8] {
     let text = String(decoding: data, as: UTF8.self)
     let template = try Template(text, name: "expansion", functions: payload)
-    let dot = GoValue.pointer(.structure(Self.payloadContext), context(Self.payloadContext))
+    let dot = GoValue.pointer(.structure(Self.payloadContext), makeRootValue(Self.payloadContext))
     return Array(try template.run(on: dot, missingKeyIsError: true).utf8)
   }
 
   /// Builds the Go value that a template sees as `.`, with the service, node and task fields.
-  private func context(_ type: GoStruct) -> GoValue {
+  private func makeRootValue(_ type: GoStruct) -> GoValue {
     let platform = GoValue.record(Self.platform, [.string(architecture), .string(os)])
     return .record(
       type,
@@ -165,7 +165,7 @@ private struct TaskTemplateFunctions: TemplateFunctions {
 }
 
 /// The task's secrets, configs and environment, as functions for the template of a secret or config.
-public struct TaskPayloadFunctions: TemplateFunctions {
+public struct SecretTemplateFunctions: TemplateFunctions {
   /// The data of the task's secrets by their file's name.
   public var secrets: [(target: String, data: [UInt8])] = []
   /// The data of the task's configs by their file's name.

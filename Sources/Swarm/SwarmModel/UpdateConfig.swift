@@ -1,7 +1,7 @@
 import SimBase
 
 /// What an update does when too many tasks fail.
-public enum FailureAction: UInt8, Sendable {
+public enum UpdateFailureAction: UInt8, Sendable {
   /// Pauses the update.
   case pause = 0
   /// Continues the update.
@@ -37,7 +37,7 @@ public struct UpdateConfig: Sendable, Equatable, Archivable {
   /// The delay between slot updates.
   public var delay = Duration.zero
   /// The action to take when too many tasks fail.
-  public var failureAction = FailureAction.pause
+  public var failureAction = UpdateFailureAction.pause
   /// How long a new task is watched; nil means 5 s.
   public var monitor: Duration?
   /// The fraction of the updated slots that may fail, from 0 to 1.

@@ -65,32 +65,32 @@ public enum StoreChange: Sendable, Archivable {
   }
 
   private static func read(_ kind: UInt64, from a: inout Archive) -> StoreChange {
-    func put<T: Archivable>(_ blank: T, _ make: (Shared<T>) -> StoreChange) -> StoreChange {
+    func decodePut<T: Archivable>(_ blank: T, _ make: (Shared<T>) -> StoreChange) -> StoreChange {
       var object = blank
       a.field(&object)
       return make(Shared(object))
     }
-    func remove<Tag>(_ make: (ID<Tag>) -> StoreChange) -> StoreChange {
+    func decodeRemoval<Tag>(_ make: (ID<Tag>) -> StoreChange) -> StoreChange {
       var id = ID<Tag>(raw: 0)
       a.field(&id)
       return make(id)
     }
     switch kind {
-    case 0: return put(Cluster(), StoreChange.putCluster)
-    case 1: return put(Node(), StoreChange.putNode)
-    case 2: return remove(StoreChange.removeNode)
-    case 3: return put(Service(), StoreChange.putService)
-    case 4: return remove(StoreChange.removeService)
-    case 5: return put(SwarmTask(), StoreChange.putTask)
-    case 6: return remove(StoreChange.removeTask)
-    case 7: return put(Network(), StoreChange.putNetwork)
-    case 8: return remove(StoreChange.removeNetwork)
-    case 9: return put(Secret(), StoreChange.putSecret)
-    case 10: return remove(StoreChange.removeSecret)
-    case 11: return put(Config(), StoreChange.putConfig)
-    case 12: return remove(StoreChange.removeConfig)
-    case 13: return put(ClusterVolume(), StoreChange.putVolume)
-    case 14: return remove(StoreChange.removeVolume)
+    case 0: return decodePut(Cluster(), StoreChange.putCluster)
+    case 1: return decodePut(Node(), StoreChange.putNode)
+    case 2: return decodeRemoval(StoreChange.removeNode)
+    case 3: return decodePut(Service(), StoreChange.putService)
+    case 4: return decodeRemoval(StoreChange.removeService)
+    case 5: return decodePut(SwarmTask(), StoreChange.putTask)
+    case 6: return decodeRemoval(StoreChange.removeTask)
+    case 7: return decodePut(Network(), StoreChange.putNetwork)
+    case 8: return decodeRemoval(StoreChange.removeNetwork)
+    case 9: return decodePut(Secret(), StoreChange.putSecret)
+    case 10: return decodeRemoval(StoreChange.removeSecret)
+    case 11: return decodePut(Config(), StoreChange.putConfig)
+    case 12: return decodeRemoval(StoreChange.removeConfig)
+    case 13: return decodePut(ClusterVolume(), StoreChange.putVolume)
+    case 14: return decodeRemoval(StoreChange.removeVolume)
     default:
       a.markBroken()
       return StoreChange()

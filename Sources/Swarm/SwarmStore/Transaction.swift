@@ -35,31 +35,31 @@ public struct Transaction: Sendable {
 
   /// Writes the cluster object.
   public mutating func put(_ cluster: Cluster) {
-    record(.putCluster(stamped(cluster, isNew: store.cluster == nil)))
+    recordChange(.putCluster(withUpdatedMeta(cluster, isNew: store.cluster == nil)))
   }
   /// Creates or updates a node.
   public mutating func put(_ node: Node) {
-    record(.putNode(stamped(node, isNew: !store.nodes.contains(node.id))))
+    recordChange(.putNode(withUpdatedMeta(node, isNew: !store.nodes.contains(node.id))))
   }
   /// Creates or updates a service.
   public mutating func put(_ service: Service) {
-    record(.putService(stamped(service, isNew: !store.services.contains(service.id))))
+    recordChange(.putService(withUpdatedMeta(service, isNew: !store.services.contains(service.id))))
   }
   /// Creates or updates a network.
   public mutating func put(_ network: Network) {
-    record(.putNetwork(stamped(network, isNew: !store.networks.contains(network.id))))
+    recordChange(.putNetwork(withUpdatedMeta(network, isNew: !store.networks.contains(network.id))))
   }
   /// Creates or updates a secret.
   public mutating func put(_ secret: Secret) {
-    record(.putSecret(stamped(secret, isNew: !store.secrets.contains(secret.id))))
+    recordChange(.putSecret(withUpdatedMeta(secret, isNew: !store.secrets.contains(secret.id))))
   }
   /// Creates or updates a config.
   public mutating func put(_ config: Config) {
-    record(.putConfig(stamped(config, isNew: !store.configs.contains(config.id))))
+    recordChange(.putConfig(withUpdatedMeta(config, isNew: !store.configs.contains(config.id))))
   }
   /// Creates or updates a cluster volume.
   public mutating func put(_ volume: ClusterVolume) {
-    record(.putVolume(stamped(volume, isNew: !store.volumes.contains(volume.id))))
+    recordChange(.putVolume(withUpdatedMeta(volume, isNew: !store.volumes.contains(volume.id))))
   }
 
   /// Creates or updates a task on behalf of a component. If the component lacks the permission (`TaskPermissions`), the
@@ -72,14 +72,14 @@ public struct Transaction: Sendable {
     if let objection {
       refused.append(RejectedTaskWrite(writer, task.id, objection))
     } else {
-      record(.putTask(stamped(task, isNew: old == nil)))
+      recordChange(.putTask(withUpdatedMeta(task, isNew: old == nil)))
     }
   }
 
   /// Removes a node.
-  public mutating func remove(_ id: NodeID) { record(.removeNode(id)) }
+  public mutating func remove(_ id: NodeID) { recordChange(.removeNode(id)) }
   /// Removes a service.
-  public mutating func remove(_ id: ServiceID) { record(.removeService(id)) }
+  public mutating func remove(_ id: ServiceID) { recordChange(.removeService(id)) }
   /// Removes a task on behalf of a component, which needs the permission. Does nothing if the task does not exist.
   public mutating func remove(_ id: TaskID, by writer: TaskWriter) {
     guard let task = store.tasks[id]?.value else { return }
@@ -89,17 +89,17 @@ public struct Transaction: Sendable {
     if let objection {
       refused.append(RejectedTaskWrite(writer, id, objection))
     } else {
-      record(.removeTask(id))
+      recordChange(.removeTask(id))
     }
   }
   /// Removes a network.
-  public mutating func remove(_ id: NetworkID) { record(.removeNetwork(id)) }
+  public mutating func remove(_ id: NetworkID) { recordChange(.removeNetwork(id)) }
   /// Removes a secret.
-  public mutating func remove(_ id: SecretID) { record(.removeSecret(id)) }
+  public mutating func remove(_ id: SecretID) { recordChange(.removeSecret(id)) }
   /// Removes a config.
-  public mutating func remove(_ id: ConfigID) { record(.removeConfig(id)) }
+  public mutating func remove(_ id: ConfigID) { recordChange(.removeConfig(id)) }
   /// Removes a cluster volume.
-  public mutating func remove(_ id: VolumeID) { record(.removeVolume(id)) }
+  public mutating func remove(_ id: VolumeID) { recordChange(.removeVolume(id)) }
 
   /// Reads, modifies and writes a task. Does nothing if the task does not exist.
   public mutating func update(_ id: TaskID, by writer: TaskWriter, _ change: (inout SwarmTask) -> Void) {
@@ -108,11 +108,11 @@ public struct Transaction: Sendable {
     put(task, by: writer)
   }
 
-  private mutating func record(_ change: StoreChange) {
+  private mutating func recordChange(_ change: StoreChange) {
     if store.apply(change) != nil { changes.append(change) }
   }
 
-  private func stamped<T: StoreObject>(_ object: consuming T, isNew: Bool) -> Shared<T> {
+  private func withUpdatedMeta<T: StoreObject>(_ object: consuming T, isNew: Bool) -> Shared<T> {
     object.meta.version = version
     if isNew { object.meta.createdAt = now }
     object.meta.updatedAt = now

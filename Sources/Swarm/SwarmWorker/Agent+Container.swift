@@ -11,12 +11,12 @@ import Workloads
 /// Source: moby/moby `daemon/cluster/executor/container/container.go`, `validate.go`.
 extension Agent {
   /// Returns a task's container spec with its Go templates expanded.
-  func expandedSpec(of task: SwarmTask) throws(TemplateError) -> TaskContainer {
-    try TaskTemplate(task, on: nodeObject?.value.description).expand(task.spec.container ?? TaskContainer())
+  func expandedSpec(of task: SwarmTask) throws(TemplateError) -> TaskContainerSpec {
+    try TaskTemplateContext(task, on: nodeObject?.value.description).expand(task.spec.container ?? TaskContainerSpec())
   }
 
   /// Builds the engine's container spec for a task whose templates have been expanded.
-  func containerSpec(for task: SwarmTask, _ spec: TaskContainer) -> EngineContainerSpec {
+  func makeEngineContainerSpec(for task: SwarmTask, _ spec: TaskContainerSpec) -> EngineContainerSpec {
     var config = ContainerConfig()
     config.image = spec.image
     config.labels = spec.labels
@@ -36,7 +36,7 @@ extension Agent {
     let hostPorts = (task.endpoint?.ports ?? []).filter { $0.mode == .host }.map(\.containerPort)
     config.exposedPorts = Set(config.exposedPorts + hostPorts).sorted()
     let name = task.name
-    var container = EngineContainerSpec(name: name, config: config, host: hostConfig(for: task, spec))
+    var container = EngineContainerSpec(name: name, config: config, host: makeHostConfig(for: task, spec))
     for attachment in task.networks {
       let network = attachment.network.value
       // The predefined `bridge` and `host` networks map to the engine's own networks.
@@ -57,7 +57,7 @@ extension Agent {
     return container
   }
 
-  private func hostConfig(for task: SwarmTask, _ spec: TaskContainer) -> HostConfig {
+  private func makeHostConfig(for task: SwarmTask, _ spec: TaskContainerSpec) -> HostConfig {
     var host = HostConfig()
     host.isReadOnly = spec.readOnly
     host.usesInit = spec.initProcess
@@ -87,7 +87,7 @@ extension Agent {
       host.memorySwap = limits.memoryBytes.saturatingMultiply(2)
       if limits.pids > 0 { host.pidsLimit = limits.pids }
     }
-    if !spec.mounts.isEmpty { host.mounts = spec.mounts.map { mount($0) } }
+    if !spec.mounts.isEmpty { host.mounts = spec.mounts.map { makeEngineMount($0) } }
     let hostPorts = (task.endpoint?.ports ?? []).filter { $0.mode == .host }
     host.portBindings = hostPorts.map { port in
       PortBinding(
@@ -96,7 +96,7 @@ extension Agent {
     return host
   }
 
-  private func mount(_ mount: TaskMount) -> EngineMount {
+  private func makeEngineMount(_ mount: TaskMount) -> EngineMount {
     let kind: EngineMount.Kind =
       switch mount.kind {
       case .bind: .bind
@@ -130,14 +130,14 @@ extension Agent {
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
   func secretAndConfigFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
     guard let spec = task.spec.container else { return [] }
-    func unknown(_ kind: String, _ id: String) -> TemplateError {
+    func notFoundError(_ kind: String, _ id: String) -> TemplateError {
       TemplateError(message: "unable to get \(kind) from \(kind) store: \(kind) \(id) not found")
     }
     var secrets: [(target: FileTarget, object: Secret)] = []
     for reference in spec.secrets {
       guard let file = reference.file else { continue }
       guard let secret = SecretID(reference.secretID).flatMap({ self.secrets[$0] }) else {
-        throw unknown("secret", reference.secretID)
+        throw notFoundError("secret", reference.secretID)
       }
       secrets.append((file, secret.value))
     }
@@ -145,16 +145,16 @@ extension Agent {
     for reference in spec.configs {
       guard let file = reference.file else { continue }
       guard let config = ConfigID(reference.configID).flatMap({ self.configs[$0] }) else {
-        throw unknown("config", reference.configID)
+        throw notFoundError("config", reference.configID)
       }
       configs.append((file, config.value))
     }
     // Templates of files see the environment as the container has it: its own templates filled in.
-    var payload = TaskPayloadFunctions(environment: (try? expandedSpec(of: task).env) ?? spec.env)
+    var payload = SecretTemplateFunctions(environment: (try? expandedSpec(of: task).env) ?? spec.env)
     payload.secrets = secrets.map { ($0.target.name, $0.object.data) }
     payload.configs = configs.map { ($0.target.name, $0.object.data) }
-    let template = TaskTemplate(task, on: nil)
-    func data(
+    let template = TaskTemplateContext(task, on: nil)
+    func expandIfTemplated(
       _ data: [UInt8], _ engine: Driver?, _ kind: String, _ id: String
     ) throws(TemplateError) -> [UInt8] {
       guard let engine else { return data }
@@ -168,13 +168,13 @@ extension Agent {
     }
     var files: [InjectedFile] = []
     for (target, secret) in secrets {
-      let bytes = try data(secret.data, secret.templating, "secret", secret.id.description)
+      let bytes = try expandIfTemplated(secret.data, secret.templating, "secret", secret.id.description)
       // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
       files.append(try InjectedFile(target, in: "/run/secrets/", bytes, as: last))
     }
     for (target, config) in configs {
-      let bytes = try data(config.data, config.templating, "config", config.id.description)
+      let bytes = try expandIfTemplated(config.data, config.templating, "config", config.id.description)
       let last = configs.last { $0.object.id == config.id }?.target ?? target
       files.append(try InjectedFile(target, in: "/", bytes, as: last))
     }
@@ -182,7 +182,7 @@ extension Agent {
   }
 
   /// Returns why a task's container spec is invalid, or nil if it is valid.
-  func validationError(to task: SwarmTask, _ spec: TaskContainer) -> String? {
+  func validationError(to task: SwarmTask, _ spec: TaskContainerSpec) -> String? {
     if spec.image.isEmpty { return "dockerexec: image required" }
     for mount in spec.mounts {
       if !mount.target.hasPrefix("/") { return "invalid mount target, must be an absolute path: \(mount.target)" }
@@ -224,7 +224,7 @@ extension InjectedFile {
   init(
     _ target: FileTarget, in folder: String, _ bytes: [UInt8], as look: FileTarget
   ) throws(TemplateError) {
-    func number(_ text: String) throws(TemplateError) -> UInt32 {
+    func parseOwnerID(_ text: String) throws(TemplateError) -> UInt32 {
       guard let number = UInt32(text) else {
         throw TemplateError(message: "strconv.Atoi: parsing \(text.goQuoted): invalid syntax")
       }
@@ -232,7 +232,7 @@ extension InjectedFile {
     }
     self.init(
       target.name.hasPrefix("/") ? target.name : folder + target.name, bytes,
-      mode: UInt16(truncatingIfNeeded: look.mode & 0o7777), user: try number(look.uid), group: try number(look.gid))
+      mode: UInt16(truncatingIfNeeded: look.mode & 0o7777), user: try parseOwnerID(look.uid), group: try parseOwnerID(look.gid))
   }
 }
 
@@ -253,7 +253,7 @@ extension NetworkRecord {
   }
 }
 
-extension TaskContainer {
+extension TaskContainerSpec {
   /// The error for a credential spec, which becomes a security option that only Windows engines accept; nil if none.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`applyPrivileges`), `daemon/daemon_unix.go`.

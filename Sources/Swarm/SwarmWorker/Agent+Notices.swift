@@ -13,11 +13,11 @@ extension Agent {
   ) {
     for notice in notices.drain() {
       out.post(.noticed(notice))
-      handle(notice, at: now, engine: &engine, into: &out)
+      applyEngineNotice(notice, at: now, engine: &engine, into: &out)
     }
   }
 
-  mutating func handle(
+  mutating func applyEngineNotice(
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     switch notice {
@@ -25,17 +25,17 @@ extension Agent {
       guard let id = byPull.removeValue(pull) else { return }
       if let error { out.post(.log(LoggedError("pulling image failed", cause: error.message))) }
       createContainer(id, at: now, engine: &engine, into: &out)
-      advance(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
     case .started(let container):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
-      becameRunning(id, at: now, engine: &engine, into: &out)
-      advance(id, at: now, engine: &engine, into: &out)
+      handleContainerStarted(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
     case .startFailed(let container, let error):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
       tasks.update(id) { $0.work = .idle }
-      fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
+      failTask(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     case .healthChanged(let container, let health):
-      healthChanged(container, health, at: now, engine: &engine, into: &out)
+      handleHealthChanged(container, health, at: now, engine: &engine, into: &out)
     case .died(let container, let code):
       guard let id = byContainer[container] else { return }
       handleContainerExit(id, code: code, at: now, engine: &engine, into: &out)
@@ -49,15 +49,15 @@ extension Agent {
     }
   }
 
-  private mutating func healthChanged(
+  private mutating func handleHealthChanged(
     _ container: ContainerID, _ health: Health.Status, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentAction>
   ) {
     guard let id = byContainer[container], let runner = tasks[id] else { return }
     switch (runner.work, health) {
     case (.starting, .healthy):
-      becameRunning(id, at: now, engine: &engine, into: &out)
-      advance(id, at: now, engine: &engine, into: &out)
+      handleContainerStarted(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
     case (.starting, .unhealthy), (.running, .unhealthy):
       drainAndStop(id, isUnhealthy: true, at: now, engine: &engine, into: &out)
     default: break
@@ -77,6 +77,6 @@ extension Agent {
       handleContainerStopped(id, code: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     case .idle, .awaitingNetworks, .pulling, .retrying, nil: return
     }
-    advance(id, at: now, engine: &engine, into: &out)
+    advanceTask(id, at: now, engine: &engine, into: &out)
   }
 }

@@ -9,21 +9,21 @@ import Workloads
 ///
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go` (`Prepare`), `adapter.go`.
 extension Agent {
-  mutating func prepare(
+  mutating func prepareTask(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
       // A standalone container's network attachment has nothing to run.
-      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
       return
     }
     if runner.container != nil {
-      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
       return
     }
     if let text = validationError(to: runner.task.value, spec) {
-      setStatus(id, at: now, engine: engine, into: &out) { status in
+      updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
         status.message = "resolving controller failed"
         status.state = .rejected
         status.error = text
@@ -33,7 +33,7 @@ extension Agent {
     if !hasAddresses(for: runner.task.value) { return awaitAddresses(id, at: now, engine: engine, into: &out) }
     networkWaits[id] = nil
     guard let reference = try? ImageReference(spec.image) else {
-      fail(id, "invalid reference format", at: now, engine: engine, into: &out)
+      failTask(id, "invalid reference format", at: now, engine: engine, into: &out)
       return
     }
     if engine.config.daemon.hosted?.prefersOfflineImages == true {
@@ -53,7 +53,7 @@ extension Agent {
     if now - since >= Agent.networkTimeout {
       networkWaits[id] = nil
       let text = "node is missing network attachments, ip addresses may be exhausted"
-      fail(id, text, at: now, engine: engine, into: &out)
+      failTask(id, text, at: now, engine: engine, into: &out)
       return
     }
     tasks.update(id) { $0.work = .awaitingNetworks(since: since) }
@@ -66,27 +66,27 @@ extension Agent {
   ) {
     guard let task = tasks[id]?.task.value else { return }
     tasks.update(id) { $0.work = .idle }
-    let spec: TaskContainer
+    let spec: TaskContainerSpec
     do throws(TemplateError) {
       spec = try expandedSpec(of: task)
     } catch {
-      return fail(id, error.message, at: now, engine: engine, into: &out)
+      return failTask(id, error.message, at: now, engine: engine, into: &out)
     }
-    if let error = spec.credentialSpecError { return fail(id, error, at: now, engine: engine, into: &out) }
+    if let error = spec.credentialSpecError { return failTask(id, error, at: now, engine: engine, into: &out) }
     var notices = Outbox<EngineNotice>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
         try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       }
-      let container = try engine.createContainer(containerSpec(for: task, spec), at: now, into: &notices)
+      let container = try engine.createContainer(makeEngineContainerSpec(for: task, spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       followLogs(of: id, engine: &engine, into: &out)
       dispatchNotices(&notices, at: now, engine: &engine, into: &out)
-      transition(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
+      transitionTask(id, to: .ready, "prepared", at: now, engine: engine, into: &out)
     } catch {
       dispatchNotices(&notices, at: now, engine: &engine, into: &out)
-      fail(id, error.message, at: now, engine: engine, into: &out)
+      failTask(id, error.message, at: now, engine: engine, into: &out)
     }
   }
 

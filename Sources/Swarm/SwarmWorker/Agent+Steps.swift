@@ -9,7 +9,7 @@ import Workloads
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `adapter.go`.
 extension Agent {
   /// Advances a task through its lifecycle until a step has to wait or no step is left.
-  mutating func advance(
+  mutating func advanceTask(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     while let runner = tasks[id], runner.work == .idle {
@@ -22,21 +22,21 @@ extension Agent {
           releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
         }
         return
-      case .move(let state, let message): transition(id, to: state, message, at: now, engine: engine, into: &out)
-      case .prepare: prepare(id, at: now, engine: &engine, into: &out)
-      case .start: start(id, at: now, engine: &engine, into: &out)
-      case .wait: wait(id, at: now, engine: &engine, into: &out)
-      case .shutdown: shutDown(id, at: now, engine: &engine, into: &out)
+      case .move(let state, let message): transitionTask(id, to: state, message, at: now, engine: engine, into: &out)
+      case .prepare: prepareTask(id, at: now, engine: &engine, into: &out)
+      case .start: startContainer(id, at: now, engine: &engine, into: &out)
+      case .wait: waitForContainerExit(id, at: now, engine: &engine, into: &out)
+      case .shutdown: shutDownTask(id, at: now, engine: &engine, into: &out)
       }
     }
   }
 
   /// Advances a task's state after a successful step, and clears its error.
-  mutating func transition(
+  mutating func transitionTask(
     _ id: TaskID, to state: TaskState, _ message: String, at now: Instant, engine: Engine,
     into out: inout Outbox<AgentAction>
   ) {
-    setStatus(id, at: now, engine: engine, into: &out) { status in
+    updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = state
       status.message = message
       status.error = ""
@@ -44,17 +44,17 @@ extension Agent {
   }
 
   /// Marks a task as REJECTED (before the start) or FAILED (after it), and keeps its status message.
-  mutating func fail(
+  mutating func failTask(
     _ id: TaskID, _ error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
     out.post(.log(LoggedError("fatal task error", cause: error, fields: " task.id=\(id)")))
-    setStatus(id, at: now, engine: engine, into: &out) { status in
+    updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = status.state < .starting ? .rejected : .failed
       status.error = error
     }
   }
 
-  mutating func setStatus(
+  mutating func updateTaskStatus(
     _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>,
     _ change: (inout TaskStatus) -> Void
   ) {
@@ -74,31 +74,31 @@ extension Agent {
       runner.status.container = status
       runner.status.hostPorts = hostPorts
     }
-    report(id, at: now, into: &out)
+    reportTaskStatus(id, at: now, into: &out)
   }
 
   // MARK: Start and wait
 
-  private mutating func start(
+  private mutating func startContainer(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container, let known = engine.container(container) else {
       if tasks[id]?.task.value.spec.container == nil {
-        transition(id, to: .running, "started", at: now, engine: engine, into: &out)
+        transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
       } else {
-        fail(id, "dockerexec: container destroyed", at: now, engine: engine, into: &out)
+        failTask(id, "dockerexec: container destroyed", at: now, engine: engine, into: &out)
       }
       return
     }
     if known.state.isRunning {
-      becameRunning(id, at: now, engine: &engine, into: &out)
+      handleContainerStarted(id, at: now, engine: &engine, into: &out)
       return
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
         engine.injectFiles(try secretAndConfigFiles(for: task), to: container)
       } catch {
-        return fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
+        return failTask(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
     }
     tasks.update(id) { $0.work = .starting }
@@ -107,13 +107,13 @@ extension Agent {
       try engine.startContainer(.id(container), at: now, into: &notices)
     } catch {
       tasks.update(id) { $0.work = .idle }
-      fail(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
+      failTask(id, "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     }
     dispatchNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   /// Marks a task as RUNNING once its container runs. With a health check, it stays STARTING until the first success.
-  mutating func becameRunning(
+  mutating func handleContainerStarted(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let container = tasks[id]?.container.flatMap({ engine.container($0) }) else { return }
@@ -124,10 +124,10 @@ extension Agent {
     // Enable service discovery before the task is reported as running.
     if let task = tasks[id]?.task.value { engine.activateServiceBinding(container.id, as: task.endpointServices) }
     tasks.update(id) { $0.work = .idle }
-    transition(id, to: .running, "started", at: now, engine: engine, into: &out)
+    transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
   }
 
-  private mutating func wait(
+  private mutating func waitForContainerExit(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
@@ -136,7 +136,7 @@ extension Agent {
       return
     }
     guard let container = runner.container.flatMap({ engine.container($0) }) else {
-      fail(id, "No such container: \(runner.task.value.name)", at: now, engine: engine, into: &out)
+      failTask(id, "No such container: \(runner.task.value.name)", at: now, engine: engine, into: &out)
       return
     }
     if container.state.isRunning {
@@ -151,20 +151,20 @@ extension Agent {
   ) {
     tasks.update(id) { $0.work = .idle }
     if code == 0 && cause.isEmpty {
-      setStatus(id, at: now, engine: engine, into: &out) { status in
+      updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
         status.state = .complete
         status.message = "finished"
         status.error = ""
       }
     } else {
       let text = cause.isEmpty ? "task: non-zero exit (\(code))" : "task: non-zero exit (\(code)): \(cause)"
-      fail(id, text, at: now, engine: engine, into: &out)
+      failTask(id, text, at: now, engine: engine, into: &out)
     }
   }
 
   // MARK: Shutdown and removal
 
-  private mutating func shutDown(
+  private mutating func shutDownTask(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
@@ -184,7 +184,7 @@ extension Agent {
     // A container that is still starting must be stopped too.
     let isHurried = isUnhealthy && engine.config.behavesAsInFormat1
     if runner.task.value.networks.isEmpty || !container.state.isRunning || isHurried {
-      stop(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
+      stopContainer(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       return
     }
     engine.deactivateServiceBinding(container.id)
@@ -193,7 +193,7 @@ extension Agent {
     deadlines.set(id, to: until)
   }
 
-  mutating func stop(
+  mutating func stopContainer(
     _ id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id], let container = runner.container else { return }
@@ -217,7 +217,7 @@ extension Agent {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
         // An unhealthy container that exits with code 0 counts as started, and then as finished.
-        transition(id, to: .running, "started", at: now, engine: engine, into: &out)
+        transitionTask(id, to: .running, "started", at: now, engine: engine, into: &out)
         reportExit(id, code: 0, cause: "", at: now, engine: engine, into: &out)
       } else {
         reportExit(id, code: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
@@ -231,7 +231,7 @@ extension Agent {
   private mutating func finishShutdown(
     _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {
-    setStatus(id, at: now, engine: engine, into: &out) { status in
+    updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = .shutdown
       status.message = "shutdown"
       status.error = ""

@@ -42,7 +42,7 @@ public struct Agent: Sendable {
     self.node = node
     session = AgentSession(description: description)
     for bytes in records {
-      guard let record = TaskRecord(archived: bytes) else { continue }
+      guard let record = PersistedTaskRecord(archived: bytes) else { continue }
       if record.isRemoved {
         tasks[record.id] = nil
         continue
@@ -86,9 +86,9 @@ public struct Agent: Sendable {
   public mutating func start(
     at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
-    rewriteRecords(into: &out)
+    compactTaskRecords(into: &out)
     for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) } }
-    for id in tasks.keys { advance(id, at: now, engine: &engine, into: &out) }
+    for id in tasks.keys { advanceTask(id, at: now, engine: &engine, into: &out) }
     withSession(into: &out) { $0.start(at: now, into: &$1) }
   }
 
@@ -119,7 +119,7 @@ public struct Agent: Sendable {
   }
 
   /// Performs the session's actions that resulted from a dispatcher's reply.
-  public mutating func perform(
+  public mutating func performSessionActions(
     _ actions: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentAction>
   ) {
@@ -131,13 +131,13 @@ public struct Agent: Sendable {
         syncIngressNetwork(message.node.value, at: now, engine: &engine, into: &out)
         out.post(.message(message))
       case .subscription(let subscription):
-        let lines = logs.begin(subscription, tasks, node: node, engine: &engine)
-        publish(lines, isDone: !subscription.selector.follow, for: subscription.id, into: &out)
-      case .unsubscription(let id): logs.end(id, engine: &engine)
+        let lines = logs.beginSubscription(subscription, tasks, node: node, engine: &engine)
+        publishLogLines(lines, isDone: !subscription.selector.follow, for: subscription.id, into: &out)
+      case .unsubscription(let id): logs.endSubscription(id, engine: &engine)
       case .registered:
-        logs.endAll(engine: &engine)
+        logs.endAllSubscriptions(engine: &engine)
         out.post(.registered)
-      case .connect, .call, .disconnect: forward(action, into: &out)
+      case .connect, .call, .disconnect: forwardSessionAction(action, into: &out)
       }
     }
   }
@@ -147,27 +147,27 @@ public struct Agent: Sendable {
     _ notice: EngineNotice, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
     into out: inout Outbox<AgentAction>
   ) {
-    handle(notice, at: now, engine: &engine, into: &out)
+    applyEngineNotice(notice, at: now, engine: &engine, into: &out)
   }
 
-  private mutating func publish(
+  private mutating func publishLogLines(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentAction>
   ) {
-    withSession(into: &out) { $0.publish(lines, isDone: isDone, for: subscription, into: &$1) }
+    withSession(into: &out) { $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1) }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
   mutating func publishNewLogLines(_ container: ContainerID, engine: Engine, into out: inout Outbox<AgentAction>) {
     for (subscription, lines) in logs.readNewLines(container, tasks, node: node, engine: engine) {
-      publish(lines, isDone: false, for: subscription, into: &out)
+      publishLogLines(lines, isDone: false, for: subscription, into: &out)
     }
   }
 
   /// Adds a task's new container to the log subscriptions that match the task.
   mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
-    for (subscription, lines) in logs.attach(runner, node: node, engine: &engine) {
-      publish(lines, isDone: false, for: subscription, into: &out)
+    for (subscription, lines) in logs.followNewContainer(runner, node: node, engine: &engine) {
+      publishLogLines(lines, isDone: false, for: subscription, into: &out)
     }
   }
 
@@ -175,7 +175,7 @@ public struct Agent: Sendable {
   public func hasTasksDue(at now: Instant) -> Bool { deadlines.first.map { $0.instant <= now } ?? false }
 
   /// Resumes the tasks whose deadlines have passed.
-  public mutating func wakeTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>) {
+  public mutating func resumeDueTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>) {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       tasks.update(id) { runner in
         switch runner.work {
@@ -184,16 +184,16 @@ public struct Agent: Sendable {
         }
       }
       if case .leavingNetworks(_, let isUnhealthy)? = tasks[id]?.work {
-        stop(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
+        stopContainer(id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       }
-      advance(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
     }
   }
 
   /// Runs the session's backoff, timeout or heartbeat if its deadline has passed.
-  public mutating func wakeSession(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
+  public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
     if let due = session.nextDeadline, due <= now {
-      withSession(into: &out) { $0.wake(at: now, rng: &rng, into: &$1) }
+      withSession(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
     }
   }
 
@@ -202,10 +202,10 @@ public struct Agent: Sendable {
   ) {
     var actions = Outbox<AgentSession.Action>()
     body(&session, &actions)
-    for action in actions.drain() { forward(action, into: &out) }
+    for action in actions.drain() { forwardSessionAction(action, into: &out) }
   }
 
-  private func forward(_ action: AgentSession.Action, into out: inout Outbox<AgentAction>) {
+  private func forwardSessionAction(_ action: AgentSession.Action, into out: inout Outbox<AgentAction>) {
     switch action {
     case .connect: out.post(.connect)
     case .call(let activity, let call): out.post(.call(activity, call))
@@ -234,15 +234,15 @@ public struct Agent: Sendable {
       case .removeConfig(let id): configs[id] = nil
       case .task(let task):
         listed[task.value.id] = true
-        assign(task, at: now, engine: &engine, into: &out)
-      case .removeTask(let id): unassign(id, at: now, engine: &engine, into: &out)
+        assignTask(task, at: now, engine: &engine, into: &out)
+      case .removeTask(let id): unassignTask(id, at: now, engine: &engine, into: &out)
       }
     }
     if !assignments.isComplete { return }
-    for id in tasks.keys where !listed.contains(id) { unassign(id, at: now, engine: &engine, into: &out) }
+    for id in tasks.keys where !listed.contains(id) { unassignTask(id, at: now, engine: &engine, into: &out) }
   }
 
-  private mutating func assign(
+  private mutating func assignTask(
     _ task: Shared<SwarmTask>, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     let id = task.value.id
@@ -250,7 +250,7 @@ public struct Agent: Sendable {
       tasks[id] = TaskRunner(task, status: task.value.status)
       persistTask(id, into: &out)
       withSession(into: &out) { $0.enqueueStatus(id, task.value.status, at: now, into: &$1) }
-      advance(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
       return
     }
     // A desired state lower than the current one is stale.
@@ -259,27 +259,27 @@ public struct Agent: Sendable {
     tasks.update(id) { $0.task = task }
     if hasRisen {
       persistTask(id, into: &out)
-      cancelWork(id, at: now, engine: &engine, into: &out)
-      advance(id, at: now, engine: &engine, into: &out)
+      cancelCurrentStep(id, at: now, engine: &engine, into: &out)
+      advanceTask(id, at: now, engine: &engine, into: &out)
     }
   }
 
-  private mutating func unassign(
+  private mutating func unassignTask(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard tasks.contains(id) else { return }
     tasks.update(id) { $0.isRemoved = true }
     session.removeTask(id)
-    var gone = TaskRecord()
+    var gone = PersistedTaskRecord()
     gone.id = id
     gone.isRemoved = true
-    append(gone, into: &out)
-    cancelWork(id, at: now, engine: &engine, into: &out)
-    advance(id, at: now, engine: &engine, into: &out)
+    appendTaskRecord(gone, into: &out)
+    cancelCurrentStep(id, at: now, engine: &engine, into: &out)
+    advanceTask(id, at: now, engine: &engine, into: &out)
   }
 
   /// Interrupts a task's current step after its desired state changed. A container that is stopping continues to stop.
-  private mutating func cancelWork(
+  private mutating func cancelCurrentStep(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
@@ -310,38 +310,38 @@ public struct Agent: Sendable {
       runner.status.container?.exitCode = -1
       runner.status.hostPorts = []
     }
-    report(id, at: now, into: &out)
+    reportTaskStatus(id, at: now, into: &out)
   }
 
   // MARK: Disk
 
   mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
-    var record = TaskRecord()
+    var record = PersistedTaskRecord()
     record.id = id
     record.task = runner.task
     record.status = runner.status
-    append(record, into: &out)
+    appendTaskRecord(record, into: &out)
   }
 
   mutating func persistStatus(_ id: TaskID, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id] else { return }
-    var record = TaskRecord()
+    var record = PersistedTaskRecord()
     record.id = id
     record.status = runner.status
-    append(record, into: &out)
+    appendTaskRecord(record, into: &out)
   }
 
-  private mutating func append(_ record: TaskRecord, into out: inout Outbox<AgentAction>) {
+  private mutating func appendTaskRecord(_ record: PersistedTaskRecord, into out: inout Outbox<AgentAction>) {
     recordCount += 1
     out.post(.record(record.archived()))
-    if recordCount > 64 + 3 * tasks.count { rewriteRecords(into: &out) }
+    if recordCount > 64 + 3 * tasks.count { compactTaskRecords(into: &out) }
   }
 
-  private mutating func rewriteRecords(into out: inout Outbox<AgentAction>) {
+  private mutating func compactTaskRecords(into out: inout Outbox<AgentAction>) {
     var records: [[UInt8]] = []
     for (id, runner) in tasks where !runner.isRemoved {
-      var record = TaskRecord()
+      var record = PersistedTaskRecord()
       record.id = id
       record.task = runner.task
       record.status = runner.status
@@ -352,7 +352,7 @@ public struct Agent: Sendable {
   }
 
   /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
-  mutating func report(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
+  mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     persistStatus(id, into: &out)
     withSession(into: &out) { $0.enqueueStatus(id, runner.status, at: now, into: &$1) }

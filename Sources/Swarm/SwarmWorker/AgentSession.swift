@@ -97,7 +97,7 @@ public struct AgentSession: Sendable {
   /// Ends the session permanently, when the node leaves the swarm or stops.
   public mutating func stop(into out: inout Outbox<Action>) {
     if phase != .idle { out.post(.disconnect) }
-    reset()
+    resetSessionState()
     phase = .idle
   }
 
@@ -107,7 +107,7 @@ public struct AgentSession: Sendable {
   ) {
     if description == self.description { return }
     self.description = description
-    if phase == .active || phase == .registering { fail(at: now, rng: &rng, into: &out) }
+    if phase == .active || phase == .registering { disconnectAndBackOff(at: now, rng: &rng, into: &out) }
   }
 
   /// Registers with the dispatcher once the connection is established.
@@ -121,7 +121,7 @@ public struct AgentSession: Sendable {
   /// Handles a connection that failed or broke, by backing off and retrying.
   public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     if phase == .idle || phase == .waiting { return }
-    fail(at: now, rng: &rng, into: &out)
+    disconnectAndBackOff(at: now, rng: &rng, into: &out)
   }
 
   /// Processes a dispatcher's reply: a session message, heartbeat, assignments, log subscription or error.
@@ -153,7 +153,7 @@ public struct AgentSession: Sendable {
     case .refused(let error):
       // A session that the dispatcher does not know cannot be resumed.
       if error.code == .notFound || error.code == .invalidArgument { session = nil }
-      fail(at: now, rng: &rng, into: &out)
+      disconnectAndBackOff(at: now, rng: &rng, into: &out)
     }
   }
 
@@ -168,7 +168,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Sends log lines immediately. They are dropped if the session is not active.
-  public mutating func publish(
+  public mutating func publishLogLines(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<Action>
   ) {
     guard phase == .active, let session, isDone || !lines.isEmpty else { return }
@@ -182,13 +182,13 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles the session's expired deadlines: backoff, timeouts and heartbeats.
-  public mutating func wake(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  public mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
-      if phase == .waiting { connect(at: now, into: &out) } else { fail(at: now, rng: &rng, into: &out) }
+      if phase == .waiting { connect(at: now, into: &out) } else { disconnectAndBackOff(at: now, rng: &rng, into: &out) }
     }
     if let due = earliest(heartbeatTimeout, reportTimeout), due <= now {
-      fail(at: now, rng: &rng, into: &out)
+      disconnectAndBackOff(at: now, rng: &rng, into: &out)
     } else if let due = nextHeartbeat, due <= now {
       sendHeartbeat(at: now, into: &out)
     }
@@ -237,15 +237,15 @@ public struct AgentSession: Sendable {
   }
 
   /// Disconnects from the manager and schedules a reconnection after a random backoff.
-  private mutating func fail(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
-    reset()
+  private mutating func disconnectAndBackOff(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+    resetSessionState()
     phase = .waiting
     backoff = min(AgentSession.initialBackoff + backoff * 2, AgentSession.maxBackoff)
     phaseDeadline = now + rng.duration(in: .zero..<backoff)
     out.post(.disconnect)
   }
 
-  private mutating func reset() {
+  private mutating func resetSessionState() {
     if let reporting { unreported[reporting] = true }
     reporting = nil
     phaseDeadline = nil

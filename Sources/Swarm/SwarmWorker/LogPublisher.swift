@@ -18,24 +18,24 @@ struct LogPublisher: Sendable {
   private var followers = SortedMap<ContainerID, [Follower]>()
 
   /// Starts serving a subscription, and returns the existing log lines.
-  mutating func begin(
+  mutating func beginSubscription(
     _ subscription: LogSubscription, _ tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     if subscription.selector.follow { subscriptions[subscription.id] = subscription.selector }
     var lines: [TaskLogLine] = []
     for (_, runner) in tasks where subscription.selector.matches(runner.task.value) {
-      lines += read(subscription.id, subscription.selector, runner, node: node, engine: &engine)
+      lines += readTaskLog(subscription.id, subscription.selector, runner, node: node, engine: &engine)
     }
     return lines
   }
 
   /// Adds a task's new container to the matching subscriptions, and returns its existing lines for each.
-  mutating func attach(
+  mutating func followNewContainer(
     _ runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     for (id, selector) in subscriptions where selector.matches(runner.task.value) {
-      published.append((id, read(id, selector, runner, node: node, engine: &engine)))
+      published.append((id, readTaskLog(id, selector, runner, node: node, engine: &engine)))
     }
     return published
   }
@@ -53,14 +53,14 @@ struct LogPublisher: Sendable {
       let fresh = engine.logLines(of: container, from: list[index].next)
       list[index].next = engine.logEnd(of: container)
       published.append(
-        (list[index].subscription, convert(fresh, selector, runner, node, engine.logAttributes(of: container))))
+        (list[index].subscription, makeTaskLogLines(fresh, selector, runner, node, engine.logAttributes(of: container))))
     }
     followers[container] = list
     return published
   }
 
   /// Ends a subscription, and stops following its containers.
-  mutating func end(_ id: UInt64, engine: inout Engine) {
+  mutating func endSubscription(_ id: UInt64, engine: inout Engine) {
     subscriptions[id] = nil
     for container in followers.keys {
       let kept = followers[existing: container].filter { $0.subscription != id }
@@ -70,9 +70,9 @@ struct LogPublisher: Sendable {
   }
 
   /// Ends all subscriptions when the session ends, because a new leader does not know them.
-  mutating func endAll(engine: inout Engine) { for id in subscriptions.keys { end(id, engine: &engine) } }
+  mutating func endAllSubscriptions(engine: inout Engine) { for id in subscriptions.keys { endSubscription(id, engine: &engine) } }
 
-  private mutating func read(
+  private mutating func readTaskLog(
     _ id: UInt64, _ selector: LogSelector, _ runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     guard let container = runner.container else { return [] }
@@ -87,10 +87,10 @@ struct LogPublisher: Sendable {
       let follower = Follower(subscription: id, task: runner.task.value.id, next: log.next)
       followers[container, default: []].append(follower)
     }
-    return convert(log.lines, selector, runner, node, engine.logAttributes(of: container))
+    return makeTaskLogLines(log.lines, selector, runner, node, engine.logAttributes(of: container))
   }
 
-  private func convert(
+  private func makeTaskLogLines(
     _ lines: [LogLine], _ selector: LogSelector, _ runner: TaskRunner, _ node: NodeID,
     _ attributes: Labels
   ) -> [TaskLogLine] {

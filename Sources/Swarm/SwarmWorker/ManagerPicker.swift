@@ -9,7 +9,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   static let observation: Int64 = 10
   static let limit: Int64 = 256
 
-  private struct Entry: Sendable, Equatable, Archivable {
+  private struct WeightedManager: Sendable, Equatable, Archivable {
     var peer = ManagerPeer()
     var weight: Int64 = 0
     mutating func archive(_ a: inout Archive) {
@@ -19,7 +19,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   }
 
   /// The known managers with their weights, sorted by address.
-  private var entries: [Entry] = []
+  private var entries: [WeightedManager] = []
 
   public init() {}
 
@@ -27,11 +27,11 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   public var peers: [ManagerPeer] { entries.map(\.peer) }
 
   /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
-  public mutating func recordListed(_ peer: ManagerPeer) { observe(peer, ManagerPicker.observation) }
+  public mutating func recordListedManager(_ peer: ManagerPeer) { updateWeight(peer, ManagerPicker.observation) }
 
   /// Lowers a manager's weight after a failed connection or session.
   public mutating func recordFailure(_ peer: ManagerPeer) {
-    if entries.contains(where: { $0.peer.addr == peer.addr }) { observe(peer, -ManagerPicker.observation) }
+    if entries.contains(where: { $0.peer.addr == peer.addr }) { updateWeight(peer, -ManagerPicker.observation) }
   }
 
   /// Removes the managers that are not among `peers`.
@@ -55,12 +55,12 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   }
 
   /// Sets a manager's weight to the mean of its old weight and `weight`, rounded up and limited to ±256.
-  private mutating func observe(_ peer: ManagerPeer, _ weight: Int64) {
+  private mutating func updateWeight(_ peer: ManagerPeer, _ weight: Int64) {
     let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
     if index < entries.count && entries[index].peer.addr == peer.addr {
       if peer.node != nil { entries[index].peer.node = peer.node }
     } else {
-      entries.insert(Entry(peer: peer), at: index)
+      entries.insert(WeightedManager(peer: peer), at: index)
     }
     let sum = weight + entries[index].weight
     let mean = sum >= 0 ? (sum + 1) / 2 : sum / 2

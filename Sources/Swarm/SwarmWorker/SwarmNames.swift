@@ -2,5 +2,5 @@ import SwarmModel
 
 // Aliases for the swarm model's types whose names the engine also uses.
 
-typealias TaskContainer = ContainerSpec
+typealias TaskContainerSpec = ContainerSpec
 typealias TaskMount = Mount

@@ -10,7 +10,7 @@ import SwarmModel
 /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`), `agent/task.go`.
 struct TaskRunner: Sendable {
   /// The step in progress.
-  enum Work: Sendable, Equatable {
+  enum ActiveStep: Sendable, Equatable {
     /// Nothing: the next step may be taken.
     case idle
     /// The node has no address yet on a network that the task joins.
@@ -41,7 +41,7 @@ struct TaskRunner: Sendable {
 
   var task: Shared<SwarmTask>
   var status: TaskStatus
-  var work = Work.idle
+  var work = ActiveStep.idle
   var container: ContainerID?
   /// Whether the task is no longer assigned, so that its container must be removed and no more statuses are reported.
   var isRemoved = false
@@ -78,7 +78,7 @@ struct TaskRunner: Sendable {
 }
 
 /// A record in the agent's persisted task file.
-struct TaskRecord: Sendable, Archivable {
+struct PersistedTaskRecord: Sendable, Archivable {
   var id = TaskID(raw: 0)
   var task: Shared<SwarmTask>?
   var status: TaskStatus?

@@ -54,7 +54,7 @@ struct ScriptedRaftCluster {
       members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "join":
       let list = members[existing: ids[1]].node?.members.members ?? []
-      let node = Node.joining(ids[0], members: list, config: config, at: .zero, rng: &rng)
+      let node = Node.makeJoiningMember(ids[0], members: list, config: config, at: .zero, rng: &rng)
       members[ids[0]] = Member(node: node, file: RaftWAL.encodeFile([RaftRecord<TextPayload>.owner(ids[0])]))
     case "tick": for _ in 0..<(Int(words.count > 2 ? words[2] : "1") ?? 1) { tick(ids[0]) }
     case "timeout": change(ids[0]) { node, _ in node.electionTimeoutTicks = Int(words[2]) ?? 0 }

@@ -21,11 +21,11 @@ struct SingleMemberRig {
     let hard = RaftHardState(term: term ?? terms.last ?? 0, vote: vote, commit: 0)
     var records: [RaftRecord<TextPayload>] = [.hardState(hard)]
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 1, term))) }
-    for record in records { _ = durable.add(record) }
+    for record in records { _ = durable.applyRecord(record) }
     rng = SeededRNG(seed: seed, label: "lone")
     node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
     node.campaignsIfAlone = false
-    for id in 1...UInt64(count) { node.setVoter(RaftID(id)) }
+    for id in 1...UInt64(count) { node.addVoter(RaftID(id)) }
   }
 
   /// Processes all pending work, and returns the messages sent.
@@ -42,7 +42,7 @@ struct SingleMemberRig {
   }
 
   @discardableResult
-  mutating func step(_ input: RaftInput<TextPayload>) -> RaftOutcome { node.step(input, at: .zero, rng: &rng) }
+  mutating func step(_ input: RaftInput<TextPayload>) -> RaftStepResult { node.step(input, at: .zero, rng: &rng) }
 
   /// Delivers a message, by default in the member's own term, and returns the replies.
   @discardableResult
@@ -69,7 +69,7 @@ struct SingleMemberRig {
   }
 
   @discardableResult
-  mutating func propose(_ text: String) -> RaftOutcome {
+  mutating func propose(_ text: String) -> RaftStepResult {
     step(.propose(Shared(TextPayload(text)), size: text.utf8.count))
   }
 

@@ -237,7 +237,7 @@ struct Storm {
   }
 
   @discardableResult
-  mutating func step(_ place: Int, _ input: RaftInput<Op>) -> RaftOutcome {
+  mutating func step(_ place: Int, _ input: RaftInput<Op>) -> RaftStepResult {
     let outcome = seats[place].node?.step(input, at: now, rng: &rngs[place]) ?? .dropped
     watch(place)
     proceed(place)
@@ -350,7 +350,7 @@ struct Storm {
     let list = seats[sponsor].node?.members.members ?? []
     seats[place].file = RaftWAL.encodeFile([RaftRecord<Op>.owner(id)])
     seats[place].sponsors = list
-    seats[place].node = .joining(id, members: list, config: config, at: now, rng: &rngs[place])
+    seats[place].node = .makeJoiningMember(id, members: list, config: config, at: now, rng: &rngs[place])
     started(place)
   }
 

@@ -31,7 +31,7 @@ package struct Rig<Component: LeaderComponent> {
       while component.wantsToWrite {
         version += 1
         var tx = Transaction(store, version: version, at: now)
-        component.transact(&tx, rng: &rng)
+        component.writeChanges(&tx, rng: &rng)
         precondition(tx.refused.isEmpty, "refused: \(tx.refused)")
         if tx.changes.isEmpty { continue }
         transactions += 1
@@ -39,7 +39,7 @@ package struct Rig<Component: LeaderComponent> {
       }
       guard let next = component.nextDeadline, next <= end else { break }
       now = max(now, next)
-      component.wake(in: store, at: now, rng: &rng)
+      component.handleDeadline(in: store, at: now, rng: &rng)
     }
     now = end
   }
@@ -48,14 +48,14 @@ package struct Rig<Component: LeaderComponent> {
   package mutating func wake() {
     guard let next = component.nextDeadline else { return }
     now = max(now, next)
-    component.wake(in: store, at: now, rng: &rng)
+    component.handleDeadline(in: store, at: now, rng: &rng)
   }
 
   private mutating func tell(_ changes: [StoreChange], isOwn: Bool) {
     let events = changes.compactMap { store.apply($0) }
     if isOwn { component.didCommitWrite(in: store, at: now) }
-    for event in events { component.observe(event, in: store, at: now, rng: &rng) }
-    component.commit(in: store, at: now, rng: &rng)
+    for event in events { component.handleStoreEvent(event, in: store, at: now, rng: &rng) }
+    component.didObserveCommit(in: store, at: now, rng: &rng)
   }
 }
 

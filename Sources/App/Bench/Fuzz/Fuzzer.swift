@@ -71,10 +71,10 @@ struct Fuzzer {
     var target = target
     if target.includes("VERSION") {
       let object = try cluster.simulation.send(
-        Simulation.request("GET", String(target.split(separator: "/update")[0])), to: HostID(0))
+        Simulation.makeRequest("GET", String(target.split(separator: "/update")[0])), to: HostID(0))
       target = target.replacing("VERSION", with: try JSON.parse(object.body)["Version"]["Index"].text)
     }
-    var request = Simulation.request(method, target, [:])
+    var request = Simulation.makeRequest(method, target, [:])
     request.body = Array(body.utf8)
     let answer = try cluster.simulation.send(DateRewriting.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }

@@ -84,7 +84,7 @@ extension EventView {
   }
 
   private init<Tag>(
-    _ type: String, _ id: ID<Tag>, _ meta: Meta, _ name: String, _ isNew: Bool, _ isGone: Bool, _ now: Instant
+    _ type: String, _ id: ID<Tag>, _ meta: ObjectMeta, _ name: String, _ isNew: Bool, _ isGone: Bool, _ now: Instant
   ) {
     let action: String
     let instant: Instant

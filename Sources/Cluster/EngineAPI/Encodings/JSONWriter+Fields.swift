@@ -54,12 +54,12 @@ extension JSONWriter {
     object(key) { $0.writeUnlessZero("Index", index) }
   }
   /// Writes the ID, version and timestamps that every swarm object begins with.
-  mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: Meta) {
+  mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: ObjectMeta) {
     field("ID", id.description)
     self.writeMeta(meta)
   }
   /// Writes a swarm object's version and timestamps.
-  mutating func writeMeta(_ meta: Meta) {
+  mutating func writeMeta(_ meta: ObjectMeta) {
     writeVersion("Version", meta.version)
     field("CreatedAt", meta.createdAt)
     field("UpdatedAt", meta.updatedAt)

@@ -32,7 +32,7 @@ extension EngineRouter {
     Route("POST", "/swarm/update") { input throws(RouteError) in
       let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
       let version = try input.parseObjectVersion(of: "swarm")
-      var rotation = KeyRotation()
+      var rotation = KeyRotationOptions()
       rotation.workerToken = try input.parseRotationFlag("rotateWorkerToken")
       rotation.managerToken = try input.parseRotationFlag("rotateManagerToken")
       rotation.unlockKey = try input.parseRotationFlag("rotateManagerUnlockKey")

@@ -171,7 +171,7 @@ extension NodeIdentity {
     remotes = ManagerPicker()
     for manager in managers {
       guard let addr = manager["addr"].string else { continue }
-      remotes.recordListed(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
+      remotes.recordListedManager(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
     }
   }
 }

@@ -4,7 +4,7 @@ import SwarmStore
 
 extension Allocator {
   /// Allocates a network that just appeared. A second ingress network is left alone.
-  mutating func networkCreated(_ id: NetworkID, _ tx: inout Transaction) {
+  mutating func handleNetworkCreated(_ id: NetworkID, _ tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     if network.spec.isIngress && ingress != nil { return }
     if allocateNetwork(id, &tx) && network.spec.isIngress { ingress = id }
@@ -19,15 +19,15 @@ extension Allocator {
   }
 
   /// Frees a removed network's resources, starting with the nodes' addresses.
-  mutating func networkRemoved(_ box: Shared<Network>, _ tx: Transaction) {
+  mutating func handleNetworkRemoved(_ box: Shared<Network>, _ tx: Transaction) {
     let id = box.value.id
     if ingress == id { ingress = nil }
-    push(.freeNetwork(box))
-    for (node, _) in tx.store.nodes.reversed() { push(.detach(node, from: id)) }
+    pushWork(.freeNetwork(box))
+    for (node, _) in tx.store.nodes.reversed() { pushWork(.detach(node, from: id)) }
   }
 
   /// Releases a node's address on a removed network.
-  mutating func detach(_ id: NodeID, from network: NetworkID, _ tx: inout Transaction) {
+  mutating func detachNode(_ id: NodeID, from network: NetworkID, _ tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value,
       let index = node.attachments.firstIndex(where: { $0.network.value.id == network }),
       networks.isAllocated(node.attachments[index], of: id)
@@ -48,7 +48,7 @@ extension Allocator {
   mutating func retryNetworks(after id: NetworkID?, _ tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.from(id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { allocateNetwork(candidate, &tx) }
-      push(.retryNetworks(after: candidate))
+      pushWork(.retryNetworks(after: candidate))
       return
     }
   }
@@ -60,7 +60,7 @@ extension Allocator {
     do {
       try networks.allocate(&network)
     } catch {
-      log("Failed allocation for network \(id)", error.description)
+      recordFailure("Failed allocation for network \(id)", error.description)
       unallocatedNetworks[id] = error
       return false
     }

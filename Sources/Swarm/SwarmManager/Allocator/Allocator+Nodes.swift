@@ -4,7 +4,7 @@ import SwarmStore
 
 extension Allocator {
   /// Reallocates a node's addresses, if needed, after the node or one of its tasks changed.
-  mutating func nodeChanged(_ id: NodeID, _ tx: inout Transaction) {
+  mutating func handleNodeChanged(_ id: NodeID, _ tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
     if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) {
       reallocateNode(id, existingOnly: false, &tx)
@@ -31,17 +31,17 @@ extension Allocator {
         try networks.allocate(&node.attachments[place], of: id)
         changed = true
       } catch {
-        log("Failed to allocate network resources for node \(id)", error.description)
+        recordFailure("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
         nodesToCheck[id] = SetMarker()
       }
     }
-    if !existingOnly && release(&node, except: wanted) { changed = true }
+    if !existingOnly && releaseAddresses(&node, except: wanted) { changed = true }
     if changed { tx.put(node) }
   }
 
   /// Frees a removed node's addresses.
-  mutating func nodeRemoved(_ node: Node) {
+  mutating func handleNodeRemoved(_ node: Node) {
     for attachment in node.attachments where networks.isAllocated(attachment, of: node.id) {
       networks.deallocate(attachment, of: node.id)
     }
@@ -49,7 +49,7 @@ extension Allocator {
     nodesToCheck[node.id] = nil
   }
 
-  private mutating func release(_ node: inout Node, except wanted: [Shared<Network>]) -> Bool {
+  private mutating func releaseAddresses(_ node: inout Node, except wanted: [Shared<Network>]) -> Bool {
     let isWanted = { (attachment: NetworkAttachment) in
       wanted.contains { $0.value.id == attachment.network.value.id }
     }

@@ -12,13 +12,13 @@ extension Allocator {
   }
 
   /// Allocates a service that just appeared.
-  mutating func serviceCreated(_ id: ServiceID, _ tx: inout Transaction) {
+  mutating func handleServiceCreated(_ id: ServiceID, _ tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service) else { return }
     allocateService(service, existingOnly: false, &tx)
   }
 
   /// Reallocates the ports and virtual IPs of an updated service.
-  mutating func serviceUpdated(_ id: ServiceID, _ tx: inout Transaction) {
+  mutating func handleServiceUpdated(_ id: ServiceID, _ tx: inout Transaction) {
     guard var service = tx.store.services[id]?.value else { return }
     if !isAllocated(service) {
       allocateService(service, existingOnly: false, &tx)
@@ -39,7 +39,7 @@ extension Allocator {
 
   /// Frees a removed service's ports and virtual IPs. A service that this leader never restored is skipped, because
   /// the values in its endpoint may belong to another service by now.
-  mutating func serviceRemoved(_ service: Service) {
+  mutating func handleServiceRemoved(_ service: Service) {
     unallocatedServices[service.id] = nil
     somethingWasFreed = true
     if !networks.hasAllocation(service.id) { return }
@@ -52,7 +52,7 @@ extension Allocator {
   mutating func retryServices(after id: ServiceID?, _ tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.from(id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, &tx) }
-      push(.retryServices(after: candidate))
+      pushWork(.retryServices(after: candidate))
       return
     }
   }
@@ -61,9 +61,9 @@ extension Allocator {
   private mutating func allocateService(_ given: Service, existingOnly: Bool, _ tx: inout Transaction) {
     var service = given
     do {
-      try allocate(&service, existingOnly: existingOnly)
+      try allocateEndpoint(&service, existingOnly: existingOnly)
     } catch {
-      log("Failed allocation for service \(service.id)", error.description)
+      recordFailure("Failed allocation for service \(service.id)", error.description)
       // Without an ingress network nothing was tried: only the next change of the service helps.
       if error != .ingressMissing { unallocatedServices[service.id] = (service, error) }
       return
@@ -75,7 +75,7 @@ extension Allocator {
     tx.put(stored)
   }
 
-  private mutating func allocate(_ service: inout Service, existingOnly: Bool) throws(AllocationError) {
+  private mutating func allocateEndpoint(_ service: inout Service, existingOnly: Bool) throws(AllocationError) {
     let spec = service.spec.value
     if spec.endpoint != nil {
       if service.endpoint == nil {

@@ -15,12 +15,12 @@ extension Allocator {
       service = tx.store.services[wanted]?.value
       if service == nil { return }
     }
-    let networks = attachments(of: task, service, in: tx.store)
-    pendingTasks.put(PendingTaskQueue.Entry(id: id, networks: networks))
+    let networks = networkAttachments(of: task, service, in: tx.store)
+    pendingTasks.addOrUpdate(PendingTaskQueue.Entry(id: id, networks: networks))
   }
 
   /// Frees the addresses of a task that has ended or is gone.
-  mutating func taskEnded(_ task: SwarmTask) {
+  mutating func handleTaskEnded(_ task: SwarmTask) {
     if networks.isAllocated(task) {
       networks.deallocate(task)
       somethingWasFreed = true
@@ -32,7 +32,7 @@ extension Allocator {
   mutating func restoreTask(_ id: TaskID, existingOnly: Bool, _ tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
-    task.networks = attachments(of: task, service, in: tx.store)
+    task.networks = networkAttachments(of: task, service, in: tx.store)
     if existingOnly && service == nil && task.serviceID != nil {
       // The service is gone and the task will be removed soon; until then its addresses stay reserved.
       try? networks.allocate(&task)
@@ -49,26 +49,26 @@ extension Allocator {
     }
     let entry = PendingTaskQueue.Entry(id: id, networks: task.networks)
     var ready: Shared<Service>?
-    if let reason = allocateTask(entry, &tx, &ready) { unallocated.put(entry.failed(reason)) }
+    if let reason = allocateTask(entry, &tx, &ready) { unallocated.addOrUpdate(entry.withFailure(reason)) }
   }
 
   /// Allocates the queued tasks, then retries earlier failures if a retry is due.
-  mutating func finishCommit(_ tx: inout Transaction) {
+  mutating func allocateQueuedTasks(_ tx: inout Transaction) {
     var ready: Shared<Service>?
     while let entry = pendingTasks.first {
       if tx.isFull {
-        push(.commit)
+        pushWork(.commit)
         return
       }
       pendingTasks.remove(entry.id)
-      if let reason = allocateTask(entry, &tx, &ready) { failedNow.put(entry.failed(reason)) }
+      if let reason = allocateTask(entry, &tx, &ready) { failedNow.addOrUpdate(entry.withFailure(reason)) }
     }
     let retry = isRetryDue(at: tx.now)
-    push(.settle(retried: retry))
+    pushWork(.settle(retried: retry))
     if retry {
-      push(.retryTasks(after: nil))
-      push(.retryServices(after: nil))
-      push(.retryNetworks(after: nil))
+      pushWork(.retryTasks(after: nil))
+      pushWork(.retryServices(after: nil))
+      pushWork(.retryNetworks(after: nil))
     }
   }
 
@@ -78,11 +78,11 @@ extension Allocator {
     var ready: Shared<Service>?
     while let (here, entry) = unallocated.next(after: place) {
       if tx.isFull {
-        push(.retryTasks(after: place))
+        pushWork(.retryTasks(after: place))
         return
       }
       if let reason = allocateTask(entry, &tx, &ready) {
-        unallocated.put(entry.failed(reason))
+        unallocated.addOrUpdate(entry.withFailure(reason))
       } else {
         unallocated.remove(entry.id)
       }
@@ -113,7 +113,7 @@ extension Allocator {
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
-      log("task allocation failure", context + error.description)
+      recordFailure("task allocation failure", context + error.description)
       return error
     }
     if task.status.state < .pending {
@@ -143,7 +143,7 @@ extension Allocator {
 
   /// Returns a task's existing network attachments, or else creates them: ingress if the service publishes ports
   /// there, then the networks of the task spec or, if it has none, those of the service spec.
-  private func attachments(of task: SwarmTask, _ service: Service?, in store: Store) -> [NetworkAttachment] {
+  private func networkAttachments(of task: SwarmTask, _ service: Service?, in store: Store) -> [NetworkAttachment] {
     if !task.networks.isEmpty { return task.networks }
     var found: [NetworkAttachment] = []
     if service?.spec.value.publishesByMesh == true, let ingress, let network = store.networks[ingress] {
@@ -179,7 +179,7 @@ extension SwarmTask {
 
 extension PendingTaskQueue.Entry {
   /// Returns a copy of the entry with the reason for a failed attempt.
-  fileprivate func failed(_ reason: AllocationError) -> PendingTaskQueue.Entry {
+  fileprivate func withFailure(_ reason: AllocationError) -> PendingTaskQueue.Entry {
     var entry = self
     entry.reason = reason
     return entry

@@ -46,7 +46,7 @@ public struct Allocator: LeaderComponent {
   public static let allocatedMessage = "pending task scheduling"
 
   /// A queued unit of allocator work. Objects that no longer exist when it runs are skipped.
-  enum Work: Sendable {
+  enum AllocationWork: Sendable {
     case adoptIngress
     /// Ends the current transaction.
     case boundary
@@ -94,10 +94,10 @@ public struct Allocator: LeaderComponent {
   /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
   /// Other nodes are checked only when they or their networks change.
   var nodesToCheck = SortedMap<NodeID, SetMarker>()
-  private var queue: [Work] = []
+  private var queue: [AllocationWork] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.
-  private var next: [Work] = []
+  private var next: [AllocationWork] = []
 
   public init() {}
 
@@ -107,14 +107,14 @@ public struct Allocator: LeaderComponent {
   public func allocationError(of network: NetworkID) -> AllocationError? { unallocatedNetworks[network] }
   /// Returns why a task's allocation failed, or nil if it succeeded or was not attempted.
   public func allocationError(of task: TaskID) -> AllocationError? {
-    unallocated.reason(of: task) ?? failedNow.reason(of: task)
+    unallocated.allocationError(of: task) ?? failedNow.allocationError(of: task)
   }
 
   // MARK: LeaderComponent
 
   /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
-    networks = NetworkAllocator(pools: Allocator.pools(of: store.cluster?.value))
+    networks = NetworkAllocator(pools: Allocator.addressPools(of: store.cluster?.value))
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
@@ -134,7 +134,7 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Queues the work that a store event requires, if any.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .network(nil, let new?):
       if new.value.spec.isIngress { markAllNodesForCheck(store) }
@@ -149,14 +149,14 @@ public struct Allocator: LeaderComponent {
         queue.append(.serviceUpdated(new.value.id))
       }
     case .node(let old?, nil): queue.append(.nodeRemoved(old))
-    case .node(_, let new?): check(new.value.id, in: store)
+    case .node(_, let new?): enqueueNodeIfNeeded(new.value.id, in: store)
     case .task(let old, let new): observeTask(old?.value, new, old, in: store)
     case .network, .service, .node, .cluster, .secret, .config, .volume: break
     }
   }
 
   /// Queues the end-of-commit step, which allocates new tasks and retries failures.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     let isDue = isRetryDue(at: now)
     if isBusy || isDue && (!unallocated.isEmpty || !unallocatedNetworks.isEmpty || !unallocatedServices.isEmpty) {
       queue.append(.commit)
@@ -170,10 +170,10 @@ public struct Allocator: LeaderComponent {
   public var wantsToWrite: Bool { isBusy }
 
   /// Runs queued work until the transaction is full. A new leader commits each kind of object separately.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let work = takeWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
-      perform(work, &tx)
+      performWork(work, &tx)
     }
   }
 
@@ -184,9 +184,9 @@ public struct Allocator: LeaderComponent {
   func isRetryDue(at now: Instant) -> Bool { somethingWasFreed || now - lastRetry > Allocator.retryInterval }
 
   /// Pushes work ahead of the rest of the queue, last in, first out.
-  mutating func push(_ work: Work) { next.append(work) }
+  mutating func pushWork(_ work: AllocationWork) { next.append(work) }
 
-  private mutating func takeWork() -> Work? {
+  private mutating func takeWork() -> AllocationWork? {
     if let work = next.popLast() { return work }
     if queueHead == queue.count { return nil }
     defer {
@@ -199,7 +199,7 @@ public struct Allocator: LeaderComponent {
     return queue[queueHead]
   }
 
-  private mutating func perform(_ work: Work, _ tx: inout Transaction) {
+  private mutating func performWork(_ work: AllocationWork, _ tx: inout Transaction) {
     switch work {
     case .boundary: break
     case .adoptIngress: if let ingress { allocateNetwork(ingress, &tx) }
@@ -207,18 +207,18 @@ public struct Allocator: LeaderComponent {
     case .node(let id, let existingOnly): reallocateNode(id, existingOnly: existingOnly, &tx)
     case .service(let id, let existingOnly): restoreService(id, existingOnly: existingOnly, &tx)
     case .task(let id, let existingOnly): restoreTask(id, existingOnly: existingOnly, &tx)
-    case .networkCreated(let id): networkCreated(id, &tx)
-    case .networkRemoved(let box): networkRemoved(box, tx)
-    case .detach(let node, let network): detach(node, from: network, &tx)
+    case .networkCreated(let id): handleNetworkCreated(id, &tx)
+    case .networkRemoved(let box): handleNetworkRemoved(box, tx)
+    case .detach(let node, let network): detachNode(node, from: network, &tx)
     case .freeNetwork(let box): freeNetwork(box.value)
-    case .serviceCreated(let id): serviceCreated(id, &tx)
-    case .serviceUpdated(let id): serviceUpdated(id, &tx)
-    case .serviceRemoved(let box): serviceRemoved(box.value)
-    case .nodeChanged(let id): nodeChanged(id, &tx)
-    case .nodeRemoved(let box): nodeRemoved(box.value)
+    case .serviceCreated(let id): handleServiceCreated(id, &tx)
+    case .serviceUpdated(let id): handleServiceUpdated(id, &tx)
+    case .serviceRemoved(let box): handleServiceRemoved(box.value)
+    case .nodeChanged(let id): handleNodeChanged(id, &tx)
+    case .nodeRemoved(let box): handleNodeRemoved(box.value)
     case .taskNew(let id): enqueueTask(id, tx)
-    case .taskEnded(let box): taskEnded(box.value)
-    case .commit: finishCommit(&tx)
+    case .taskEnded(let box): handleTaskEnded(box.value)
+    case .commit: allocateQueuedTasks(&tx)
     case .retryNetworks(let after): retryNetworks(after: after, &tx)
     case .retryServices(let after): retryServices(after: after, &tx)
     case .retryTasks(let after): retryTasks(after: after, &tx)
@@ -240,15 +240,15 @@ public struct Allocator: LeaderComponent {
       // A task that had already ended has no addresses left to free.
       let wasAlive = old.map { $0.status.state <= .running } ?? true
       if wasAlive && (!task.networks.isEmpty || old?.status.state == .new) { queue.append(.taskEnded(box)) }
-      if let node = task.nodeID, moved || nodesToCheck.contains(node) { check(node, in: store) }
+      if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfNeeded(node, in: store) }
       return
     }
-    if let node = task.nodeID, moved || nodesToCheck.contains(node) { check(node, in: store) }
+    if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfNeeded(node, in: store) }
     if task.status.state < .pending { queue.append(.taskNew(task.id)) }
   }
 
   /// Queues a node whose addresses may not be the ones it needs.
-  private mutating func check(_ id: NodeID, in store: Store) {
+  private mutating func enqueueNodeIfNeeded(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
     if isBusy || !hasRequiredAddresses(node) {
       queue.append(.nodeChanged(id))
@@ -289,7 +289,7 @@ public struct Allocator: LeaderComponent {
   }
 
   /// Returns the cluster's address pools, or Docker's default pools; a subnet size alone does not change the default.
-  private static func pools(of cluster: Cluster?) -> [PredefinedPool] {
+  private static func addressPools(of cluster: Cluster?) -> [PredefinedPool] {
     guard let cluster, !cluster.defaultAddressPool.isEmpty else { return PredefinedPool.swarm }
     return cluster.defaultAddressPool.compactMap { text in
       guard let block = IPv4Interface(text)?.subnet, (block.prefixLength...32).contains(Int(cluster.subnetSize)) else {

@@ -13,7 +13,7 @@ import SwarmModel
 /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator.go`.
 struct NetworkAllocator: Sendable {
   /// The allocations of one network.
-  private struct Entry: Sendable {
+  private struct NetworkAllocation: Sendable {
     var isNodeLocal = false
     var isIngress = false
     var pools: [PoolID] = []
@@ -24,7 +24,7 @@ struct NetworkAllocator: Sendable {
 
   private var space: AddressSpace
   private var vxlans = VXLANIDAllocator()
-  private var entries = SortedMap<NetworkID, Entry>()
+  private var entries = SortedMap<NetworkID, NetworkAllocation>()
   private var services = SortedMap<ServiceID, SetMarker>()
   private var tasks = SortedMap<TaskID, SetMarker>()
   private var nodes = SortedMap<NodeOnNetwork, SetMarker>()
@@ -39,7 +39,7 @@ struct NetworkAllocator: Sendable {
   /// Allocates subnets, gateways and VXLAN IDs, preferring those that the network already has.
   mutating func allocate(_ network: inout Network) throws(AllocationError) {
     let driver = network.spec.driver?.name ?? ""
-    var entry = Entry(isIngress: network.spec.isIngress)
+    var entry = NetworkAllocation(isIngress: network.spec.isIngress)
     if network.isNodeLocal {
       entry.isNodeLocal = true
       network.driverState = Driver(name: driver)
@@ -53,7 +53,7 @@ struct NetworkAllocator: Sendable {
       let text = network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
       entry.vxlans = try vxlans.allocate(ipam.configs.count, preferring: text)
     } catch {
-      free(pools, ipam.configs)
+      releasePools(pools, ipam.configs)
       let subnet = if case .refused(_, let index) = error { ipam.configs[index].subnet } else { "" }
       throw .vxlan(error, subnet: subnet)
     }
@@ -74,7 +74,7 @@ struct NetworkAllocator: Sendable {
   mutating func deallocate(_ network: Network) -> Bool {
     guard let entry = entries.removeValue(network.id) else { return false }
     vxlans.release(entry.vxlans)
-    free(entry.pools, network.ipam?.configs ?? [])
+    releasePools(entry.pools, network.ipam?.configs ?? [])
     return true
   }
 
@@ -100,14 +100,14 @@ struct NetworkAllocator: Sendable {
         ipam.configs[index].subnet = pools[index].subnet.description
         if config.gateway.isEmpty { ipam.configs[index].gateway = gateway.address.description }
       } catch {
-        free(pools, Array(ipam.configs[..<index]))
+        releasePools(pools, Array(ipam.configs[..<index]))
         throw .addresses(error)
       }
     }
     return (ipam, pools)
   }
 
-  private mutating func free(_ pools: [PoolID], _ configs: [IPAMConfig]) {
+  private mutating func releasePools(_ pools: [PoolID], _ configs: [IPAMConfig]) {
     for (pool, config) in zip(pools, configs) {
       if let gateway = IPv4Address(config.gateway) { space.releaseAddress(gateway, in: pool) }
     }
@@ -142,7 +142,7 @@ struct NetworkAllocator: Sendable {
     var endpoint = service.endpoint ?? Endpoint()
     endpoint.spec = spec.endpoint
     if spec.endpoint?.mode == .dnsrr {
-      for address in endpoint.virtualIPs { release(address) }
+      for address in endpoint.virtualIPs { releaseVirtualIP(address) }
       endpoint.virtualIPs = []
       service.endpoint = endpoint
       services[service.id] = nil
@@ -154,10 +154,10 @@ struct NetworkAllocator: Sendable {
         let isWanted =
           isOnIngress(address) && spec.publishesByMesh || spec.joinedNetworks.contains { $0.targets(address.network) }
         if isWanted {
-          try reserve(&address)
+          try reserveVirtualIP(&address)
           kept.append(address)
         } else {
-          release(address)
+          releaseVirtualIP(address)
         }
       }
       // Docker overwrites the old list in place and searches only its original length, so a network that is listed
@@ -167,14 +167,14 @@ struct NetworkAllocator: Sendable {
       for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.targets($0.network) }) {
         guard let network = NetworkID(wanted.target) else { throw .notAnAddress(wanted.target) }
         var address = VirtualIP(network: network, addr: "")
-        try reserve(&address)
+        try reserveVirtualIP(&address)
         if kept.count < seen.count { seen[kept.count] = address }
         kept.append(address)
       }
     } catch {
       service.endpoint = endpoint
       releaseVirtualIPs(&service)
-      for address in kept { release(address) }
+      for address in kept { releaseVirtualIP(address) }
       throw error
     }
     services[service.id] = kept.isEmpty ? nil : SetMarker()
@@ -192,7 +192,7 @@ struct NetworkAllocator: Sendable {
       spec.endpoint?.mode != .dnsrr
       && spec.joinedNetworks.contains { wanted in !held.contains { wanted.targets($0.network) } }
     if !wantsMore { return false }
-    for var address in held { try? reserve(&address) }
+    for var address in held { try? reserveVirtualIP(&address) }
     services[service.id] = SetMarker()
     return true
   }
@@ -203,14 +203,14 @@ struct NetworkAllocator: Sendable {
   /// Frees a service's virtual addresses.
   mutating func releaseVirtualIPs(_ service: inout Service) {
     guard let held = service.endpoint?.virtualIPs else { return }
-    for address in held { release(address) }
+    for address in held { releaseVirtualIP(address) }
     service.endpoint?.virtualIPs = []
     services[service.id] = nil
   }
 
   private func isOnIngress(_ address: VirtualIP) -> Bool { entries[address.network]?.isIngress == true }
 
-  private mutating func reserve(_ address: inout VirtualIP) throws(AllocationError) {
+  private mutating func reserveVirtualIP(_ address: inout VirtualIP) throws(AllocationError) {
     guard let isNodeLocal = entries[address.network]?.isNodeLocal else { throw .unknownNetwork(address.network) }
     if isNodeLocal { return }
     var wanted: IPv4Interface?
@@ -219,12 +219,12 @@ struct NetworkAllocator: Sendable {
       if entries[address.network]?.endpoints.contains(given.key) == true { return }
       wanted = given
     }
-    guard let taken = try reserve(on: address.network, preferring: wanted?.address) else { throw .noVirtualIP }
+    guard let taken = try reserveAddress(on: address.network, preferring: wanted?.address) else { throw .noVirtualIP }
     address.addr = taken.description
   }
 
-  private mutating func release(_ address: VirtualIP) {
-    if let given = IPv4Interface(address.addr) { release(given, on: address.network) }
+  private mutating func releaseVirtualIP(_ address: VirtualIP) {
+    if let given = IPv4Interface(address.addr) { releaseAddress(given, on: address.network) }
   }
 
   // MARK: Tasks and nodes
@@ -234,7 +234,7 @@ struct NetworkAllocator: Sendable {
     if task.networks.isEmpty || !tasks.contains(task.id) { return false }
     return task.networks.allSatisfy { attachment in
       guard let entry = entries[attachment.network.value.id] else { return false }
-      return entry.isNodeLocal || holds(entry, attachment)
+      return entry.isNodeLocal || hasReservedAddress(entry, attachment)
     }
   }
 
@@ -246,9 +246,9 @@ struct NetworkAllocator: Sendable {
     for index in task.networks.indices {
       if entries[task.networks[index].network.value.id]?.isNodeLocal == true { continue }
       do {
-        try reserve(&task.networks[index])
+        try reserveAttachmentAddress(&task.networks[index])
       } catch {
-        for earlier in task.networks.indices.prefix(upTo: index) { release(&task.networks[earlier]) }
+        for earlier in task.networks.indices.prefix(upTo: index) { releaseAttachmentAddresses(&task.networks[earlier]) }
         throw error
       }
     }
@@ -258,19 +258,19 @@ struct NetworkAllocator: Sendable {
   /// Frees a task's addresses.
   mutating func deallocate(_ task: SwarmTask) {
     tasks[task.id] = nil
-    for var attachment in task.networks { release(&attachment) }
+    for var attachment in task.networks { releaseAttachmentAddresses(&attachment) }
   }
 
   /// Returns whether a node's address on a network is allocated.
   func isAllocated(_ attachment: NetworkAttachment, of node: NodeID) -> Bool {
     let network = attachment.network.value.id
     guard nodes.contains(NodeOnNetwork(node, network)), let entry = entries[network] else { return false }
-    return entry.isNodeLocal || holds(entry, attachment)
+    return entry.isNodeLocal || hasReservedAddress(entry, attachment)
   }
 
   /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
-    try reserve(&attachment)
+    try reserveAttachmentAddress(&attachment)
     nodes[NodeOnNetwork(node, attachment.network.value.id)] = SetMarker()
   }
 
@@ -278,16 +278,16 @@ struct NetworkAllocator: Sendable {
   mutating func deallocate(_ attachment: NetworkAttachment, of node: NodeID) {
     nodes[NodeOnNetwork(node, attachment.network.value.id)] = nil
     var attachment = attachment
-    release(&attachment)
+    releaseAttachmentAddresses(&attachment)
   }
 
-  private func holds(_ entry: Entry, _ attachment: NetworkAttachment) -> Bool {
+  private func hasReservedAddress(_ entry: NetworkAllocation, _ attachment: NetworkAttachment) -> Bool {
     guard let text = attachment.addresses.first, let given = IPv4Interface(text) else { return false }
     return entry.endpoints.contains(given.key)
   }
 
   /// Reserves one address for an attachment: the first available of those requested, or any if none is requested.
-  private mutating func reserve(_ attachment: inout NetworkAttachment) throws(AllocationError) {
+  private mutating func reserveAttachmentAddress(_ attachment: inout NetworkAttachment) throws(AllocationError) {
     let network = attachment.network.value.id
     guard entries.contains(network) else { throw .unknownNetwork(network) }
     let requested = attachment.addresses.isEmpty ? [""] : attachment.addresses
@@ -298,7 +298,7 @@ struct NetworkAllocator: Sendable {
         if text.includes(":") { continue }
         throw .notAnAddress(text)
       }
-      if let taken = try reserve(on: network, preferring: wanted) {
+      if let taken = try reserveAddress(on: network, preferring: wanted) {
         attachment.addresses = requested
         attachment.addresses[index] = taken.description
         return
@@ -307,11 +307,11 @@ struct NetworkAllocator: Sendable {
     throw .noAddress
   }
 
-  private mutating func release(_ attachment: inout NetworkAttachment) {
+  private mutating func releaseAttachmentAddresses(_ attachment: inout NetworkAttachment) {
     let network = attachment.network.value.id
     if entries[network]?.isNodeLocal != false { return }
     for text in attachment.addresses {
-      if let given = IPv4Interface(text) { release(given, on: network) }
+      if let given = IPv4Interface(text) { releaseAddress(given, on: network) }
     }
     attachment.addresses = []
   }
@@ -319,7 +319,7 @@ struct NetworkAllocator: Sendable {
   // MARK: One address
 
   /// Reserves an address from the first of a network's pools that can supply it; nil if no pool can.
-  private mutating func reserve(
+  private mutating func reserveAddress(
     on network: NetworkID, preferring wanted: IPv4Address?
   ) throws(AllocationError) -> IPv4Interface? {
     for (index, pool) in entries[existing: network].pools.enumerated() {
@@ -335,7 +335,7 @@ struct NetworkAllocator: Sendable {
   }
 
   /// Frees an address only if it was reserved as an endpoint, so a gateway that was requested by mistake stays.
-  private mutating func release(_ given: IPv4Interface, on network: NetworkID) {
+  private mutating func releaseAddress(_ given: IPv4Interface, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(given.key) }) ?? nil else { return }
     space.releaseAddress(given.address, in: entries[existing: network].pools[index])

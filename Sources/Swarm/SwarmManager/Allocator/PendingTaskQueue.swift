@@ -21,7 +21,7 @@ struct PendingTaskQueue: Sendable {
 
   func contains(_ id: TaskID) -> Bool { places.contains(id) }
 
-  func reason(of id: TaskID) -> AllocationError? { places[id].flatMap { entries[$0]?.reason } }
+  func allocationError(of id: TaskID) -> AllocationError? { places[id].flatMap { entries[$0]?.reason } }
 
   /// Returns the first entry after a queue position, or nil if there is none.
   func next(after place: UInt64?) -> (place: UInt64, entry: Entry)? {
@@ -29,7 +29,7 @@ struct PendingTaskQueue: Sendable {
     return nil
   }
 
-  mutating func put(_ entry: Entry) {
+  mutating func addOrUpdate(_ entry: Entry) {
     if let place = places[entry.id] {
       entries[place] = entry
       return
@@ -47,7 +47,7 @@ struct PendingTaskQueue: Sendable {
 
   /// Moves all entries of another queue to the end of this queue, in order.
   mutating func append(_ other: inout PendingTaskQueue) {
-    for (_, entry) in other.entries { put(entry) }
+    for (_, entry) in other.entries { addOrUpdate(entry) }
     other = PendingTaskQueue()
   }
 }

@@ -18,7 +18,7 @@ struct PortAllocator: Sendable {
       return service.spec.value.endpoint == nil && service.endpoint == nil
     }
     if wanted.ports.count != endpoint.ports.count { return false }
-    var held = HeldPorts(endpoint.ports, mode: .ingress)
+    var held = AllocatedPortSet(endpoint.ports, mode: .ingress)
     for port in wanted.ports where port.mode == .ingress && port.publishedPort != 0 {
       if held.remove(port) == nil { return false }
     }
@@ -35,7 +35,7 @@ struct PortAllocator: Sendable {
 
   /// Returns whether the spec has a host-mode published port that the service's endpoint does not list yet.
   func hostPortsNeedUpdate(_ service: Service) -> Bool {
-    var held = HeldPorts(service.endpoint?.ports ?? [], mode: .host)
+    var held = AllocatedPortSet(service.endpoint?.ports ?? [], mode: .host)
     for port in service.spec.value.endpoint?.ports ?? [] where port.mode == .host && port.publishedPort != 0 {
       if held.remove(port) == nil { return true }
     }
@@ -55,7 +55,7 @@ struct PortAllocator: Sendable {
   /// Allocates a service's ports, explicit ones first and then dynamic ones. Unchanged ports keep their numbers.
   mutating func allocate(_ service: inout Service) throws(AllocationError) {
     guard service.spec.value.endpoint != nil else { return }
-    let wanted = PortAllocator.reconciled(service)
+    let wanted = PortAllocator.portsToAllocate(service)
     release(&service)
     if wanted.isEmpty { return }
     var endpoint = service.endpoint ?? Endpoint()
@@ -90,10 +90,10 @@ struct PortAllocator: Sendable {
   ///
   /// A port keeps its number while name, protocol and target stay the same. Host-mode ports and those with numbers come
   /// first, then those without.
-  static func reconciled(_ service: Service) -> [PortConfig] {
+  static func portsToAllocate(_ service: Service) -> [PortConfig] {
     let wanted = service.spec.value.endpoint?.ports ?? []
     guard let endpoint = service.endpoint, endpoint.ports.count == wanted.count else { return wanted }
-    var held = HeldPorts(endpoint.ports, mode: .ingress)
+    var held = AllocatedPortSet(endpoint.ports, mode: .ingress)
     var result: [PortConfig] = []
     for port in wanted where port.mode != .ingress || port.publishedPort != 0 {
       if port.mode == .ingress { _ = held.remove(port) }
@@ -107,13 +107,13 @@ struct PortAllocator: Sendable {
 }
 
 /// Ports that a service holds, to be matched with those it wants.
-private struct HeldPorts {
+private struct AllocatedPortSet {
   private var portsByTarget: [UInt32: [PortConfig]] = [:]
 
   /// Collects the ports of one publish mode. If two ports are duplicates, the later port wins.
   init(_ all: [PortConfig], mode: PublishMode) {
     for port in all where port.mode == mode {
-      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasKey(of: port) }
+      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasSameKey(of: port) }
       portsByTarget[port.targetPort, default: []].append(port)
     }
   }
@@ -122,7 +122,7 @@ private struct HeldPorts {
   mutating func remove(_ request: PortConfig) -> PortConfig? {
     let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in
-      guard ports[index].hasKey(of: request) else { return false }
+      guard ports[index].hasSameKey(of: request) else { return false }
       return request.publishedPort == 0
         ? ports[index].publishedPort != 0 : ports[index].publishedPort == request.publishedPort
     }
@@ -132,7 +132,7 @@ private struct HeldPorts {
 }
 
 extension PortConfig {
-  fileprivate func hasKey(of other: PortConfig) -> Bool {
+  fileprivate func hasSameKey(of other: PortConfig) -> Bool {
     name == other.name && `protocol` == other.protocol && targetPort == other.targetPort
   }
   fileprivate var space: Int { Int(`protocol`.rawValue) }

@@ -31,7 +31,7 @@ struct AuthorityCertificate {
   }
 
   /// Parses all certificates in a PEM bundle; nil if any of them is invalid.
-  static func all(in pem: String) -> [AuthorityCertificate]? {
+  static func parseBundle(in pem: String) -> [AuthorityCertificate]? {
     var found: [AuthorityCertificate] = []
     for block in PEM.blocks(in: pem) {
       guard let certificate = AuthorityCertificate(der: block.bytes) else { return nil }
@@ -63,7 +63,7 @@ struct AuthorityCertificate {
   /// Cross-signs this certificate with another CA's key, and returns the result as PEM.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`CrossSignCACertificate`).
-  func signed(by key: P256.PrivateKey, issuer: [UInt8]) -> String {
+  func crossSignedPEM(by key: P256.PrivateKey, issuer: [UInt8]) -> String {
     var pieces = signed
     pieces[2] = DER.sequence(DER.ecdsaWithSHA256)
     pieces[3] = issuer
@@ -73,7 +73,7 @@ struct AuthorityCertificate {
   /// Creates a self-signed root certificate named `swarm-ca` that is valid for 20 years, and returns it as PEM.
   ///
   /// Source: cloudflare/cfssl `initca/initca.go`; moby/swarmkit `ca/certificates.go` (`CreateRootCA`).
-  static func root(key: P256.PrivateKey, serial: [UInt8], at now: Instant) -> String {
+  static func makeRootPEM(key: P256.PrivateKey, serial: [UInt8], at now: Instant) -> String {
     let name = CertificateDraft.name("swarm-ca")
     let minutes = (now.nanoseconds + 30_000_000_000) / 60_000_000_000
     let start = Epoch.fixed.date(.zero + .minutes(minutes) - .minutes(5))

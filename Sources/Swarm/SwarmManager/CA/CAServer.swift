@@ -48,7 +48,7 @@ public struct CAServer: LeaderComponent {
   static let signingTime = Duration.microseconds(1500)
 
   private struct IssueRequest: Sendable {
-    var ref: CallRef
+    var ref: ManagerCallID
     var csr: [UInt8]
     var role: NodeRole
     var availability: Availability
@@ -56,30 +56,30 @@ public struct CAServer: LeaderComponent {
   }
 
   private var requests: [IssueRequest] = []
-  private var answered: [(ref: CallRef, node: NodeID)] = []
+  private var answered: [(ref: ManagerCallID, node: NodeID)] = []
   /// The requests being signed and their completion times, earliest first. One that changes meanwhile is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
-  private var waiting: [(ref: CallRef, node: NodeID)] = []
+  private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
   /// Whether the first request in `signing` has reached its completion time.
   private var hasSigned = false
   /// Requests that an external authority should have signed.
   private var unsigned = SortedMap<NodeID, Bool>()
   private var retryAt: Instant?
   private var expiry = CAServer.defaultExpiry
-  private var rotation = RotationReconciler()
+  private var rotation = RootRotationReconciler()
   /// The pending replies, which the manager drains.
-  public private(set) var replies: [(ref: CallRef, reply: CAReply)] = []
+  public private(set) var replies: [(ref: ManagerCallID, reply: CAReply)] = []
 
   public init() {}
 
   /// Removes and returns the pending replies, in order.
-  public mutating func drainReplies() -> [(ref: CallRef, reply: CAReply)] {
+  public mutating func drainReplies() -> [(ref: ManagerCallID, reply: CAReply)] {
     defer { replies = [] }
     return replies
   }
 
   /// Handles a node's request for the root certificate, for a new certificate, or for a certificate request's status.
-  public mutating func serve(_ call: CACall, ref: CallRef, in store: Store) {
+  public mutating func handleCall(_ call: CACall, ref: ManagerCallID, in store: Store) {
     guard let cluster = store.cluster?.value else {
       replies.append((ref, .refused(ControlError(.aborted, "CA signer is still starting"))))
       return
@@ -96,7 +96,7 @@ public struct CAServer: LeaderComponent {
         requests.append(IssueRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
         return
       }
-      guard let role = role(of: token, cluster) else {
+      guard let role = grantedRole(of: token, cluster) else {
         let text = "A valid join token is necessary to join this cluster"
         replies.append((ref, .refused(ControlError(.invalidArgument, text))))
         return
@@ -109,13 +109,13 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Cancels a pending call whose client has disconnected.
-  public mutating func handleDisconnect(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: ManagerCallID) {
     waiting.removeAll { $0.ref == ref }
     requests.removeAll { $0.ref == ref }
   }
 
   /// Returns the role that a join token grants, or nil if it matches neither the manager nor the worker token.
-  private func role(of token: String, _ cluster: Cluster) -> NodeRole? {
+  private func grantedRole(of token: String, _ cluster: Cluster) -> NodeRole? {
     if token == cluster.joinTokens.manager { return .manager }
     return token == cluster.joinTokens.worker ? .worker : nil
   }
@@ -123,23 +123,23 @@ public struct CAServer: LeaderComponent {
   /// Resumes the certificate signing and root rotation that an earlier leader left unfinished.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     readExpiry(store)
-    rotation.rootChanged(in: store, at: now)
+    rotation.handleRootChanged(in: store, at: now)
     for (id, node) in store.nodes where mustSign(node.value) { beginSigning(id, at: now) }
   }
 
   /// Starts signing newly stored requests, and tracks the progress of a root rotation.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .node(_, let new?):
-      rotation.nodeChanged(new.value, in: store)
+      rotation.handleNodeChanged(new.value, in: store)
       if mustSign(new.value) { beginSigning(new.value.id, at: now) }
     case .node(let old?, nil):
-      rotation.nodeRemoved(old.value.id)
+      rotation.handleNodeRemoved(old.value.id)
       unsigned[old.value.id] = nil
     case .cluster(let old, let new):
       if old?.value.signingCA == new?.value.signingCA && old?.value.rootCA == new?.value.rootCA { return }
       readExpiry(store)
-      rotation.rootChanged(in: store, at: now)
+      rotation.handleRootChanged(in: store, at: now)
     default: break
     }
   }
@@ -157,8 +157,8 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Handles the rotation checks, signatures and retries that are due.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
-    rotation.wake(in: store, at: now)
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
+    rotation.handleDeadline(in: store, at: now)
     if let first = signing.first, first.done <= now { hasSigned = true }
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
@@ -167,7 +167,7 @@ public struct CAServer: LeaderComponent {
   }
 
   /// Replies to the status calls whose certificate requests have finished.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     replyToFinishedRequests(in: store)
   }
 
@@ -178,7 +178,7 @@ public struct CAServer: LeaderComponent {
 
   private mutating func replyToFinishedRequests(in store: Store) {
     if waiting.isEmpty { return }
-    var still: [(ref: CallRef, node: NodeID)] = []
+    var still: [(ref: ManagerCallID, node: NodeID)] = []
     for call in waiting {
       guard let node = store.nodes[call.node]?.value, let cluster = store.cluster?.value else {
         replies.append((call.ref, .refused(ControlError(.notFound, "NotFound"))))
@@ -200,21 +200,21 @@ public struct CAServer: LeaderComponent {
   public var wantsToWrite: Bool { !requests.isEmpty || hasSigned || rotation.wantsToWrite }
 
   /// Signs the stored requests that are due, advances a rotation, and stores new requests.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     let done = signing.prefix { $0.done <= tx.now }
     var signed = SortedMap<NodeID, Bool>()
     var count = 0
     for (id, _) in done where !tx.isFull {
-      if !signed.contains(id) { sign(id, &tx) }
+      if !signed.contains(id) { signCertificate(id, &tx) }
       signed[id] = true
       count += 1
     }
     signing.removeFirst(count)
     hasSigned = count < done.count
-    rotation.transact(&tx, rng: &rng)
+    rotation.writeChanges(&tx, rng: &rng)
     while !requests.isEmpty && !tx.isFull {
       let request = requests.removeFirst()
-      if let node = store(request, &tx, rng: &rng) { answered.append((request.ref, node)) }
+      if let node = storeRequest(request, &tx, rng: &rng) { answered.append((request.ref, node)) }
     }
   }
 
@@ -224,7 +224,7 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func store(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID? {
+  private mutating func storeRequest(_ request: IssueRequest, _ tx: inout Transaction, rng: inout SeededRNG) -> NodeID? {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
         let text = "node \(id) not found when attempting to renew certificate"
@@ -253,7 +253,7 @@ public struct CAServer: LeaderComponent {
     return node.id
   }
 
-  private mutating func sign(_ id: NodeID, _ tx: inout Transaction) {
+  private mutating func signCertificate(_ id: NodeID, _ tx: inout Transaction) {
     guard let cluster = tx.store.cluster?.value, var node = tx.store.nodes[id]?.value,
       mustSign(node) || node.certificate.state == .issued
     else { return }

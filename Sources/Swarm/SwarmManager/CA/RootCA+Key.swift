@@ -8,7 +8,7 @@ extension RootCA {
     self.init()
     let key = P256.PrivateKey(rng: &rng)
     self.key = key.bytes
-    setCertificate(AuthorityCertificate.root(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
+    setCertificate(AuthorityCertificate.makeRootPEM(key: key, serial: CertificateDraft.serial(of: key.bytes), at: now))
   }
 
   /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.
@@ -22,7 +22,7 @@ extension RootCA {
   private mutating func setCertificate(_ certificate: String) {
     self.certificate = certificate
     digest = hexText(SHA256.digest(certificate.utf8))
-    guard let first = AuthorityCertificate.all(in: certificate)?.first else { return }
+    guard let first = AuthorityCertificate.parseBundle(in: certificate)?.first else { return }
     subject = first.subject
     publicKey = first.publicKeyInfo
   }
@@ -34,8 +34,8 @@ extension RootCA {
 
   /// Cross-signs another CA's certificate, so that nodes that trust this CA also trust the other. Returns an empty
   /// string if this CA's key type cannot sign.
-  func crossSigned(_ other: AuthorityCertificate) -> String {
-    signer.map { other.signed(by: $0, issuer: subject) } ?? ""
+  func crossSign(_ other: AuthorityCertificate) -> String {
+    signer.map { other.crossSignedPEM(by: $0, issuer: subject) } ?? ""
   }
 
   /// SHA-256 of the certificate.
@@ -47,5 +47,5 @@ extension RootCA {
   }
 
   /// Generates a join token with this root's digest and a new secret.
-  public func joinToken(rng: inout SeededRNG) -> String { JoinToken(root: self, rng: &rng).text }
+  public func makeJoinToken(rng: inout SeededRNG) -> String { JoinToken(root: self, rng: &rng).text }
 }

@@ -23,11 +23,11 @@ enum RootRotation {
     if !spec.signingCAKey.isEmpty && certificate.isEmpty { throw .signingCertMissing }
     if certificate.isEmpty {
       if cluster.lastForcedRotation != spec.forceRotate {
-        begin(RootCA(at: now, rng: &rng), in: &cluster)
+        beginRotation(RootCA(at: now, rng: &rng), in: &cluster)
       }
       return
     }
-    let next = try authority(certificate, key: spec.signingCAKey, at: now)
+    let next = try validatedRootCA(certificate, key: spec.signingCAKey, at: now)
     if certificate == cluster.rootCA.certificate {
       cluster.rootCA.key = next.key
       cluster.nextRootCA = nil
@@ -35,24 +35,24 @@ enum RootRotation {
     } else if certificate == cluster.nextRootCA?.certificate {
       cluster.nextRootCA?.key = next.key
     } else {
-      guard AuthorityCertificate.all(in: certificate)?.first?.mayIssue == true else { throw .notCrossSigned }
-      begin(next, in: &cluster)
+      guard AuthorityCertificate.parseBundle(in: certificate)?.first?.mayIssue == true else { throw .notCrossSigned }
+      beginRotation(next, in: &cluster)
     }
     cluster.lastForcedRotation = spec.forceRotate
   }
 
-  private static func begin(_ next: RootCA, in cluster: inout Cluster) {
+  private static func beginRotation(_ next: RootCA, in cluster: inout Cluster) {
     cluster.nextRootCA = next
     cluster.crossSigned =
-      AuthorityCertificate.all(in: next.certificate)?.first.map { cluster.rootCA.crossSigned($0) } ?? ""
+      AuthorityCertificate.parseBundle(in: next.certificate)?.first.map { cluster.rootCA.crossSign($0) } ?? ""
     cluster.lastForcedRotation = cluster.spec.forceRotate
   }
 
   /// Validates a user-supplied certificate and key, and returns them as a root CA.
-  private static func authority(
+  private static func validatedRootCA(
     _ certificate: String, key: String, at now: Instant
   ) throws(ControlError) -> RootCA {
-    guard let bundle = AuthorityCertificate.all(in: certificate), let first = bundle.first,
+    guard let bundle = AuthorityCertificate.parseBundle(in: certificate), let first = bundle.first,
       let authority = RootCA(certificate: certificate, key: key)
     else { throw .unreadableRoot }
     let today = Epoch.fixed.date(now)
@@ -66,45 +66,45 @@ enum RootRotation {
     }
     if bundle.count > 1 { throw .severalRoots }
     if first.notAfter < today + minimumValidity { throw .rootExpiresTooSoon }
-    if key.isEmpty { throw .noExternalAuthority("desired") }
+    if key.isEmpty { throw .noReachableExternalCA("desired") }
     return authority
   }
 }
 
 extension ControlError {
-  private static func invalid(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
+  private static func invalidArgumentError(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
 
   /// A signing key was given without its certificate.
-  static let signingCertMissing = invalid(
+  static let signingCertMissing = invalidArgumentError(
     "if a signing CA key is provided, the signing CA cert must also be provided")
   /// A certificate that cannot be read. The text is cfssl's, whose errors print themselves as JSON.
-  static let unreadableRoot = invalid(
+  static let unreadableRoot = invalidArgumentError(
     "invalid root certificates: {\"code\":1003,\"message\":\"Failed to parse certificate\"}")
   /// The certificate's signature algorithm is not supported.
   static func unsupportedAlgorithm(_ name: String) -> ControlError {
-    invalid("unsupported signature algorithm: \(name)")
+    invalidArgumentError("unsupported signature algorithm: \(name)")
   }
   /// The root certificate has expired.
   static func expiredRoot(until end: Timestamp, now: Timestamp) -> ControlError {
-    invalid(
+    invalidArgumentError(
       "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid: "
         + "current time \(now.rfc3339) is after \(end.rfc3339)")
   }
   /// The private key cannot be parsed.
-  static let malformedKey = invalid(
+  static let malformedKey = invalidArgumentError(
     "malformed private key: {\"code\":2003,\"message\":\"Failed to parse private key\"}")
   /// A key that belongs to another certificate.
-  static let keyMismatch = invalid("certificate key mismatch")
+  static let keyMismatch = invalidArgumentError("certificate key mismatch")
   /// A bundle instead of one certificate.
-  static let severalRoots = invalid("the desired CA certificate cannot contain multiple certificates")
+  static let severalRoots = invalidArgumentError("the desired CA certificate cannot contain multiple certificates")
   /// The root certificate expires in less than a year.
-  static let rootExpiresTooSoon = invalid("CA certificate expires too soon")
+  static let rootExpiresTooSoon = invalidArgumentError("CA certificate expires too soon")
   /// The current root CA cannot cross-sign the new root certificate.
   static let notCrossSigned = ControlError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
   /// A certificate without a key needs an external authority, and none can be reached.
-  static func noExternalAuthority(_ which: String) -> ControlError {
-    invalid(
+  static func noReachableExternalCA(_ which: String) -> ControlError {
+    invalidArgumentError(
       "there must be at least one valid, reachable external CA corresponding to the \(which) CA certificate")
   }
 }

@@ -8,7 +8,7 @@ import SwarmStore
 /// A node that is down is waited for; removing it lets the rotation end.
 ///
 /// Source: moby/swarmkit `ca/reconciler.go`.
-struct RotationReconciler: Sendable {
+struct RootRotationReconciler: Sendable {
   static let interval = Duration.seconds(3)
   static let batchSize = 30
 
@@ -23,7 +23,7 @@ struct RotationReconciler: Sendable {
   var wantsToWrite: Bool { !toRotate.isEmpty || isFinishing }
 
   /// Handles a change of the root CA, including the start or end of a rotation.
-  mutating func rootChanged(in store: Store, at now: Instant) {
+  mutating func handleRootChanged(in store: Store, at now: Instant) {
     guard let cluster = store.cluster?.value else { return }
     if let issuer, issuer.subject == cluster.signingCA.subject, issuer.publicKey == cluster.signingCA.publicKey {
       return
@@ -38,20 +38,20 @@ struct RotationReconciler: Sendable {
     nextCheck = now
   }
 
-  mutating func nodeChanged(_ node: Node, in store: Store) {
+  mutating func handleNodeChanged(_ node: Node, in store: Store) {
     if store.cluster?.value.nextRootCA != nil { updateConvergence(node) }
   }
 
-  mutating func nodeRemoved(_ node: NodeID) { unconverged[node] = nil }
+  mutating func handleNodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
   private mutating func updateConvergence(_ node: Node) {
     guard let issuer else { return }
     unconverged[node.id] = node.description?.trust.isIssued(by: issuer) == true ? nil : true
   }
 
-  mutating func wake(in store: Store, at now: Instant) {
+  mutating func handleDeadline(in store: Store, at now: Instant) {
     guard let due = nextCheck, due <= now else { return }
-    nextCheck = now + RotationReconciler.interval
+    nextCheck = now + RootRotationReconciler.interval
     if unconverged.isEmpty {
       isFinishing = true
       return
@@ -62,10 +62,10 @@ struct RotationReconciler: Sendable {
       case .unknown, .issued, .failed: true
       }
     }
-    toRotate = Array(idle.prefix(RotationReconciler.batchSize))
+    toRotate = Array(idle.prefix(RootRotationReconciler.batchSize))
   }
 
-  mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !toRotate.isEmpty && !tx.isFull {
       guard var node = tx.store.nodes[toRotate.removeFirst()]?.value else { continue }
       node.certificate.state = .rotate
@@ -78,8 +78,8 @@ struct RotationReconciler: Sendable {
     cluster.rootCA = next
     cluster.nextRootCA = nil
     cluster.crossSigned = ""
-    cluster.joinTokens.worker = next.joinToken(rng: &rng)
-    cluster.joinTokens.manager = next.joinToken(rng: &rng)
+    cluster.joinTokens.worker = next.makeJoinToken(rng: &rng)
+    cluster.joinTokens.manager = next.makeJoinToken(rng: &rng)
     tx.put(cluster)
   }
 }

@@ -26,12 +26,12 @@ public struct Constraint: Sendable, Equatable {
 
   /// Parses a constraint expression.
   public init(_ text: String) throws(ConstraintError) {
-    guard let (left, op, right) = Constraint.split(text) else { throw .noOperator }
-    key = trimmed(left)
-    value = trimmed(right)
+    guard let (left, op, right) = Constraint.splitAtOperator(text) else { throw .noOperator }
+    key = trimmingWhitespace(left)
+    value = trimmingWhitespace(right)
     self.op = op
-    if !Constraint.isKey(key) { throw .badKey(key) }
-    if !Constraint.isValue(value) { throw .badValue(value) }
+    if !Constraint.isValidKey(key) { throw .badKey(key) }
+    if !Constraint.isValidValue(value) { throw .badValue(value) }
   }
 
   /// Parses a list of constraint expressions, and throws at the first invalid one.
@@ -43,33 +43,33 @@ public struct Constraint: Sendable, Equatable {
 
   /// Returns the constraints of a placement, or none if they cannot be parsed: the control API has already validated
   /// them, and swarmkit's orchestrators ignore the error too.
-  public static func of(_ placement: Placement?) -> [Constraint] {
+  public static func parseAll(_ placement: Placement?) -> [Constraint] {
     (try? parse(placement?.constraints ?? [])) ?? []
   }
 
   /// Returns whether the node satisfies this constraint.
   public func allows(_ node: Node) -> Bool {
-    let key = lowercased(key)
+    let key = asciiLowercased(key)
     switch key {
-    case "node.id": return matches(for: node.id.description)
-    case "node.hostname": return matches(for: node.hostname)
+    case "node.id": return matchesValue(for: node.id.description)
+    case "node.hostname": return matchesValue(for: node.hostname)
     case "node.ip": return matchesAddress(node.status.addr)
-    case "node.role": return matches(for: node.role.word)
-    case "node.platform.os": return matches(for: node.description?.os ?? "")
-    case "node.platform.arch": return matches(for: node.description?.architecture ?? "")
+    case "node.role": return matchesValue(for: node.role.word)
+    case "node.platform.os": return matchesValue(for: node.description?.os ?? "")
+    case "node.platform.arch": return matchesValue(for: node.description?.architecture ?? "")
     default: break
     }
     if let label = labelName(after: "node.labels.", in: key) {
-      return matches(for: node.spec.annotations.labels[label] ?? "")
+      return matchesValue(for: node.spec.annotations.labels[label] ?? "")
     }
     if let label = labelName(after: "engine.labels.", in: key) {
-      return matches(for: node.description?.engineLabels[label] ?? "")
+      return matchesValue(for: node.description?.engineLabels[label] ?? "")
     }
     return false
   }
 
-  private func matches(for actual: String) -> Bool {
-    (lowercased(actual) == lowercased(value)) == (op == .equal)
+  private func matchesValue(for actual: String) -> Bool {
+    (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
   }
 
   /// Matches a node's IP address. A value that is neither an address nor a subnet never matches, not even with `!=`.
@@ -86,7 +86,7 @@ public struct Constraint: Sendable, Equatable {
     return String(key.dropFirst(prefix.count))
   }
 
-  private static func split(_ text: String) -> (Substring, Operator, Substring)? {
+  private static func splitAtOperator(_ text: String) -> (Substring, Operator, Substring)? {
     for (sign, op) in [("==", Operator.equal), ("!=", Operator.notEqual)] {
       let bytes = Array(text.utf8)
       let wanted = Array(sign.utf8)
@@ -98,13 +98,13 @@ public struct Constraint: Sendable, Equatable {
     return nil
   }
 
-  private static func isKey(_ text: String) -> Bool {
+  private static func isValidKey(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     guard bytes.count >= 2, let first = bytes.first, isLetter(first) || first == UInt8(ascii: "_") else { return false }
     return bytes.dropFirst().allSatisfy { isLetter($0) || isDigit($0) || "-_.".utf8.contains($0) }
   }
 
-  private static func isValue(_ text: String) -> Bool {
+  private static func isValidValue(_ text: String) -> Bool {
     !text.isEmpty
       && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || ":-_ \t\n\u{0C}\r.*()?+[]\\^$|/".utf8.contains($0) }
   }
@@ -140,11 +140,11 @@ private func isLetter(_ byte: UInt8) -> Bool {
 private func isDigit(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "0") && byte <= UInt8(ascii: "9") }
 
 /// Lowercases ASCII letters only, because constraints cannot contain other letters.
-private func lowercased(_ text: String) -> String {
+private func asciiLowercased(_ text: String) -> String {
   String(decoding: text.utf8.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }, as: UTF8.self)
 }
 
-private func trimmed(_ text: Substring) -> String {
+private func trimmingWhitespace(_ text: Substring) -> String {
   var scalars = text.unicodeScalars
   while let first = scalars.first, first.properties.isWhitespace { scalars.removeFirst() }
   while let last = scalars.last, last.properties.isWhitespace { scalars.removeLast() }

@@ -7,7 +7,7 @@ import SwarmStore
 /// node.
 ///
 /// Source: moby/swarmkit `manager/resourceapi/allocator.go`.
-enum AttachmentWrites {
+enum AttachmentWriteHandler {
   static func prepareCreate(
     of request: AttachmentRequest, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
@@ -45,7 +45,7 @@ enum AttachmentWrites {
 
   static func remove(_ id: TaskID, node: NodeID, in tx: inout Transaction) throws(ControlError) -> ControlReply {
     guard let task = tx.store.tasks[id]?.value else { throw .attachmentNotFound(id) }
-    if task.nodeID != node { throw .attachmentElsewhere(id) }
+    if task.nodeID != node { throw .attachmentOnOtherNode(id) }
     tx.remove(id, by: .controlAPI)
     return .done
   }

@@ -6,9 +6,9 @@ import SwarmStore
 /// Updates the cluster object. Tokens and keys are rotated in the transaction that writes the spec.
 ///
 /// Source: moby/swarmkit `manager/controlapi/cluster.go`, `ca/config.go` (`GenerateJoinToken`), `manager/encryption`.
-enum ClusterWrites {
-  static func update(
-    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotation, in store: Store
+enum ClusterWriteHandler {
+  static func prepareUpdate(
+    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotationOptions, in store: Store
   ) throws(APIError) -> ControlWrite {
     guard store.cluster != nil else { throw .notInSwarm }
     try convertingToAPIError { () throws(ControlError) in
@@ -19,14 +19,14 @@ enum ClusterWrites {
   }
 
   static func update(
-    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotation, in tx: inout Transaction, rng: inout SeededRNG
+    _ spec: ClusterSpec, version: UInt64, _ rotation: KeyRotationOptions, in tx: inout Transaction, rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     guard var cluster = tx.store.cluster?.value else { throw .clusterNotFound("default") }
     let known = cluster.meta.version
     cluster.spec = spec
-    NodeWrites.dropExpired(from: &cluster.blacklist, at: tx.now)
-    if rotation.workerToken { cluster.joinTokens.worker = cluster.rootCA.joinToken(rng: &rng) }
-    if rotation.managerToken { cluster.joinTokens.manager = cluster.rootCA.joinToken(rng: &rng) }
+    NodeWriteHandler.removeExpiredCertificates(from: &cluster.blacklist, at: tx.now)
+    if rotation.workerToken { cluster.joinTokens.worker = cluster.rootCA.makeJoinToken(rng: &rng) }
+    if rotation.managerToken { cluster.joinTokens.manager = cluster.rootCA.makeJoinToken(rng: &rng) }
     try RootRotation.apply(to: &cluster, at: tx.now, rng: &rng)
     guard known == version else { throw .updateOutOfSequence }
     if !spec.autoLockManagers {

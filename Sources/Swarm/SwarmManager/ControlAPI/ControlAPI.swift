@@ -22,14 +22,14 @@ public struct ControlAPI: LeaderComponent {
   private struct QueuedCall: Sendable {
     let id: ControlCallID
     let write: ControlWrite
-    let raft: RaftView
+    let raft: RaftMembershipView
   }
 
   /// The queued writes, oldest first.
   private var queue: [QueuedCall] = []
   /// The response to the write that is being committed. The store accepts only one proposal at a time.
-  private var written: ControlAnswer?
-  private var answers: [ControlAnswer] = []
+  private var written: ControlCallResult?
+  private var answers: [ControlCallResult] = []
   /// Whether a cluster without configured address pools is shown with the default pool. A leader that initialized the
   /// swarm with an empty list shows that empty list, for as long as it stays the leader.
   ///
@@ -42,24 +42,24 @@ public struct ControlAPI: LeaderComponent {
 
   /// Submits a request. Its response appears in `takeAnswers()`, either immediately or after a later commit.
   public mutating func submit(
-    _ id: ControlCallID, _ request: ControlRequest, raft: RaftView, in store: Store, rng: inout SeededRNG
+    _ id: ControlCallID, _ request: ControlRequest, raft: RaftMembershipView, in store: Store, rng: inout SeededRNG
   ) {
     do throws(APIError) {
       if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(
         to: request)
       {
-        answers.append(ControlAnswer(id, .success(reply)))
+        answers.append(ControlCallResult(id, .success(reply)))
       } else {
         let write = try ControlWrite(request, in: store, taskLimit: taskLimit, rng: &rng)
         queue.append(QueuedCall(id: id, write: write, raft: raft))
       }
     } catch {
-      answers.append(ControlAnswer(id, .failure(error)))
+      answers.append(ControlCallResult(id, .failure(error)))
     }
   }
 
   /// Removes and returns the completed responses, in order of completion.
-  public mutating func takeAnswers() -> [ControlAnswer] {
+  public mutating func takeAnswers() -> [ControlCallResult] {
     defer { answers = [] }
     return answers
   }
@@ -68,23 +68,23 @@ public struct ControlAPI: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Does nothing, because every call reads the current store.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Whether a write is queued and no other write is being committed.
   public var wantsToWrite: Bool { !queue.isEmpty && written == nil }
 
   /// Performs the oldest queued write. Earlier calls that fail or change nothing are answered immediately.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while written == nil, !queue.isEmpty {
       let call = queue.removeFirst()
       let before = tx.changes.count
       do throws(ControlError) {
         let reply = try call.write.perform(in: &tx, raft: call.raft, rng: &rng)
-        let answer = ControlAnswer(call.id, .success(reply))
+        let answer = ControlCallResult(call.id, .success(reply))
         if tx.changes.count > before { written = answer } else { answers.append(answer) }
       } catch {
         precondition(tx.changes.count == before, "a refused write left changes behind: \(error.text)")
-        answers.append(ControlAnswer(call.id, .failure(APIError(error))))
+        answers.append(ControlCallResult(call.id, .failure(APIError(error))))
       }
     }
   }

@@ -20,8 +20,8 @@ public struct NodeFilter: Sendable, Equatable {
   public init() {}
 
   func includes(_ node: Node) -> Bool {
-    matches(node.id.description, prefixes: idPrefixes)
-      && (namePrefixes.isEmpty || node.description != nil && matches(node.hostname, prefixes: namePrefixes))
+    matchesAnyPrefix(node.id.description, prefixes: idPrefixes)
+      && (namePrefixes.isEmpty || node.description != nil && matchesAnyPrefix(node.hostname, prefixes: namePrefixes))
       && (engineLabels.isEmpty || node.description.map { containsLabels($0.engineLabels, engineLabels) } ?? false)
       && containsLabels(node.spec.annotations.labels, nodeLabels)
       && (roles.isEmpty || roles.contains(node.role))
@@ -45,7 +45,7 @@ public struct ServiceFilter: Sendable, Equatable {
 
   func includes(_ service: Service) -> Bool {
     let spec = service.spec.value
-    return matches(service.id.description, prefixes: idPrefixes) && matches(spec.name, prefixes: namePrefixes)
+    return matchesAnyPrefix(service.id.description, prefixes: idPrefixes) && matchesAnyPrefix(spec.name, prefixes: namePrefixes)
       && containsLabels(spec.annotations.labels, labels) && (modes.isEmpty || modes.contains(spec.mode.word))
       && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.filterName))
   }
@@ -76,15 +76,15 @@ public struct TaskFilter: Sendable, Equatable {
     if !nodes.isEmpty, !(task.nodeID.map(nodes.contains) ?? false) { return false }
     if !desiredStates.isEmpty && !desiredStates.contains(task.desiredState) { return false }
     if !runtimes.isEmpty && !runtimes.contains(task.spec.runtime.filterName) { return false }
-    if !matches(task.id.description, prefixes: idPrefixes) { return false }
-    if !matches(task.name, prefixes: namePrefixes) { return false }
+    if !matchesAnyPrefix(task.id.description, prefixes: idPrefixes) { return false }
+    if !matchesAnyPrefix(task.name, prefixes: namePrefixes) { return false }
     if !containsLabels(task.serviceSpec.value.annotations.labels, labels) { return false }
-    return !isUpToDate || isCurrent(task, in: store)
+    return !isUpToDate || matchesCurrentSpec(task, in: store)
   }
 
-  private func isCurrent(_ task: SwarmTask, in store: Store) -> Bool {
+  private func matchesCurrentSpec(_ task: SwarmTask, in store: Store) -> Bool {
     guard let service = task.serviceID.flatMap({ store.services[$0] }) else { return false }
-    return !isDirty(task, of: service.value, on: task.nodeID.flatMap { store.nodes[$0]?.value })
+    return !isTaskOutdated(task, of: service.value, on: task.nodeID.flatMap { store.nodes[$0]?.value })
   }
 }
 
@@ -100,7 +100,7 @@ public struct NetworkFilter: Sendable, Equatable {
   public init() {}
 
   func includes(_ network: Network) -> Bool {
-    (includesPredefined || !network.isPredefined) && matches(network.id.description, prefixes: idPrefixes)
+    (includesPredefined || !network.isPredefined) && matchesAnyPrefix(network.id.description, prefixes: idPrefixes)
       && (names.isEmpty || names.contains(network.spec.annotations.name))
   }
 }
@@ -139,7 +139,7 @@ extension TaskRuntime {
 }
 
 /// Returns whether the text has any of the prefixes, or there are none. The text is lazy because task lists are long.
-private func matches(_ text: @autoclosure () -> String, prefixes: [String]) -> Bool {
+private func matchesAnyPrefix(_ text: @autoclosure () -> String, prefixes: [String]) -> Bool {
   if prefixes.isEmpty { return true }
   let text = text()
   return prefixes.contains { text.hasPrefix($0) }

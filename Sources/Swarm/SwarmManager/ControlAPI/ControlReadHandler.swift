@@ -6,42 +6,42 @@ import SwarmStore
 /// Answers read-only control API requests from the current store.
 struct ControlReadHandler {
   let store: Store
-  let raft: RaftView
+  let raft: RaftMembershipView
   let showsDefaultPool: Bool
 
   /// Returns the reply to a read request, or nil if the request is a write.
   func reply(to request: ControlRequest) throws(APIError) -> ControlReply? {
     let lookup = ObjectResolver(store: store)
     switch request {
-    case .getNode(let text): return .node(report(try lookup.node(text)))
+    case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
     case .listNodes(let filter):
-      return .nodes(candidates(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(report))
+      return .nodes(candidateObjects(store.nodes, filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
     case .getService(let text, let insertDefaults):
-      let service = try lookup.service(text)
+      let service = try lookup.findService(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)
-    case .listServices(let filter, let withStatus): return .services(services(filter, withStatus: withStatus))
-    case .getTask(let text): return .task(try lookup.task(text))
-    case .listTasks(let filter): return .tasks(try tasks(filter, lookup))
-    case .getNetwork(let text): return .network(try lookup.network(text))
+    case .listServices(let filter, let withStatus): return .services(listServices(filter, withStatus: withStatus))
+    case .getTask(let text): return .task(try lookup.findTask(text))
+    case .listTasks(let filter): return .tasks(try listTasks(filter, lookup))
+    case .getNetwork(let text): return .network(try lookup.findNetwork(text))
     case .listNetworks(let filter):
-      return .networks(candidates(store.networks, filter.idPrefixes).filter { filter.includes($0.value) })
-    case .getSecret(let text): return .secret(try lookup.secret(text))
+      return .networks(candidateObjects(store.networks, filter.idPrefixes).filter { filter.includes($0.value) })
+    case .getSecret(let text): return .secret(try lookup.findSecret(text))
     case .listSecrets(let filter):
       return .secrets(
         store.secrets.values.filter {
           !$0.value.isInternal && filter.includes(id: $0.value.id.description, $0.value.annotations)
         })
-    case .getConfig(let text): return .config(try lookup.config(text))
+    case .getConfig(let text): return .config(try lookup.findConfig(text))
     case .listConfigs(let filter):
       return .configs(
         store.configs.values.filter { filter.includes(id: $0.value.id.description, $0.value.annotations) })
-    case .getVolume(let text): return .volume(try lookup.volume(text))
+    case .getVolume(let text): return .volume(try lookup.findVolume(text))
     case .listVolumes: return .volumes(store.volumes.values)
-    case .getCluster: return .cluster(try cluster())
-    case .getUnlockKey: return .unlockKey(try cluster().value.unlockKey)
+    case .getCluster: return .cluster(try clusterForDisplay())
+    case .getUnlockKey: return .unlockKey(try clusterForDisplay().value.unlockKey)
     case .summarize:
       let managers = store.nodes.keys.count { raft.member(on: $0) != nil }
-      return .summary(SwarmSummary(cluster: try cluster(), nodes: store.nodes.count, managers: managers))
+      return .summary(SwarmSummary(cluster: try clusterForDisplay(), nodes: store.nodes.count, managers: managers))
     case .updateNode, .removeNode, .createService, .updateService, .removeService, .removeTask, .createNetwork,
       .removeNetwork, .createSecret, .updateSecret, .removeSecret, .createConfig, .updateConfig, .removeConfig,
       .createVolume, .updateVolume, .removeVolume, .updateCluster, .initializeCluster, .attachNetwork, .detachNetwork:
@@ -49,48 +49,48 @@ struct ControlReadHandler {
     }
   }
 
-  private func report(_ node: Shared<Node>) -> NodeReport {
+  private func makeNodeReport(_ node: Shared<Node>) -> NodeReport {
     NodeReport(node, manager: raft.member(on: node.value.id))
   }
 
-  private func services(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceReport] {
-    candidates(store.services, filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
+  private func listServices(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceReport] {
+    candidateObjects(store.services, filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
       ServiceReport(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
   }
 
   /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
-  private func tasks(_ filter: TaskFilter, _ lookup: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
+  private func listTasks(_ filter: TaskFilter, _ lookup: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
     var services: [ServiceID] = []
-    for text in filter.services { services.append(try lookup.service(text).value.id) }
+    for text in filter.services { services.append(try lookup.findService(text).value.id) }
     var nodes: [NodeID] = []
-    for text in filter.nodes { nodes.append(try lookup.node(text).value.id) }
+    for text in filter.nodes { nodes.append(try lookup.findNode(text).value.id) }
     // The narrowest index first: a progress display asks for one service's tasks five times a second.
     let candidates: [Shared<SwarmTask>]
     if !services.isEmpty {
-      candidates = merged(services.map { store.tasks(of: $0) })
+      candidates = mergeTaskLists(services.map { store.tasks(of: $0) })
     } else if !nodes.isEmpty {
-      candidates = merged(nodes.map { store.tasks(on: $0) })
+      candidates = mergeTaskLists(nodes.map { store.tasks(on: $0) })
     } else {
-      candidates = self.candidates(store.tasks, filter.idPrefixes)
+      candidates = self.candidateObjects(store.tasks, filter.idPrefixes)
     }
     return candidates.filter { filter.includes($0.value, services: services, nodes: nodes, in: store) }
   }
 
   /// Merges task lists into one list sorted by ID, without duplicates.
-  private func merged(_ lists: [[Shared<SwarmTask>]]) -> [Shared<SwarmTask>] {
+  private func mergeTaskLists(_ lists: [[Shared<SwarmTask>]]) -> [Shared<SwarmTask>] {
     if lists.count == 1 { return lists[0] }
     return SortedMap(lists.joined().map { ($0.value.id, $0) }).values
   }
 
   /// Returns the objects to filter: a range of the table if there is exactly one ID prefix, otherwise all objects.
-  private func candidates<Object: StoreObject>(
+  private func candidateObjects<Object: StoreObject>(
     _ table: SortedMap<ID<Object.Tag>, Shared<Object>>, _ prefixes: [String]
   ) -> [Shared<Object>] {
-    prefixes.count == 1 ? ObjectResolver.scan(table, prefix: prefixes[0]) : table.values
+    prefixes.count == 1 ? ObjectResolver.findByIDPrefix(table, prefix: prefixes[0]) : table.values
   }
 
-  private func cluster() throws(APIError) -> Shared<Cluster> {
+  private func clusterForDisplay() throws(APIError) -> Shared<Cluster> {
     guard let cluster = store.cluster else { throw .notInSwarm }
     if !showsDefaultPool || !cluster.value.defaultAddressPool.isEmpty { return cluster }
     var shown = cluster.value

@@ -52,9 +52,9 @@ public enum ControlReply: Sendable {
 public struct NodeReport: Sendable, Equatable {
   public var node: Shared<Node>
   /// The node's Raft membership; nil if the node is not a manager.
-  public var manager: RaftView.Member?
+  public var manager: RaftMembershipView.Member?
 
-  public init(_ node: Shared<Node>, manager: RaftView.Member? = nil) {
+  public init(_ node: Shared<Node>, manager: RaftMembershipView.Member? = nil) {
     self.node = node
     self.manager = manager
   }
@@ -97,7 +97,7 @@ public struct ControlCallID: Hashable, Comparable, Sendable {
 }
 
 /// The reply or error for one control API call.
-public struct ControlAnswer: Sendable {
+public struct ControlCallResult: Sendable {
   public var id: ControlCallID
   public var result: Result<ControlReply, APIError>
 

@@ -78,7 +78,7 @@ public enum ControlRequest: Sendable {
   /// Inspects the cluster object.
   case getCluster
   /// Replaces the cluster's spec and rotates the requested tokens and keys.
-  case updateCluster(version: UInt64, ClusterSettings, KeyRotation)
+  case updateCluster(version: UInt64, ClusterSettings, KeyRotationOptions)
   /// Merges settings into the cluster's spec: the last step of `swarm init`.
   case initializeCluster(ClusterSettings)
   /// Returns the key that unlocks managers.
@@ -242,7 +242,7 @@ public struct ClusterSettings: Sendable, Equatable {
 }
 
 /// The join tokens and unlock key that a cluster update rotates.
-public struct KeyRotation: Sendable, Equatable {
+public struct KeyRotationOptions: Sendable, Equatable {
   /// Whether to rotate the worker join token.
   public var workerToken = false
   /// Whether to rotate the manager join token.

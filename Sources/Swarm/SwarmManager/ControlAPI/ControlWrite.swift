@@ -25,7 +25,7 @@ enum ControlWrite: Sendable {
   case createVolume(ClusterVolume)
   case updateVolume(VolumeID, version: UInt64, Availability?)
   case removeVolume(VolumeID, force: Bool)
-  case updateCluster(ClusterSpec, version: UInt64, KeyRotation)
+  case updateCluster(ClusterSpec, version: UInt64, KeyRotationOptions)
   case createAttachment(SwarmTask)
   case removeAttachment(TaskID, node: NodeID)
 
@@ -34,42 +34,42 @@ enum ControlWrite: Sendable {
     let lookup = ObjectResolver(store: store)
     switch request {
     case .updateNode(let text, let version, let spec):
-      self = .updateNode(try lookup.node(text).value.id, version: version, spec)
-    case .removeNode(let text, let force): self = .removeNode(try lookup.node(text).value.id, force: force)
+      self = .updateNode(try lookup.findNode(text).value.id, version: version, spec)
+    case .removeNode(let text, let force): self = .removeNode(try lookup.findNode(text).value.id, force: force)
     case .createService(let submission):
-      self = try ServiceWrites.prepareCreate(of: submission, in: store, taskLimit: taskLimit, rng: &rng)
+      self = try ServiceWriteHandler.prepareCreate(of: submission, in: store, taskLimit: taskLimit, rng: &rng)
     case .updateService(let text, let update):
-      self = try ServiceWrites.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, rng: &rng)
-    case .removeService(let text): self = .removeService(try lookup.service(text).value.id)
-    case .removeTask(let text): self = .removeTask(try lookup.task(text).value.id)
-    case .createNetwork(let spec): self = try NetworkWrites.prepareCreate(of: spec, in: store, rng: &rng)
+      self = try ServiceWriteHandler.prepareUpdate(of: text, update, in: store, taskLimit: taskLimit, rng: &rng)
+    case .removeService(let text): self = .removeService(try lookup.findService(text).value.id)
+    case .removeTask(let text): self = .removeTask(try lookup.findTask(text).value.id)
+    case .createNetwork(let spec): self = try NetworkWriteHandler.prepareCreate(of: spec, in: store, rng: &rng)
     case .removeNetwork(let text):
-      let network = try lookup.network(text).value
-      try convertingToAPIError { () throws(ControlError) in try NetworkWrites.checkRemovable(network) }
+      let network = try lookup.findNetwork(text).value
+      try convertingToAPIError { () throws(ControlError) in try NetworkWriteHandler.checkRemovable(network) }
       self = .removeNetwork(network.id)
-    case .createSecret(let draft): self = try SecretWrites.prepareCreateSecret(from: draft, rng: &rng)
+    case .createSecret(let draft): self = try SecretWriteHandler.prepareCreateSecret(from: draft, rng: &rng)
     case .updateSecret(let text, let version, let draft):
-      self = .updateSecret(try lookup.secret(text).value.id, version: version, draft)
-    case .removeSecret(let text): self = .removeSecret(try lookup.secret(text).value.id)
-    case .createConfig(let draft): self = try SecretWrites.prepareCreateConfig(from: draft, rng: &rng)
+      self = .updateSecret(try lookup.findSecret(text).value.id, version: version, draft)
+    case .removeSecret(let text): self = .removeSecret(try lookup.findSecret(text).value.id)
+    case .createConfig(let draft): self = try SecretWriteHandler.prepareCreateConfig(from: draft, rng: &rng)
     case .updateConfig(let text, let version, let draft):
-      self = .updateConfig(try lookup.config(text).value.id, version: version, draft)
-    case .removeConfig(let text): self = .removeConfig(try lookup.config(text).value.id)
-    case .createVolume(let spec): self = try VolumeWrites.prepareCreate(of: spec, rng: &rng)
+      self = .updateConfig(try lookup.findConfig(text).value.id, version: version, draft)
+    case .removeConfig(let text): self = .removeConfig(try lookup.findConfig(text).value.id)
+    case .createVolume(let spec): self = try VolumeWriteHandler.prepareCreate(of: spec, rng: &rng)
     case .updateVolume(let text, let version, let availability):
-      let id = try lookup.volume(text).value.id
+      let id = try lookup.findVolume(text).value.id
       // The engine resolves the volume by any of its names, but then passes the client's string to the swarm as an ID.
       if id.description != text { throw APIError(ControlError.notFound("volume", text)) }
       self = .updateVolume(id, version: version, availability)
     case .removeVolume(let text, let force):
-      self = .removeVolume(try lookup.volume(text).value.id, force: force)
+      self = .removeVolume(try lookup.findVolume(text).value.id, force: force)
     case .updateCluster(let version, let settings, let rotation):
-      self = try ClusterWrites.update(settings.replacement, version: version, rotation, in: store)
+      self = try ClusterWriteHandler.prepareUpdate(settings.replacement, version: version, rotation, in: store)
     case .initializeCluster(let settings):
       guard let cluster = store.cluster?.value else { throw .notInSwarm }
-      self = try ClusterWrites.update(
-        settings.merged(into: cluster.spec), version: cluster.meta.version, KeyRotation(), in: store)
-    case .attachNetwork(let request): self = try AttachmentWrites.prepareCreate(of: request, in: store, rng: &rng)
+      self = try ClusterWriteHandler.prepareUpdate(
+        settings.merged(into: cluster.spec), version: cluster.meta.version, KeyRotationOptions(), in: store)
+    case .attachNetwork(let request): self = try AttachmentWriteHandler.prepareCreate(of: request, in: store, rng: &rng)
     case .detachNetwork(let attachment, let node): self = .removeAttachment(attachment, node: node)
     case .getNode, .listNodes, .getService, .listServices, .getTask, .listTasks, .getNetwork, .listNetworks,
       .getSecret, .listSecrets, .getConfig, .listConfigs, .getVolume, .listVolumes, .getCluster, .getUnlockKey,
@@ -80,15 +80,15 @@ enum ControlWrite: Sendable {
 
   /// Applies the write to the transaction, or throws before changing anything.
   func perform(
-    in tx: inout Transaction, raft: RaftView, rng: inout SeededRNG
+    in tx: inout Transaction, raft: RaftMembershipView, rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     switch self {
     case .updateNode(let id, let version, let spec):
-      return try NodeWrites.update(id, version: version, to: spec, raft: raft, in: &tx)
-    case .removeNode(let id, let force): return try NodeWrites.remove(id, force: force, raft: raft, in: &tx)
-    case .createService(let service): return try ServiceWrites.create(service, in: &tx)
+      return try NodeWriteHandler.update(id, version: version, to: spec, raft: raft, in: &tx)
+    case .removeNode(let id, let force): return try NodeWriteHandler.remove(id, force: force, raft: raft, in: &tx)
+    case .createService(let service): return try ServiceWriteHandler.create(service, in: &tx)
     case .updateService(let id, let version, let spec, let isRollback):
-      return try ServiceWrites.update(id, version: version, to: spec, isRollback: isRollback, in: &tx)
+      return try ServiceWriteHandler.update(id, version: version, to: spec, isRollback: isRollback, in: &tx)
     case .removeService(let id):
       guard tx.store.services.contains(id) else { throw .serviceNotFound(id.description) }
       tx.remove(id)
@@ -97,24 +97,24 @@ enum ControlWrite: Sendable {
       guard tx.store.tasks.contains(id) else { throw .taskNotFound(id.description) }
       tx.remove(id, by: .controlAPI)
       return .done
-    case .createNetwork(let network): return try NetworkWrites.create(network, in: &tx)
-    case .removeNetwork(let id): return try NetworkWrites.remove(id, in: &tx)
-    case .createSecret(let secret): return try SecretWrites.create(secret, in: &tx)
+    case .createNetwork(let network): return try NetworkWriteHandler.create(network, in: &tx)
+    case .removeNetwork(let id): return try NetworkWriteHandler.remove(id, in: &tx)
+    case .createSecret(let secret): return try SecretWriteHandler.create(secret, in: &tx)
     case .updateSecret(let id, let version, let draft):
-      return try SecretWrites.update(id, version: version, draft, of: Secret.self, in: &tx)
-    case .removeSecret(let id): return try SecretWrites.remove(id, of: Secret.self, in: &tx)
-    case .createConfig(let config): return try SecretWrites.create(config, in: &tx)
+      return try SecretWriteHandler.update(id, version: version, draft, of: Secret.self, in: &tx)
+    case .removeSecret(let id): return try SecretWriteHandler.remove(id, of: Secret.self, in: &tx)
+    case .createConfig(let config): return try SecretWriteHandler.create(config, in: &tx)
     case .updateConfig(let id, let version, let draft):
-      return try SecretWrites.update(id, version: version, draft, of: Config.self, in: &tx)
-    case .removeConfig(let id): return try SecretWrites.remove(id, of: Config.self, in: &tx)
-    case .createVolume(let volume): return try VolumeWrites.create(volume, in: &tx)
+      return try SecretWriteHandler.update(id, version: version, draft, of: Config.self, in: &tx)
+    case .removeConfig(let id): return try SecretWriteHandler.remove(id, of: Config.self, in: &tx)
+    case .createVolume(let volume): return try VolumeWriteHandler.create(volume, in: &tx)
     case .updateVolume(let id, let version, let availability):
-      return try VolumeWrites.update(id, version: version, to: availability, in: &tx)
-    case .removeVolume(let id, let force): return try VolumeWrites.remove(id, force: force, in: &tx)
+      return try VolumeWriteHandler.update(id, version: version, to: availability, in: &tx)
+    case .removeVolume(let id, let force): return try VolumeWriteHandler.remove(id, force: force, in: &tx)
     case .updateCluster(let spec, let version, let rotation):
-      return try ClusterWrites.update(spec, version: version, rotation, in: &tx, rng: &rng)
-    case .createAttachment(let task): return AttachmentWrites.create(task, in: &tx)
-    case .removeAttachment(let id, let node): return try AttachmentWrites.remove(id, node: node, in: &tx)
+      return try ClusterWriteHandler.update(spec, version: version, rotation, in: &tx, rng: &rng)
+    case .createAttachment(let task): return AttachmentWriteHandler.create(task, in: &tx)
+    case .removeAttachment(let id, let node): return try AttachmentWriteHandler.remove(id, node: node, in: &tx)
     }
   }
 }

@@ -1,7 +1,7 @@
 /// Validates image references, such as `nginx` or `registry:5000/team/app:1@sha256:…`.
 ///
 /// Source: distribution/reference `regexp.go`, `normalize.go` (`ParseNormalizedNamed`).
-enum ImageReferenceSyntax {
+enum ImageReferenceValidator {
   /// Returns whether the text is a valid image reference.
   static func isValid(_ text: String) -> Bool {
     let bytes = Array(text.utf8)

@@ -7,7 +7,7 @@ import SwarmStore
 /// is created but stays unallocated.
 ///
 /// Source: moby/swarmkit `manager/controlapi/network.go`; moby/moby `daemon/libnetwork/cnmallocator/provider.go`.
-enum NetworkWrites {
+enum NetworkWriteHandler {
   static func prepareCreate(of spec: NetworkSpec, in store: Store, rng: inout SeededRNG) throws(APIError)
     -> ControlWrite
   {
@@ -16,16 +16,16 @@ enum NetworkWrites {
     if store.network(named: name)?.value.spec.annotations.name == name {
       throw APIError(.conflict, "network with name \(name) already exists")
     }
-    try convertingToAPIError { () throws(ControlError) in try check(spec) }
+    try convertingToAPIError { () throws(ControlError) in try validateSpec(spec) }
     var network = Network()
     network.id = NetworkID(drawnFrom: &rng)
     network.spec = spec
     return .createNetwork(network)
   }
 
-  private static func check(_ spec: NetworkSpec) throws(ControlError) {
+  private static func validateSpec(_ spec: NetworkSpec) throws(ControlError) {
     if spec.isIngress && spec.isAttachable { throw .ingressAttachable }
-    try NameRules.checkDNS(spec.annotations.name)
+    try ObjectNameValidator.validateDNSName(spec.annotations.name)
     if spec.annotations.labels.contains(Network.predefinedLabel) { throw .predefinedLabelReserved }
     if let driver = spec.driver {
       if spec.isIngress {
@@ -33,29 +33,29 @@ enum NetworkWrites {
       } else if driver.name.isEmpty {
         throw .driverWithoutName
       } else if driver.name != "overlay" && !Network.nodeLocalDrivers.contains(driver.name) {
-        throw .noPlugin(driver.name)
+        throw .pluginLookupFailed(driver.name)
       }
     }
     // IPAM plugins are not simulated.
     if let manager = spec.ipam?.driver.name, !["", "default"].contains(manager.lowercased()) {
-      throw .noPlugin(manager)
+      throw .pluginLookupFailed(manager)
     }
-    for config in spec.ipam?.configs ?? [] { try check(config) }
+    for config in spec.ipam?.configs ?? [] { try validateIPAMConfig(config) }
   }
 
-  private static func check(_ config: IPAMConfig) throws(ControlError) {
-    guard let subnet = NetworkPrefix(config.subnet) else { throw .ipam("invalid subnet \(config.subnet)") }
+  private static func validateIPAMConfig(_ config: IPAMConfig) throws(ControlError) {
+    guard let subnet = NetworkPrefix(config.subnet) else { throw .invalidIPAMConfig("invalid subnet \(config.subnet)") }
     if !config.range.isEmpty {
       let address = config.range.split(separator: "/").first.flatMap { NetworkAddress(String($0)) }
-      guard let address, NetworkPrefix(config.range) != nil else { throw .ipam("invalid range \(config.range)") }
+      guard let address, NetworkPrefix(config.range) != nil else { throw .invalidIPAMConfig("invalid range \(config.range)") }
       if !subnet.contains(address) {
-        throw .ipam("subnet \(config.subnet) does not contain range \(config.range)")
+        throw .invalidIPAMConfig("subnet \(config.subnet) does not contain range \(config.range)")
       }
     }
     if !config.gateway.isEmpty {
-      guard let address = NetworkAddress(config.gateway) else { throw .ipam("invalid gateway \(config.gateway)") }
+      guard let address = NetworkAddress(config.gateway) else { throw .invalidIPAMConfig("invalid gateway \(config.gateway)") }
       if !subnet.contains(address) {
-        throw .ipam("subnet \(config.subnet) does not contain gateway \(config.gateway)")
+        throw .invalidIPAMConfig("subnet \(config.subnet) does not contain gateway \(config.gateway)")
       }
     }
   }

@@ -4,12 +4,12 @@ import SwarmModel
 import SwarmStore
 
 /// Updates and removes nodes. Source: moby/swarmkit `manager/controlapi/node.go`.
-enum NodeWrites {
+enum NodeWriteHandler {
   /// How long a removed node's certificate is remembered after it has expired.
   private static let expiredCertificateGrace = Duration.hours(168)
 
   static func update(
-    _ id: NodeID, version: UInt64, to spec: NodeSpec, raft: RaftView, in tx: inout Transaction
+    _ id: NodeID, version: UInt64, to spec: NodeSpec, raft: RaftMembershipView, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     guard var node = tx.store.nodes[id]?.value else { throw .nodeNotFound(id) }
     if node.spec.desiredRole == .manager && spec.desiredRole == .worker {
@@ -21,7 +21,7 @@ enum NodeWrites {
     return .done
   }
 
-  private static func checkDemotion(of id: NodeID, raft: RaftView, in store: Store) throws(ControlError) {
+  private static func checkDemotion(of id: NodeID, raft: RaftMembershipView, in store: Store) throws(ControlError) {
     let managers = store.nodes.values.filter { $0.value.role == .manager }
     if managers.count == 1 && managers[0].value.id == id { throw .lastManager }
     if raft.member(on: id) == nil { throw .notInMemberlist }
@@ -30,7 +30,7 @@ enum NodeWrites {
 
   /// Removes a node, blacklists its certificate and marks its unfinished tasks as orphaned.
   static func remove(
-    _ id: NodeID, force: Bool, raft: RaftView, in tx: inout Transaction
+    _ id: NodeID, force: Bool, raft: RaftMembershipView, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     guard let node = tx.store.nodes[id]?.value else { throw .nodeNotFound(id) }
     if node.spec.desiredRole == .manager && raft.member(on: id) != nil { throw .nodeIsManager(id) }
@@ -40,7 +40,7 @@ enum NodeWrites {
     cluster.blacklist.removeAll { $0.node == id }
     cluster.blacklist.append(
       BlacklistedCertificate(node: id, expiry: issued.issuer.isEmpty ? nil : issued.notAfter))
-    dropExpired(from: &cluster.blacklist, at: tx.now)
+    removeExpiredCertificates(from: &cluster.blacklist, at: tx.now)
     tx.put(cluster)
     orphanTasks(of: id, in: &tx)
     tx.remove(id)
@@ -48,7 +48,7 @@ enum NodeWrites {
   }
 
   /// Drops the blacklist entries whose certificates expired more than the grace period ago.
-  static func dropExpired(from blacklist: inout [BlacklistedCertificate], at now: Instant) {
+  static func removeExpiredCertificates(from blacklist: inout [BlacklistedCertificate], at now: Instant) {
     blacklist.removeAll { entry in entry.expiry.map { $0 + expiredCertificateGrace < now } ?? false }
   }
 

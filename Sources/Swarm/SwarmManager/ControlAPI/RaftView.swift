@@ -4,7 +4,7 @@ import SwarmModel
 ///
 /// The manager's driver takes it from its Raft machine at each request. Source: moby/swarmkit
 /// `manager/state/raft/raft.go` (`GetMemberlist`, `CanRemoveMember`).
-public struct RaftView: Sendable, Equatable {
+public struct RaftMembershipView: Sendable, Equatable {
   /// A manager in the Raft group.
   public struct Member: Sendable, Equatable {
     public var node: NodeID

@@ -3,7 +3,7 @@ import SimBase
 /// Generates names for unnamed services from an adjective and a computer scientist's surname.
 ///
 /// Source: moby/moby `internal/namesgenerator` (`adjective_surname`); the words are our own choice.
-enum RandomName {
+enum RandomNameGenerator {
   private static let adjectives = [
     "amber", "brave", "bright", "calm", "clever", "curious", "daring", "eager", "fair", "gentle", "glad", "hardy",
     "honest", "jolly", "keen", "lively", "lucid", "merry", "modest", "nimble", "patient", "quick", "quiet", "steady",

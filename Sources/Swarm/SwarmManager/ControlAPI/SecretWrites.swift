@@ -6,14 +6,14 @@ import SwarmStore
 /// Creates, updates and removes secrets and configs. Only labels can be updated, and objects in use cannot be removed.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go`, `config.go`, `api/validation/secrets.go`.
-enum SecretWrites {
+enum SecretWriteHandler {
   private static let secretLimit = 512_000
   private static let configLimit = 1_024_000
 
   static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
   {
     try convertingToAPIError { () throws(ControlError) in
-      try NameRules.checkSecret(draft.annotations.name)
+      try ObjectNameValidator.validateSecretName(draft.annotations.name)
       if let driver = draft.driver {
         if driver.name.isEmpty { throw .secretDriverWithoutName }
         // No engine here has plugins.
@@ -34,7 +34,7 @@ enum SecretWrites {
   static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
   {
     try convertingToAPIError { () throws(ControlError) in
-      try NameRules.checkSecret(draft.annotations.name)
+      try ObjectNameValidator.validateSecretName(draft.annotations.name)
       if !(1..<configLimit).contains(draft.data?.count ?? 0) { throw .configSize }
     }
     var config = Config()
@@ -49,7 +49,7 @@ enum SecretWrites {
     _ object: Object, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
     let name = object.annotations.name
-    if Object.named(name, in: tx.store) != nil { throw .alreadyExists(Object.kindName, name) }
+    if Object.findByName(name, in: tx.store) != nil { throw .alreadyExists(Object.kindName, name) }
     object.put(into: &tx)
     return .created(id: object.id.description, warnings: [])
   }
@@ -57,7 +57,7 @@ enum SecretWrites {
   static func update<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, version: UInt64, _ draft: SecretOrConfigSpec, of: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard var object = Object.object(id, in: tx.store) else { throw .notFound(Object.kindName, id.description) }
+    guard var object = Object.findByID(id, in: tx.store) else { throw .notFound(Object.kindName, id.description) }
     // Empty data cannot be told from absent data on gRPC's wire.
     let data = draft.data.flatMap { $0.isEmpty ? nil : $0 } ?? object.data
     if draft.annotations.name != object.annotations.name || data != object.data { throw .onlyLabels }
@@ -70,13 +70,13 @@ enum SecretWrites {
   static func remove<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, of: Object.Type, in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard let object = Object.object(id, in: tx.store) else {
+    guard let object = Object.findByID(id, in: tx.store) else {
       throw .notFoundForRemoval(Object.kindName, id.description)
     }
     let text = id.description
     // Ascending by the services' IDs.
     let users = tx.store.services.values.filter { service in
-      service.value.spec.value.task.container.map { Object.references(in: $0).contains(text) } ?? false
+      service.value.spec.value.task.container.map { Object.referencedIDs(in: $0).contains(text) } ?? false
     }
     if !users.isEmpty { throw .inUse(Object.kindName, object.annotations.name, by: users.map(\.value.name)) }
     Object.remove(id, from: &tx)
@@ -90,28 +90,28 @@ protocol SecretOrConfig: StoreObject {
   static var kindName: String { get }
   var annotations: Annotations { get set }
   var data: [UInt8] { get }
-  static func object(_ id: ID<Tag>, in store: Store) -> Self?
-  static func named(_ name: String, in store: Store) -> Self?
+  static func findByID(_ id: ID<Tag>, in store: Store) -> Self?
+  static func findByName(_ name: String, in store: Store) -> Self?
   /// Returns the IDs of the objects of this type that a container spec references.
-  static func references(in container: ContainerSpec) -> [String]
+  static func referencedIDs(in container: ContainerSpec) -> [String]
   static func remove(_ id: ID<Tag>, from tx: inout Transaction)
   func put(into tx: inout Transaction)
 }
 
 extension Secret: SecretOrConfig {
   static let kindName = "secret"
-  static func object(_ id: SecretID, in store: Store) -> Secret? { store.secrets[id]?.value }
-  static func named(_ name: String, in store: Store) -> Secret? { store.secret(named: name)?.value }
-  static func references(in container: ContainerSpec) -> [String] { container.secrets.map(\.secretID) }
+  static func findByID(_ id: SecretID, in store: Store) -> Secret? { store.secrets[id]?.value }
+  static func findByName(_ name: String, in store: Store) -> Secret? { store.secret(named: name)?.value }
+  static func referencedIDs(in container: ContainerSpec) -> [String] { container.secrets.map(\.secretID) }
   static func remove(_ id: SecretID, from tx: inout Transaction) { tx.remove(id) }
   func put(into tx: inout Transaction) { tx.put(self) }
 }
 
 extension Config: SecretOrConfig {
   static let kindName = "config"
-  static func object(_ id: ConfigID, in store: Store) -> Config? { store.configs[id]?.value }
-  static func named(_ name: String, in store: Store) -> Config? { store.config(named: name)?.value }
-  static func references(in container: ContainerSpec) -> [String] { container.configs.map(\.configID) }
+  static func findByID(_ id: ConfigID, in store: Store) -> Config? { store.configs[id]?.value }
+  static func findByName(_ name: String, in store: Store) -> Config? { store.config(named: name)?.value }
+  static func referencedIDs(in container: ContainerSpec) -> [String] { container.configs.map(\.configID) }
   static func remove(_ id: ConfigID, from tx: inout Transaction) { tx.remove(id) }
   func put(into tx: inout Transaction) { tx.put(self) }
 }

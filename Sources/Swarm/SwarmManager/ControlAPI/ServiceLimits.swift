@@ -4,23 +4,23 @@ import SwarmModel
 import SwarmStore
 
 /// Rejects service specs that Docker would accept but that exceed the simulator's `InputLimits`.
-enum ServiceLimits {
+enum ServiceLimitValidator {
   /// Throws if the spec exceeds a limit. For an update, `replaced` is the existing service.
-  static func check(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)
+  static func validate(_ spec: ServiceSpec, replacing replaced: Service?, in store: Store, taskLimit: Int) throws(APIError)
   {
-    func require(_ count: Int, atMost limit: Int, _ what: String) throws(APIError) {
+    func requireCount(_ count: Int, atMost limit: Int, _ what: String) throws(APIError) {
       if count > limit { throw APIError(.invalidParameter, "too many \(what): a lab's limit is \(limit)") }
     }
-    try require(spec.endpoint?.ports.count ?? 0, atMost: InputLimits.publishedPorts, "published ports")
-    try require(spec.task.placement?.preferences.count ?? 0, atMost: InputLimits.nesting, "placement preferences")
-    if let replaced, tasks(of: spec) <= tasks(of: replaced.spec.value) { return }
+    try requireCount(spec.endpoint?.ports.count ?? 0, atMost: InputLimits.publishedPorts, "published ports")
+    try requireCount(spec.task.placement?.preferences.count ?? 0, atMost: InputLimits.nesting, "placement preferences")
+    if let replaced, replicaCount(of: spec) <= replicaCount(of: replaced.spec.value) { return }
     // A service from before this limit gets no tasks if it is beyond it, and so does not count.
-    let others = store.services.lazy.filter { $0.key != replaced?.id }.map { tasks(of: $0.value.value.spec.value) }
-    let total = others.filter { $0 <= InputLimits.tasks }.reduce(0, +).saturatingAdd(tasks(of: spec))
-    try require(total, atMost: taskLimit, "replicas in all services together")
+    let others = store.services.lazy.filter { $0.key != replaced?.id }.map { replicaCount(of: $0.value.value.spec.value) }
+    let total = others.filter { $0 <= InputLimits.tasks }.reduce(0, +).saturatingAdd(replicaCount(of: spec))
+    try requireCount(total, atMost: taskLimit, "replicas in all services together")
   }
 
-  private static func tasks(of spec: ServiceSpec) -> Int {
+  private static func replicaCount(of spec: ServiceSpec) -> Int {
     switch spec.mode {
     case .replicated(let count), .replicatedJob(_, let count): Int(clamping: count)
     case .global, .globalJob: 0

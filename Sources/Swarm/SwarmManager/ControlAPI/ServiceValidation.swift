@@ -7,26 +7,26 @@ import SwarmModel
 /// only the first failure.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go` (`validateServiceSpec`).
-enum ServiceValidation {
+enum ServiceSpecValidator {
   private static let leastNanoCPUs: Int64 = 1_000_000
   private static let leastMemory: Int64 = 4 << 20
   private static let leastHealthDuration = Duration.milliseconds(1)
 
-  static func check(_ spec: ServiceSpec) throws(ControlError) {
-    try NameRules.checkDNS(spec.annotations.name)
-    try check(spec.task)
-    try check(spec.mode)
+  static func validate(_ spec: ServiceSpec) throws(ControlError) {
+    try ObjectNameValidator.validateDNSName(spec.annotations.name)
+    try validateTaskSpec(spec.task)
+    try validateMode(spec.mode)
     if spec.mode.isJob {
       if spec.update != nil { throw .jobWithUpdateConfig }
     } else if let update = spec.update {
-      try check(update)
+      try validateUpdateConfig(update)
     }
-    if let endpoint = spec.endpoint { try check(endpoint) }
+    if let endpoint = spec.endpoint { try validateEndpointSpec(endpoint) }
   }
 
-  private static func check(_ task: TaskSpec) throws(ControlError) {
-    try check(task.resources?.limits)
-    try check(task.resources?.reservations)
+  private static func validateTaskSpec(_ task: TaskSpec) throws(ControlError) {
+    try validateResources(task.resources?.limits)
+    try validateResources(task.resources?.reservations)
     if let delay = task.restart?.delay, delay < .zero { throw .restartDelayNegative }
     if let window = task.restart?.window, window < .zero { throw .restartWindowNegative }
     do { _ = try Constraint.parse(task.placement?.constraints ?? []) } catch { throw .plain(error.description) }
@@ -34,14 +34,14 @@ enum ServiceValidation {
     try checkSecrets(of: container)
     try checkConfigs(of: container)
     do throws(TemplateError) {
-      _ = try TaskTemplate.placeholder.expand(container)
+      _ = try TaskTemplateContext.placeholder.expand(container)
     } catch {
       throw .invalidTemplate(error.message)
     }
-    try check(container)
+    try validateContainerSpec(container)
   }
 
-  private static func check(_ resources: Resources?) throws(ControlError) {
+  private static func validateResources(_ resources: Resources?) throws(ControlError) {
     guard let resources else { return }
     if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs { throw .cpuTooSmall(nano: resources.nanoCPUs) }
     if resources.memoryBytes != 0 && resources.memoryBytes < leastMemory {
@@ -83,18 +83,18 @@ enum ServiceValidation {
     targets[file] = name
   }
 
-  private static func check(_ container: ContainerSpec) throws(ControlError) {
+  private static func validateContainerSpec(_ container: ContainerSpec) throws(ControlError) {
     if container.image.isEmpty { throw .imageMissing }
-    if !ImageReferenceSyntax.isValid(container.image) { throw .imageInvalid(container.image) }
+    if !ImageReferenceValidator.isValid(container.image) { throw .imageInvalid(container.image) }
     var mountPoints = SortedMap<String, Bool>()
     for mount in container.mounts {
-      if mountPoints.contains(mount.target) { throw .mountPointTwice(mount.target) }
+      if mountPoints.contains(mount.target) { throw .duplicateMountPoint(mount.target) }
       mountPoints[mount.target] = true
     }
-    if let health = container.healthcheck { try check(health) }
+    if let health = container.healthcheck { try validateHealthConfig(health) }
   }
 
-  private static func check(_ health: HealthConfig) throws(ControlError) {
+  private static func validateHealthConfig(_ health: HealthConfig) throws(ControlError) {
     let durations = [
       ("Interval", health.interval), ("Timeout", health.timeout), ("StartPeriod", health.startPeriod),
       ("StartInterval", health.startInterval),
@@ -106,7 +106,7 @@ enum ServiceValidation {
   }
 
   /// Rejects counts that are negative as signed integers, which clients can send by wrapping around.
-  private static func check(_ mode: ServiceMode) throws(ControlError) {
+  private static func validateMode(_ mode: ServiceMode) throws(ControlError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }
     case .replicatedJob(let maxConcurrent, let totalCompletions):
@@ -116,13 +116,13 @@ enum ServiceValidation {
     }
   }
 
-  private static func check(_ update: UpdateConfig) throws(ControlError) {
+  private static func validateUpdateConfig(_ update: UpdateConfig) throws(ControlError) {
     if update.delay < .zero { throw .updateDelayNegative }
     if let monitor = update.monitor, monitor < .zero { throw .updateMonitorNegative }
     if update.maxFailureRatio < 0 || update.maxFailureRatio > 1 { throw .updateRatioOutOfRange }
   }
 
-  private static func check(_ endpoint: EndpointSpec) throws(ControlError) {
+  private static func validateEndpointSpec(_ endpoint: EndpointSpec) throws(ControlError) {
     var seen: Set<[UInt32]> = []
     for port in endpoint.ports {
       if endpoint.mode == .dnsrr && port.mode == .ingress { throw .ingressPortWithDNSRR }

@@ -6,7 +6,7 @@ import SwarmStore
 /// Creates and updates services.
 ///
 /// Source: moby/swarmkit `manager/controlapi/service.go`; moby/moby `daemon/cluster/services.go`.
-enum ServiceWrites {
+enum ServiceWriteHandler {
   // MARK: Before the transaction
 
   static func prepareCreate(
@@ -14,12 +14,12 @@ enum ServiceWrites {
   ) throws(APIError) -> ControlWrite {
     let spec = try resolvedSpec(submission, in: store, rng: &rng)
     try convertingToAPIError { () throws(ControlError) in
-      try ServiceValidation.check(spec)
+      try ServiceSpecValidator.validate(spec)
       try checkNetworks(of: spec, in: store)
       try checkPorts(of: spec, except: nil, in: store)
       try checkIngress(of: spec, in: store)
     }
-    try ServiceLimits.check(spec, replacing: nil, in: store, taskLimit: taskLimit)
+    try ServiceLimitValidator.validate(spec, replacing: nil, in: store, taskLimit: taskLimit)
     var service = Service()
     service.id = ServiceID(drawnFrom: &rng)
     service.spec = Shared(spec)
@@ -31,19 +31,19 @@ enum ServiceWrites {
     of text: String, _ update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
   ) throws(APIError) -> ControlWrite {
     var spec = try resolvedSpec(update.submission, in: store, rng: &rng)
-    let service = try ObjectResolver(store: store).service(text).value
-    try keepCredentials(in: &spec, of: service, from: update.registryAuthFrom)
+    let service = try ObjectResolver(store: store).findService(text).value
+    try inheritRegistryAuth(in: &spec, of: service, from: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
     }
     try convertingToAPIError { () throws(ControlError) in
-      try ServiceValidation.check(spec)
+      try ServiceSpecValidator.validate(spec)
       try checkNetworks(of: spec, in: store)
       if let endpoint = spec.endpoint, endpoint != service.spec.value.endpoint {
         try checkPorts(of: spec, except: service.id, in: store)
       }
     }
-    try ServiceLimits.check(spec, replacing: service, in: store, taskLimit: taskLimit)
+    try ServiceLimitValidator.validate(spec, replacing: service, in: store, taskLimit: taskLimit)
     return .updateService(
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }
@@ -56,29 +56,29 @@ enum ServiceWrites {
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
     for index in spec[keyPath: networks].indices {
       let target = spec[keyPath: networks][index].target
-      spec[keyPath: networks][index].target = try networkID(of: target, submission.localNetworks, in: store)
+      spec[keyPath: networks][index].target = try resolveNetworkID(of: target, submission.localNetworks, in: store)
     }
-    if spec.annotations.name.isEmpty { spec.annotations.name = RandomName.generate(from: &rng) }
+    if spec.annotations.name.isEmpty { spec.annotations.name = RandomNameGenerator.generate(from: &rng) }
     return spec
   }
 
   /// Resolves a service's network reference to a swarm network ID. Throws an explanation for an engine-local network.
-  private static func networkID(
+  private static func resolveNetworkID(
     of target: String, _ local: [ServiceSubmission.LocalNetwork], in store: Store
   ) throws(APIError) -> String {
     let lookup = ObjectResolver(store: store)
-    do { return try lookup.network(target).value.id.description } catch {
+    do { return try lookup.findNetwork(target).value.id.description } catch {
       let match = local.first { $0.id == target } ?? local.first { $0.name == target }
       let begun = local.filter { $0.id.hasPrefix(target) }
       guard let match = match ?? (begun.count == 1 ? begun[0] : nil) else { throw error }
-      guard match.isPredefined else { throw .localNetwork(match.name) }
-      guard let twin = try? lookup.network(match.name) else { throw .predefinedNetworkNotFound(match.name) }
+      guard match.isPredefined else { throw .networkNotSwarmScoped(match.name) }
+      guard let twin = try? lookup.findNetwork(match.name) else { throw .predefinedNetworkNotFound(match.name) }
       return twin.value.id.description
     }
   }
 
   /// Copies the service's stored registry credentials into an updated spec that has none.
-  private static func keepCredentials(
+  private static func inheritRegistryAuth(
     in spec: inout ServiceSpec, of service: Service, from source: String
   ) throws(APIError) {
     guard case .container(var container) = spec.task.runtime, container.registryAuth.isEmpty else { return }
@@ -198,7 +198,7 @@ extension UpdateStatus {
 }
 
 extension APIError {
-  fileprivate static func localNetwork(_ name: String) -> APIError {
+  fileprivate static func networkNotSwarmScoped(_ name: String) -> APIError {
     APIError(
       .forbidden,
       "The network \(name) cannot be used with services. Only networks scoped to the swarm can be used, "

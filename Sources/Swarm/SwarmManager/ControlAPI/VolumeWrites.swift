@@ -9,7 +9,7 @@ import SwarmStore
 /// a plugin it stays until it is removed by force.
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
-enum VolumeWrites {
+enum VolumeWriteHandler {
   static func prepareCreate(of spec: ClusterVolumeSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
     try convertingToAPIError { () throws(ControlError) in
       if spec.annotations.name.isEmpty { throw ControlError(.invalidArgument, "meta: name must be provided") }

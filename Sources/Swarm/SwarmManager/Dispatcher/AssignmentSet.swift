@@ -10,7 +10,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/dispatcher/assignments.go`.
 struct AssignmentSet: Sendable {
   /// The agent's assignments stream.
-  let ref: CallRef
+  let ref: ManagerCallID
   private var tasks = SortedMap<TaskID, Shared<SwarmTask>>()
   private var secrets = SortedMap<SecretID, Bool>()
   private var configs = SortedMap<ConfigID, Bool>()
@@ -20,7 +20,7 @@ struct AssignmentSet: Sendable {
   /// The number of changes at which a message is sent immediately. Source: `modificationBatchLimit`.
   static let modificationLimit = 100
 
-  init(ref: CallRef) { self.ref = ref }
+  init(ref: ManagerCallID) { self.ref = ref }
 
   /// Whether there are enough unsent changes to send a message immediately.
   var isFull: Bool { changed.count >= AssignmentSet.modificationLimit }
@@ -31,7 +31,7 @@ struct AssignmentSet: Sendable {
   func holds(_ config: ConfigID) -> Bool { configs.contains(config) }
 
   /// Builds the complete assignments message: the node's tasks from ASSIGNED on, including finished tasks.
-  mutating func completeAssignments(for node: NodeID, in store: Store) -> Assignments {
+  mutating func makeCompleteAssignments(for node: NodeID, in store: Store) -> Assignments {
     for task in store.tasks(on: node) where task.value.status.state >= .assigned { tasks[task.value.id] = task }
     var changes: [AssignmentChange] = []
     addDependencies(in: store, to: &changes)
@@ -59,7 +59,7 @@ struct AssignmentSet: Sendable {
   }
 
   /// Builds a message with the changes since the last message, or returns nil if there are none.
-  mutating func incrementalAssignments(for node: NodeID, in store: Store) -> Assignments? {
+  mutating func makeIncrementalAssignments(for node: NodeID, in store: Store) -> Assignments? {
     let ids = changed.keys
     changed.removeAll()
     var taskChanges: [AssignmentChange] = []

@@ -31,7 +31,7 @@ public struct Dispatcher: LeaderComponent {
     var id: SessionID
     var addr: String
     /// The stream of session messages; nil once it has ended.
-    var stream: CallRef?
+    var stream: ManagerCallID?
     /// The stream of assignments, once it was asked for.
     var assignments: AssignmentSet?
   }
@@ -40,22 +40,22 @@ public struct Dispatcher: LeaderComponent {
   private var heartbeats = DeadlineHeap<NodeID>()
   private var downNodes = DeadlineHeap<NodeID>()
   private var rates = RegistrationRateLimiter()
-  private var streams = SortedMap<CallRef, NodeID>()
+  private var streams = SortedMap<ManagerCallID, NodeID>()
 
-  private var batch: DispatcherBatch
+  private var batch: DispatcherWriteBatch
   private var period = Dispatcher.defaultPeriod
   private var assignmentDeadlines = DeadlineHeap<NodeID>()
   private var sessionsToNotify = SortedMap<NodeID, Bool>()
 
   private var managers: [ManagerPeer] = []
   /// The pending replies, which the manager drains.
-  public private(set) var replies: [(ref: CallRef, reply: DispatcherReply)] = []
+  public private(set) var replies: [(ref: ManagerCallID, reply: DispatcherReply)] = []
 
   /// Creates the dispatcher for the given leader node.
-  public init(leader: NodeID) { batch = DispatcherBatch(leader: leader) }
+  public init(leader: NodeID) { batch = DispatcherWriteBatch(leader: leader) }
 
   /// Removes and returns the pending replies, in order.
-  public mutating func drainReplies() -> [(ref: CallRef, reply: DispatcherReply)] {
+  public mutating func drainReplies() -> [(ref: ManagerCallID, reply: DispatcherReply)] {
     defer { replies = [] }
     return replies
   }
@@ -64,13 +64,13 @@ public struct Dispatcher: LeaderComponent {
 
   /// Handles an agent's session, heartbeat, assignments or status call. Streams stay open until `handleDisconnect` or
   /// an error.
-  public mutating func serve(
-    _ call: DispatcherCall, from node: NodeID, addr: String, ref: CallRef, in store: Store, at now: Instant,
+  public mutating func handleCall(
+    _ call: DispatcherCall, from node: NodeID, addr: String, ref: ManagerCallID, in store: Store, at now: Instant,
     rng: inout SeededRNG
   ) {
     switch call {
     case .session(let description, let resumed):
-      register(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, rng: &rng)
+      registerAgent(node, addr: addr, description, resuming: resumed, ref: ref, in: store, at: now, rng: &rng)
     case .heartbeat(let session):
       guard validateSession(node, session, ref) else { return }
       let next = jitteredPeriod(&rng)
@@ -81,7 +81,7 @@ public struct Dispatcher: LeaderComponent {
       if let old = sessions[existing: node].assignments { streams[old.ref] = nil }
       streams[ref] = node
       var set = AssignmentSet(ref: ref)
-      replies.append((ref, .assignments(set.completeAssignments(for: node, in: store))))
+      replies.append((ref, .assignments(set.makeCompleteAssignments(for: node, in: store))))
       sessions[existing: node].assignments = set
     case .updateStatus(let session, let reports):
       guard validateSession(node, session, ref) else { return }
@@ -94,7 +94,7 @@ public struct Dispatcher: LeaderComponent {
   public func isValid(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
 
   /// Closes a stream whose agent has disconnected. The node stays READY until it misses its heartbeats.
-  public mutating func handleDisconnect(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: ManagerCallID) {
     guard let node = streams.removeValue(ref) else { return }
     sessions.update(node) { session in
       if session.stream == ref { session.stream = nil }
@@ -104,14 +104,14 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Updates the list of managers, and queues a session message for every agent if it changed.
-  public mutating func managersChanged(_ managers: [ManagerPeer], at now: Instant) {
+  public mutating func updateManagers(_ managers: [ManagerPeer], at now: Instant) {
     if managers == self.managers { return }
     self.managers = managers
     for node in sessions.keys { sessionsToNotify[node] = true }
   }
 
-  private mutating func register(
-    _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: CallRef, in store: Store,
+  private mutating func registerAgent(
+    _ node: NodeID, addr: String, _ description: NodeDescription, resuming: SessionID?, ref: ManagerCallID, in store: Store,
     at now: Instant, rng: inout SeededRNG
   ) {
     guard let object = store.nodes[node] else {
@@ -123,14 +123,14 @@ public struct Dispatcher: LeaderComponent {
       let known = object.value
       sessions[existing: node].stream = ref
       if known.description != description || known.status.addr != addr {
-        batch.add(
+        batch.addRegistration(
           NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: resuming), at: now)
       } else {
         sendSessionMessage(node, in: store)
       }
       return
     }
-    if !rates.admit(node, at: now) {
+    if !rates.allowRegistration(node, at: now) {
       streams[ref] = nil
       let text = "node \(node) exceeded rate limit count of registrations"
       replies.append((ref, .refused(ControlError(.unavailable, text))))
@@ -142,10 +142,10 @@ public struct Dispatcher: LeaderComponent {
     sessions[node] = Session(id: session, addr: addr, stream: ref)
     let next = jitteredPeriod(&rng)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
-    batch.add(NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
+    batch.addRegistration(NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
-  private mutating func validateSession(_ node: NodeID, _ session: SessionID, _ ref: CallRef) -> Bool {
+  private mutating func validateSession(_ node: NodeID, _ session: SessionID, _ ref: ManagerCallID) -> Bool {
     guard let known = sessions[node] else {
       replies.append((ref, .refused(.nodeNotRegistered)))
       return false
@@ -158,7 +158,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func handleStatusReports(
-    _ reports: [TaskStatusReport], from node: NodeID, ref: CallRef, in store: Store, at now: Instant
+    _ reports: [TaskStatusReport], from node: NodeID, ref: ManagerCallID, in store: Store, at now: Instant
   ) {
     for report in reports {
       if let task = store.tasks[report.task]?.value, task.nodeID != node {
@@ -166,7 +166,7 @@ public struct Dispatcher: LeaderComponent {
         return
       }
     }
-    batch.add(reports.filter { store.tasks.contains($0.task) }, at: now)
+    batch.addTaskStatuses(reports.filter { store.tasks.contains($0.task) }, at: now)
     replies.append((ref, .taken))
   }
 
@@ -192,7 +192,7 @@ public struct Dispatcher: LeaderComponent {
   /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     batch.start(at: now)
-    readPeriod(store)
+    readHeartbeatPeriod(store)
     for (id, node) in store.nodes {
       if node.value.status.state == .down {
         downNodes.set(id, to: now + Dispatcher.downPeriod)
@@ -200,28 +200,28 @@ public struct Dispatcher: LeaderComponent {
         var status = node.value.status
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
-        batch.addUnknown(status, of: id)
+        batch.addUnknownStatus(status, of: id)
         heartbeats.set(id, to: now + jitteredPeriod(&rng) * Dispatcher.unknownGraceMultiplier)
       }
     }
   }
 
   /// Records the store changes that must be sent to agents.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
-    case .task(let old, let new): taskChanged(old, new, in: store, at: now)
+    case .task(let old, let new): handleTaskChanged(old, new, in: store, at: now)
     case .node(let old, let new):
       guard let id = new?.value.id ?? old?.value.id else { return }
       if new == nil {
         // The session lasts until a heartbeat is rejected, so the agent still learns that its tasks must stop.
         downNodes.cancel(id)
-        rates.forget(id)
+        rates.removeNode(id)
         if sessions[id] == nil { heartbeats.cancel(id) }
       } else if sessions.contains(id) {
         sessionsToNotify[id] = true
       }
     case .cluster(let old, let new):
-      readPeriod(store)
+      readHeartbeatPeriod(store)
       if old?.value.rootCA != new?.value.rootCA { for node in sessions.keys { sessionsToNotify[node] = true } }
     case .secret(_, let new?):
       for (node, session) in sessions where session.assignments?.holds(new.value.id) == true {
@@ -236,7 +236,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Sends session messages for the nodes that changed, and completes the registrations of this commit.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil
       if sessions[registration.node]?.id == registration.session { sendSessionMessage(registration.node, in: store) }
@@ -248,7 +248,7 @@ public struct Dispatcher: LeaderComponent {
     for node in nodes where !batch.hasPendingRegistration(node) { sendSessionMessage(node, in: store) }
   }
 
-  private mutating func taskChanged(
+  private mutating func handleTaskChanged(
     _ old: Shared<SwarmTask>?, _ new: Shared<SwarmTask>?, in store: Store, at now: Instant
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
@@ -268,7 +268,7 @@ public struct Dispatcher: LeaderComponent {
     replies.append((stream, .session(message)))
   }
 
-  private mutating func readPeriod(_ store: Store) {
+  private mutating func readHeartbeatPeriod(_ store: Store) {
     period = store.cluster?.value.spec.heartbeatPeriod ?? Dispatcher.defaultPeriod
     if period <= .zero { period = Dispatcher.defaultPeriod }
   }
@@ -283,11 +283,11 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     while let (_, node) = heartbeats.popFirst(upTo: now) { handleHeartbeatTimeout(node, in: store, at: now) }
     while let (_, node) = downNodes.popFirst(upTo: now) { batch.orphanTasks(of: node) }
     while let (_, node) = assignmentDeadlines.popFirst(upTo: now) { sendAssignments(to: node, in: store) }
-    batch.wake(at: now)
+    batch.handleDeadline(at: now)
   }
 
   private mutating func handleHeartbeatTimeout(_ node: NodeID, in store: Store, at now: Instant) {
@@ -295,18 +295,18 @@ public struct Dispatcher: LeaderComponent {
       endSession(node, because: .nodeNotRegistered)
       return
     }
-    var status = batch.status(of: node) ?? object.status
+    var status = batch.pendingStatus(of: node) ?? object.status
     let wasUnknown = status.state == .unknown && sessions[node] == nil
     status.state = .down
     status.message = wasUnknown ? #"heartbeat failure for node in "unknown" state"# : "heartbeat failure"
     endSession(node, because: .nodeNotRegistered)
     downNodes.set(node, to: now + Dispatcher.downPeriod)
-    batch.add(status, of: node, at: now)
+    batch.addNodeStatus(status, of: node, at: now)
   }
 
   private mutating func sendAssignments(to node: NodeID, in store: Store) {
     guard let ref = sessions[node]?.assignments?.ref else { return }
-    let message = sessions.update(node) { $0.assignments?.incrementalAssignments(for: node, in: store) }
+    let message = sessions.update(node) { $0.assignments?.makeIncrementalAssignments(for: node, in: store) }
     if let message, let message { replies.append((ref, .assignments(message))) }
   }
 
@@ -316,8 +316,8 @@ public struct Dispatcher: LeaderComponent {
   public var wantsToWrite: Bool { batch.wantsToWrite }
 
   /// Writes registrations, node and task statuses, and orphans the tasks of nodes that were down for a day.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    batch.transact(&tx)
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
+    batch.writeChanges(&tx)
     if !tx.changes.isEmpty { return }
     // A registration that changes nothing writes nothing; it is complete all the same.
     for registration in batch.takeWrittenRegistrations()

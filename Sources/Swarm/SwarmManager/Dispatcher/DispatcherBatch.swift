@@ -6,7 +6,7 @@ import SwarmStore
 struct NodeRegistration: Sendable {
   var node: NodeID
   /// The session stream that waits for this registration to be written.
-  var ref: CallRef
+  var ref: ManagerCallID
   var addr: String
   var description: NodeDescription
   var session: SessionID
@@ -18,7 +18,7 @@ struct NodeRegistration: Sendable {
 /// into one transaction follows immediately. A later status for the same node or task replaces a pending status.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `processUpdates`.
-struct DispatcherBatch: Sendable {
+struct DispatcherWriteBatch: Sendable {
   static let interval = Duration.milliseconds(100)
 
   /// The UNKNOWN node statuses that a new leader writes first, in a separate transaction.
@@ -50,23 +50,23 @@ struct DispatcherBatch: Sendable {
   mutating func start(at now: Instant) { startedAt = now }
 
   /// Queues a registration, which overrides any pending status of the node.
-  mutating func add(_ registration: NodeRegistration, at now: Instant) {
+  mutating func addRegistration(_ registration: NodeRegistration, at now: Instant) {
     registrations.append(registration)
     nodeStatuses[registration.node] = nil
-    schedule(at: now)
+    scheduleFlush(at: now)
   }
 
-  mutating func add(_ status: NodeStatus, of node: NodeID, at now: Instant) {
+  mutating func addNodeStatus(_ status: NodeStatus, of node: NodeID, at now: Instant) {
     nodeStatuses[node] = status
-    schedule(at: now)
+    scheduleFlush(at: now)
   }
 
   /// Queues a new leader's UNKNOWN status for a node. It is written immediately, before all other pending writes.
-  mutating func addUnknown(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
+  mutating func addUnknownStatus(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
 
-  mutating func add(_ reports: [TaskStatusReport], at now: Instant) {
+  mutating func addTaskStatuses(_ reports: [TaskStatusReport], at now: Instant) {
     for report in reports { taskStatuses[report.task] = report.status }
-    schedule(at: now)
+    scheduleFlush(at: now)
   }
 
   /// Queues the orphaning of the tasks of a node that has been down for too long. It is written immediately.
@@ -75,20 +75,20 @@ struct DispatcherBatch: Sendable {
     isDue = true
   }
 
-  private mutating func schedule(at now: Instant) {
+  private mutating func scheduleFlush(at now: Instant) {
     if nextDeadline != nil || isDue { return }
     let passed = (now - startedAt).nanoseconds / Self.interval.nanoseconds
     nextDeadline = startedAt + Self.interval * (passed + 1)
   }
 
-  mutating func wake(at now: Instant) {
+  mutating func handleDeadline(at now: Instant) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
     isDue = true
   }
 
   /// Cancels the registrations of a stream that has ended.
-  mutating func cancelRegistrations(_ ref: CallRef) {
+  mutating func cancelRegistrations(_ ref: ManagerCallID) {
     registrations.removeAll { $0.ref == ref }
     written.removeAll { $0.ref == ref }
   }
@@ -97,7 +97,7 @@ struct DispatcherBatch: Sendable {
   mutating func cancelRegistrations(_ node: NodeID) { registrations.removeAll { $0.node == node } }
 
   /// Returns a node's pending status, if any.
-  func status(of node: NodeID) -> NodeStatus? { nodeStatuses[node] }
+  func pendingStatus(of node: NodeID) -> NodeStatus? { nodeStatuses[node] }
 
   /// Whether a registration of this node waits to be written.
   func hasPendingRegistration(_ node: NodeID) -> Bool { registrations.contains { $0.node == node } }
@@ -111,11 +111,11 @@ struct DispatcherBatch: Sendable {
   // MARK: Writing
 
   /// Writes as much as fits into the transaction.
-  mutating func transact(_ tx: inout Transaction) {
-    if !unknownStatuses.isEmpty { return Self.write(&unknownStatuses, &tx) }
+  mutating func writeChanges(_ tx: inout Transaction) {
+    if !unknownStatuses.isEmpty { return Self.writeNodeStatuses(&unknownStatuses, &tx) }
     writeRegistrations(&tx)
-    Self.write(&nodeStatuses, &tx)
-    writeTasks(&tx)
+    Self.writeNodeStatuses(&nodeStatuses, &tx)
+    writeTaskStatuses(&tx)
     orphanTasks(&tx)
     isDue = !isEmpty
   }
@@ -133,7 +133,7 @@ struct DispatcherBatch: Sendable {
     }
   }
 
-  private static func write(_ statuses: inout SortedMap<NodeID, NodeStatus>, _ tx: inout Transaction) {
+  private static func writeNodeStatuses(_ statuses: inout SortedMap<NodeID, NodeStatus>, _ tx: inout Transaction) {
     while let (id, status) = statuses.first, !tx.isFull {
       statuses[id] = nil
       guard var node = tx.store.nodes[id]?.value, node.status != status else { continue }
@@ -142,7 +142,7 @@ struct DispatcherBatch: Sendable {
     }
   }
 
-  private mutating func writeTasks(_ tx: inout Transaction) {
+  private mutating func writeTaskStatuses(_ tx: inout Transaction) {
     while let (id, status) = taskStatuses.first, !tx.isFull {
       taskStatuses[id] = nil
       guard let task = tx.store.tasks[id]?.value else { continue }

@@ -10,17 +10,17 @@ struct RegistrationRateLimiter: Sendable {
   static let window = Duration.seconds(8)
   static let limit = 3
 
-  private struct Rate: Sendable {
+  private struct AttemptCounter: Sendable {
     var attempts = 0
     var since: Instant
   }
 
-  private var rates = SortedMap<NodeID, Rate>()
+  private var rates = SortedMap<NodeID, AttemptCounter>()
 
   /// Counts a registration, and returns false if the node exceeds the rate limit.
-  mutating func admit(_ node: NodeID, at now: Instant) -> Bool {
+  mutating func allowRegistration(_ node: NodeID, at now: Instant) -> Bool {
     guard var rate = rates[node] else {
-      rates[node] = Rate(since: now)
+      rates[node] = AttemptCounter(since: now)
       return true
     }
     if now - rate.since > Self.window { rate.attempts = 0 }
@@ -32,5 +32,5 @@ struct RegistrationRateLimiter: Sendable {
   }
 
   /// Discards the state of a removed node.
-  mutating func forget(_ node: NodeID) { rates[node] = nil }
+  mutating func removeNode(_ node: NodeID) { rates[node] = nil }
 }

@@ -18,7 +18,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
 public struct ConstraintEnforcer: LeaderComponent {
-  private var changedNodes = PendingSet<NodeID>()
+  private var changedNodes = SortedPendingSet<NodeID>()
   private var rejected = FIFOQueue<TaskID>()
 
   public init() {}
@@ -32,17 +32,17 @@ public struct ConstraintEnforcer: LeaderComponent {
   }
 
   /// Queues an updated active node for a check.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     if case .node(.some, let new?) = event { enqueueIfActive(new.value) }
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    reject(in: &tx)
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
+    rejectQueuedTasks(in: &tx)
     while !tx.isFull, let id = changedNodes.popFirst() {
       guard let node = tx.store.nodes[id]?.value, node.spec.availability == .active else { continue }
       for task in misplacedTasks(on: node, in: tx.store) { rejected.append(task) }
-      reject(in: &tx)
+      rejectQueuedTasks(in: &tx)
     }
   }
 
@@ -50,7 +50,7 @@ public struct ConstraintEnforcer: LeaderComponent {
     if node.spec.availability == .active { changedNodes.insert(node.id) }
   }
 
-  private mutating func reject(in tx: inout Transaction) {
+  private mutating func rejectQueuedTasks(in tx: inout Transaction) {
     while !tx.isFull, let id = rejected.popFirst() {
       guard var task = tx.store.tasks[id]?.value, task.desiredState <= .complete, task.status.state < .complete else {
         continue
@@ -73,7 +73,7 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
     if task.desiredState < .assigned || task.desiredState > .complete || task.status.state >= .complete { continue }
     // The task's own spec may be out of date: a change of placement alone leaves fitting tasks as they are.
     let current = task.serviceID.flatMap { store.services[$0] }?.value.spec.value.task ?? task.spec
-    if !Constraint.of(current.placement).allow(node) {
+    if !Constraint.parseAll(current.placement).allow(node) {
       misplaced.append(task.id)
       continue
     }

@@ -21,22 +21,22 @@ public struct LogBroker: LeaderComponent {
     var unscheduled: [String] = []
   }
 
-  private var listeners = SortedMap<NodeID, CallRef>()
-  private var subscriptions = SortedMap<CallRef, Subscription>()
+  private var listeners = SortedMap<NodeID, ManagerCallID>()
+  private var subscriptions = SortedMap<ManagerCallID, Subscription>()
   /// The pending messages for agents, which the manager drains.
-  private var toAgents: [(ref: CallRef, reply: DispatcherReply)] = []
-  private var toClients: [(ref: CallRef, reply: LogReply)] = []
+  private var toAgents: [(ref: ManagerCallID, reply: DispatcherReply)] = []
+  private var toClients: [(ref: ManagerCallID, reply: LogReply)] = []
 
   public init() {}
 
   /// Removes and returns the pending messages for agents.
-  public mutating func drainAgentReplies() -> [(ref: CallRef, reply: DispatcherReply)] {
+  public mutating func drainAgentReplies() -> [(ref: ManagerCallID, reply: DispatcherReply)] {
     defer { toAgents = [] }
     return toAgents
   }
 
   /// Removes and returns the pending messages for subscribed clients.
-  public mutating func drainClientReplies() -> [(ref: CallRef, reply: LogReply)] {
+  public mutating func drainClientReplies() -> [(ref: ManagerCallID, reply: LogReply)] {
     defer { toClients = [] }
     return toClients
   }
@@ -44,7 +44,7 @@ public struct LogBroker: LeaderComponent {
   // MARK: Calls
 
   /// Registers an agent's stream for subscriptions, and sends it those that are pending for its node.
-  public mutating func listen(_ node: NodeID, ref: CallRef) {
+  public mutating func registerListener(_ node: NodeID, ref: ManagerCallID) {
     listeners[node] = ref
     for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) {
       sendSubscription(node, of: id)
@@ -53,19 +53,19 @@ public struct LogBroker: LeaderComponent {
 
   /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.
   public mutating func publish(_ lines: [TaskLogLine], isDone: Bool, for number: UInt64, from node: NodeID) {
-    let id = CallRef(number)
+    let id = ManagerCallID(number)
     guard subscriptions.contains(id) else { return }
     if !lines.isEmpty { toClients.append((id, .lines(lines))) }
     if isDone {
       subscriptions.update(id) { $0.pendingNodes[node] = nil }
-      endIfDone(id)
+      endSubscriptionIfDone(id)
     }
   }
 
   /// Starts a log subscription, whose ID is the call's number.
-  public mutating func subscribe(_ selector: LogSelector, ref: CallRef, in store: Store) {
+  public mutating func subscribe(_ selector: LogSelector, ref: ManagerCallID, in store: Store) {
     var subscription = Subscription(selector: selector)
-    for task in matching(selector, in: store) {
+    for task in matchingTasks(selector, in: store) {
       if let node = task.nodeID {
         subscription.pendingNodes[node] = true
       } else if !selector.follow {
@@ -81,11 +81,11 @@ public struct LogBroker: LeaderComponent {
         subscriptions[existing: ref].warnings.append("node \(node) is not available")
       }
     }
-    endIfDone(ref)
+    endSubscriptionIfDone(ref)
   }
 
   /// Handles the disconnection of a subscribed client or of an agent's stream.
-  public mutating func handleDisconnect(_ ref: CallRef) {
+  public mutating func handleDisconnect(_ ref: ManagerCallID) {
     if let subscription = subscriptions.removeValue(ref) {
       for node in subscription.notifiedNodes.keys {
         if let listener = listeners[node] { toAgents.append((listener, .unsubscription(ref.number))) }
@@ -98,12 +98,12 @@ public struct LogBroker: LeaderComponent {
       if subscriptions[existing: id].selector.follow { continue }
       subscriptions[existing: id].pendingNodes[node] = nil
       subscriptions[existing: id].warnings.append("node \(node) disconnected unexpectedly")
-      endIfDone(id)
+      endSubscriptionIfDone(id)
     }
   }
 
   /// Returns the tasks that match a selector. Without `follow`, a service's tasks count only once they have started.
-  private func matching(_ selector: LogSelector, in store: Store) -> [SwarmTask] {
+  private func matchingTasks(_ selector: LogSelector, in store: Store) -> [SwarmTask] {
     var tasks = selector.tasks.compactMap { store.tasks[$0]?.value }
     for service in selector.services {
       tasks += store.tasks(of: service).map(\.value).filter { selector.follow || $0.status.state >= .running }
@@ -111,13 +111,13 @@ public struct LogBroker: LeaderComponent {
     return tasks
   }
 
-  private mutating func sendSubscription(_ node: NodeID, of id: CallRef) {
+  private mutating func sendSubscription(_ node: NodeID, of id: ManagerCallID) {
     guard let listener = listeners[node], let subscription = subscriptions[id] else { return }
     subscriptions[existing: id].notifiedNodes[node] = true
     toAgents.append((listener, .subscription(LogSubscription(id: id.number, selector: subscription.selector))))
   }
 
-  private mutating func endIfDone(_ id: CallRef) {
+  private mutating func endSubscriptionIfDone(_ id: ManagerCallID) {
     guard let subscription = subscriptions[id], !subscription.selector.follow, subscription.pendingNodes.isEmpty else {
       return
     }
@@ -134,7 +134,7 @@ public struct LogBroker: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// Sends the matching `follow` subscriptions to a node that has just been assigned a task.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     if subscriptions.isEmpty { return }
     guard case .task(let old, let new?) = event, let node = new.value.nodeID, old?.value.nodeID == nil else { return }
     for id in subscriptions.keys {
@@ -149,5 +149,5 @@ public struct LogBroker: LeaderComponent {
   /// Always false, because the log broker never writes to the store.
   public var wantsToWrite: Bool { false }
   /// Does nothing, because the log broker never writes to the store.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {}
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {}
 }

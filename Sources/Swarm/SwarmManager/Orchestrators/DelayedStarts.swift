@@ -14,11 +14,11 @@ import SwarmModel
 /// A new delay for the same replacement takes the place of the old one, and a deleted replacement is forgotten.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`DelayStart`, `StartNow`).
-struct DelayedStarts: Sendable {
+struct DelayedStartQueue: Sendable {
   /// How long an old task may take to stop. Source: `defaultOldTaskTimeout`.
   static let oldTaskTimeout = Duration.minutes(1)
 
-  private struct Start: Sendable {
+  private struct PendingStart: Sendable {
     var service: ServiceID?
     var old: TaskID?
     var oldNode: NodeID?
@@ -28,7 +28,7 @@ struct DelayedStarts: Sendable {
     var isDue = false
   }
 
-  private var starts = SortedMap<TaskID, Start>()
+  private var starts = SortedMap<TaskID, PendingStart>()
   private var deadlines = DeadlineHeap<TaskID>()
   /// Replacements by the task that they wait for.
   private var awaiting = SortedMap<TaskID, [TaskID]>()
@@ -48,7 +48,7 @@ struct DelayedStarts: Sendable {
     _ replacement: TaskID, of service: ServiceID?, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
     cancel(replacement)
-    var start = Start(service: service, oldTaskDeadline: now + DelayedStarts.oldTaskTimeout)
+    var start = PendingStart(service: service, oldTaskDeadline: now + DelayedStartQueue.oldTaskTimeout)
     if let old, old.status.state <= .running {
       start.old = old.id
       start.oldNode = old.nodeID
@@ -70,10 +70,10 @@ struct DelayedStarts: Sendable {
   }
 
   /// Handles the delays and old-task timeouts that have expired.
-  mutating func wake(at now: Instant) {
+  mutating func handleDeadline(at now: Instant) {
     while let replacement = deadlines.popFirst(upTo: now)?.key {
       if starts[replacement]?.isDelayOver == true {
-        makeDue(replacement)
+        markReadyToStart(replacement)
       } else {
         endDelay(of: replacement, at: now)
       }
@@ -81,18 +81,18 @@ struct DelayedStarts: Sendable {
   }
 
   /// Releases the replacements that wait for this task, if it has stopped.
-  mutating func observe(_ task: SwarmTask) {
-    if task.status.state > .running { release(task.id) }
+  mutating func handleTaskChanged(_ task: SwarmTask) {
+    if task.status.state > .running { releaseReplacements(task.id) }
   }
 
   /// Releases the replacements that wait for tasks on a node that is down or removed.
   mutating func handleNodeLost(_ node: NodeID) {
     let released = Set(starts.lazy.filter { $0.value.oldNode == node }.compactMap(\.value.old))
-    for old in released.sorted() { release(old) }
+    for old in released.sorted() { releaseReplacements(old) }
   }
 
   /// Removes and returns the next replacement task that is due to start, with its service; nil if none is due.
-  mutating func popDue() -> (replacement: TaskID, service: ServiceID?)? {
+  mutating func popDueTask() -> (replacement: TaskID, service: ServiceID?)? {
     while let replacement = due.popFirst() {
       // A start that was cancelled, or cancelled and delayed again, leaves a stale entry in the queue.
       guard let start = starts[replacement], start.isDue else { continue }
@@ -106,20 +106,20 @@ struct DelayedStarts: Sendable {
     guard let start = starts[replacement] else { return }
     starts[existing: replacement].isDelayOver = true
     if start.old == nil || start.oldTaskDeadline <= now {
-      makeDue(replacement)
+      markReadyToStart(replacement)
     } else {
       deadlines.set(replacement, to: start.oldTaskDeadline)
     }
   }
 
-  private mutating func release(_ old: TaskID) {
+  private mutating func releaseReplacements(_ old: TaskID) {
     for replacement in awaiting.removeValue(old) ?? [] {
       starts[existing: replacement].old = nil
-      if starts[existing: replacement].isDelayOver { makeDue(replacement) }
+      if starts[existing: replacement].isDelayOver { markReadyToStart(replacement) }
     }
   }
 
-  private mutating func makeDue(_ replacement: TaskID) {
+  private mutating func markReadyToStart(_ replacement: TaskID) {
     deadlines.cancel(replacement)
     if let old = starts[replacement]?.old { stopAwaiting(old, by: replacement) }
     starts.update(replacement) { start in

@@ -9,11 +9,11 @@ import SwarmStore
 /// the constraint enforcer's job.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/global/reconciler.go`.
-func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout TaskWrites) {
+func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout TaskWriteQueue) {
   let iteration = service.value.jobStatus?.iteration ?? 0
   var current: [NodeID: Shared<SwarmTask>] = [:]
   var failed: [TaskID] = []
-  var outdated: Slot = []
+  var outdated: SlotTasks = []
   for box in store.tasks(of: service.value.id) {
     let task = box.value
     guard let own = task.jobIteration else { continue }
@@ -25,8 +25,8 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
     }
   }
 
-  let constraints = Constraint.of(service.value.spec.value.task.placement)
-  var stranded: Slot = []
+  let constraints = Constraint.parseAll(service.value.spec.value.task.placement)
+  var stranded: SlotTasks = []
   for (id, node) in store.nodes where constraints.allow(node.value) {
     if node.value.isInvalid {
       if let task = current[id], task.value.status.state <= .running { stranded.append(task) }

@@ -32,7 +32,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/global/global.go`.
 public struct GlobalOrchestrator: LeaderComponent {
   /// An event that still has to be handled.
-  private enum Work: Hashable, Sendable {
+  private enum PendingEvent: Hashable, Sendable {
     case serviceChanged(ServiceID)
     case serviceDeleted(ServiceID)
     case nodeChanged(NodeID)
@@ -44,9 +44,9 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var updates: UpdateSupervisor
   /// The global services with their parsed constraints.
   private var services = SortedMap<ServiceID, [Constraint]>()
-  private var queue = FIFOQueue<Work>()
-  private var waiting: Set<Work> = []
-  private var writes = TaskWrites()
+  private var queue = FIFOQueue<PendingEvent>()
+  private var waiting: Set<PendingEvent> = []
+  private var writes = TaskWriteQueue()
 
   public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
 
@@ -62,12 +62,12 @@ public struct GlobalOrchestrator: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
-    let orphans = TaskInit.check(
+    let orphans = TaskRecovery.recoverTasks(
       store, at: now, restarts: &restarts, governs: { $0.isGlobal },
       place: { SlotKey(service: $1, node: $0.nodeID) },
       fix: { task in
         if task.desiredState > .running { return }
-        if node(of: task, in: store)?.isInvalid ?? true {
+        if assignedNode(of: task, in: store)?.isInvalid ?? true {
           stranded.append(task.id)
         } else if task.status.state > .running {
           ended.append(task.id)
@@ -75,78 +75,78 @@ public struct GlobalOrchestrator: LeaderComponent {
       })
     for id in orphans { writes.append(.delete(id)) }
     for id in stranded { writes.append(.raise(id, .shutdown)) }
-    for id in ended { enqueue(.taskEnded(id)) }
+    for id in ended { enqueueWork(.taskEnded(id)) }
     for (id, service) in store.services where service.value.isGlobal {
       trackService(service.value)
-      enqueue(.serviceChanged(id))
+      enqueueWork(.serviceChanged(id))
     }
   }
 
   /// Queues the work that a store event requires.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    restarts.observe(event)
-    updates.observe(event, at: now)
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleStoreEvent(event)
+    updates.handleStoreEvent(event, at: now)
     switch event {
     case .task(.some, let new?):
       let task = new.value
       if task.desiredState <= .running, task.status.state > .running, let service = task.serviceID,
         services.contains(service)
       {
-        enqueue(.taskEnded(task.id))
+        enqueueWork(.taskEnded(task.id))
       }
     case .service(_, let new?):
       if new.value.isGlobal {
         trackService(new.value)
-        enqueue(.serviceChanged(new.value.id))
+        enqueueWork(.serviceChanged(new.value.id))
       }
     case .service(let old?, nil): if old.value.isGlobal { handleServiceRemoved(old.value.id) }
-    case .node(_, let new?): enqueue(.nodeChanged(new.value.id))
-    case .node(let old?, nil): enqueue(.nodeDeleted(old.value.id))
+    case .node(_, let new?): enqueueWork(.nodeChanged(new.value.id))
+    case .node(let old?, nil): enqueueWork(.nodeDeleted(old.value.id))
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
 
   /// Handles the restart and update delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
-    restarts.wake(at: now)
-    updates.wake(at: now)
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleDeadline(at: now)
+    updates.handleDeadline(at: now)
   }
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDue(in: &tx) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
+    for start in restarts.startDueTasks(in: &tx) {
       updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
     }
     writes.write(to: &tx, restarts: &restarts, rng: &rng)
     while !tx.isFull, let work = queue.popFirst() {
       waiting.remove(work)
-      handle(work, in: &tx)
+      performWork(work, in: &tx)
       writes.write(to: &tx, restarts: &restarts, rng: &rng)
     }
-    updates.transact(&tx, restarts: &restarts, rng: &rng)
+    updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
-  private mutating func handle(_ work: Work, in tx: inout Transaction) {
+  private mutating func performWork(_ work: PendingEvent, in tx: inout Transaction) {
     switch work {
-    case .serviceChanged(let id): reconcile(id, in: &tx)
+    case .serviceChanged(let id): reconcileService(id, in: &tx)
     case .serviceDeleted(let id): writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
-    case .nodeChanged(let id): reconcile(id, in: tx.store)
+    case .nodeChanged(let id): reconcileNode(id, in: tx.store)
     case .nodeDeleted(let id): writes.delete(globalTasks(on: id, in: tx.store))
-    case .taskEnded(let id): replace(id, in: tx.store)
+    case .taskEnded(let id): replaceEndedTask(id, in: tx.store)
     }
   }
 
   // MARK: Services
 
-  private mutating func reconcile(_ id: ServiceID, in tx: inout Transaction) {
+  private mutating func reconcileService(_ id: ServiceID, in tx: inout Transaction) {
     guard let service = tx.store.services[id], let constraints = services[id] else { return }
-    var slots = SortedMap<NodeID, Slot>()
-    var strays: Slot = []
+    var slots = SortedMap<NodeID, SlotTasks>()
+    var strays: SlotTasks = []
     for (node, slot) in slotsByNode(tx.store.tasks(of: id)) {
       let updatable = restarts.updatableTasks(in: slot, of: service.value)
       if let node { slots[node] = updatable } else { strays += updatable }
     }
-    var kept: [Slot] = []
+    var kept: [SlotTasks] = []
     for (id, node) in tx.store.nodes where !node.value.isInvalid {
       let slot = slots.removeValue(id) ?? []
       if !constraints.allow(node.value) {
@@ -160,34 +160,34 @@ public struct GlobalOrchestrator: LeaderComponent {
       }
     }
     for slot in [strays] + slots.values { writes.raiseDesiredState(slot, to: .shutdown) }
-    if !kept.isEmpty { updates.update(service, slots: kept, in: &tx) }
+    if !kept.isEmpty { updates.updateService(service, slots: kept, in: &tx) }
   }
 
   private mutating func trackService(_ service: Service) {
-    services[service.id] = Constraint.of(service.spec.value.task.placement)
+    services[service.id] = Constraint.parseAll(service.spec.value.task.placement)
   }
 
   private mutating func handleServiceRemoved(_ service: ServiceID) {
     services[service] = nil
     restarts.clearHistory(service)
     updates.cancel(service)
-    enqueue(.serviceDeleted(service))
+    enqueueWork(.serviceDeleted(service))
   }
 
   // MARK: Nodes
 
-  private mutating func reconcile(_ id: NodeID, in store: Store) {
+  private mutating func reconcileNode(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
     if node.isInvalid { return writes.raiseDesiredState(globalTasks(on: id, in: store), to: .shutdown) }
     if node.spec.availability == .pause { return }
-    var slots = SortedMap<ServiceID, Slot>()
+    var slots = SortedMap<ServiceID, SlotTasks>()
     for task in globalTasks(on: id, in: store) {
       if let service = task.value.serviceID { slots[service, default: []].append(task) }
     }
     for (serviceID, constraints) in services where constraints.allow(node) {
       guard let service = store.services[serviceID] else { continue }
       let slot = restarts.updatableTasks(in: slots[serviceID] ?? [], of: service.value)
-      let dirty = slot.filter { isDirty($0.value, of: service.value, on: node) }
+      let dirty = slot.filter { isTaskOutdated($0.value, of: service.value, on: node) }
       let clean = slot.filter { task in !dirty.contains { $0 === task } }
       if clean.isEmpty { writes.append(.create(service, slot: 0, node: id)) }
       writes.raiseDesiredState(dirty + clean.dropFirst(), to: .shutdown)
@@ -200,20 +200,20 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   // MARK: Tasks
 
-  private mutating func replace(_ id: TaskID, in store: Store) {
+  private mutating func replaceEndedTask(_ id: TaskID, in store: Store) {
     guard let task = store.tasks[id]?.value, task.desiredState <= .running, let service = task.serviceID,
-      let constraints = services[service], let node = node(of: task, in: store), !node.isInvalid
+      let constraints = services[service], let node = assignedNode(of: task, in: store), !node.isInvalid
     else { return }
     let isUnfit = node.spec.availability == .pause || !constraints.allow(node)
     writes.append(isUnfit ? .raise(id, .shutdown) : .restart(id))
   }
 
-  private mutating func enqueue(_ work: Work) {
+  private mutating func enqueueWork(_ work: PendingEvent) {
     if waiting.insert(work).inserted { queue.append(work) }
   }
 }
 
-private func node(of task: SwarmTask, in store: Store) -> Node? {
+private func assignedNode(of task: SwarmTask, in store: Store) -> Node? {
   task.nodeID.flatMap { store.nodes[$0]?.value }
 }
 

@@ -27,9 +27,9 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/jobs`.
 public struct JobsOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
-  private var deletedServices = PendingSet<ServiceID>()
-  private var changedServices = PendingSet<ServiceID>()
-  private var writes = TaskWrites()
+  private var deletedServices = SortedPendingSet<ServiceID>()
+  private var changedServices = SortedPendingSet<ServiceID>()
+  private var writes = TaskWriteQueue()
 
   public init() {}
 
@@ -44,7 +44,7 @@ public struct JobsOrchestrator: LeaderComponent {
   /// Repairs what the previous leader left unfinished, then queues every job for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
-    let orphans = TaskInit.check(
+    let orphans = TaskRecovery.recoverTasks(
       store, at: now, restarts: &restarts, governs: { $0.spec.value.mode.isJob },
       place: { task, id in
         // A replicated job's tasks are grouped by slot number, and a global job's tasks by node.
@@ -62,8 +62,8 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Queues the jobs that a store event affects.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    restarts.observe(event)
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleStoreEvent(event)
     switch event {
     case .task(.some, let new?):
       let task = new.value
@@ -84,28 +84,28 @@ public struct JobsOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) { restarts.wake(at: now) }
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) { restarts.handleDeadline(at: now) }
 
   /// Starts tasks and reconciles jobs until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    _ = restarts.startDue(in: &tx)
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
+    _ = restarts.startDueTasks(in: &tx)
     writes.write(to: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNext(in: tx.store) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
+    while !tx.isFull, reconcileNextJob(in: tx.store) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.
-  private mutating func reconcileNext(in store: Store) -> Bool {
+  private mutating func reconcileNextJob(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raiseDesiredState(store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
-      if let service = store.services[id] { reconcile(service, in: store) }
+      if let service = store.services[id] { reconcileJob(service, in: store) }
     } else {
       return false
     }
     return true
   }
 
-  private mutating func reconcile(_ service: Shared<Service>, in store: Store) {
+  private mutating func reconcileJob(_ service: Shared<Service>, in store: Store) {
     switch service.value.spec.value.mode {
     case .replicatedJob(let maxConcurrent, let totalCompletions):
       planReplicatedJob(

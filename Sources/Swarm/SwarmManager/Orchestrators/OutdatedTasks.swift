@@ -9,7 +9,7 @@ import SwarmModel
 /// while `forceUpdate` replaces everything.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`IsTaskDirty`).
-func isDirty(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {
+func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {
   if task.specVersion == service.specVersion { return false }
   let wanted = service.spec.value
   // Tasks share the spec they were made from, so that most comparisons end here.
@@ -22,7 +22,7 @@ func isDirty(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {
 }
 
 private func meetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
-  node.map { Constraint.of(spec.placement).allow($0) } ?? false
+  node.map { Constraint.parseAll(spec.placement).allow($0) } ?? false
 }
 
 private func differsInPlacementAlone(_ old: TaskSpec, _ new: TaskSpec) -> Bool {

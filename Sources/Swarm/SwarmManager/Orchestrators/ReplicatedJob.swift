@@ -9,13 +9,13 @@ import SwarmModel
 /// Source: moby/swarmkit `manager/orchestrator/jobs/replicated/reconciler.go`.
 func planReplicatedJob(
   _ service: Shared<Service>, tasks: [Shared<SwarmTask>], maxConcurrent: UInt64, totalCompletions: UInt64,
-  into writes: inout TaskWrites
+  into writes: inout TaskWriteQueue
 ) {
   let iteration = service.value.jobStatus?.iteration ?? 0
   var (running, complete): (UInt64, UInt64) = (0, 0)
   var taken: Set<UInt64> = []
   var failed: [TaskID] = []
-  var outdated: Slot = []
+  var outdated: SlotTasks = []
   for box in tasks {
     let task = box.value
     guard let own = task.jobIteration else { continue }

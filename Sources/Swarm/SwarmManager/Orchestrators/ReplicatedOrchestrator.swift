@@ -32,10 +32,10 @@ import SwarmStore
 public struct ReplicatedOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
-  private var endedTasks = PendingSet<TaskID>()
-  private var deletedServices = PendingSet<ServiceID>()
-  private var changedServices = PendingSet<ServiceID>()
-  var writes = TaskWrites()
+  private var endedTasks = SortedPendingSet<TaskID>()
+  private var deletedServices = SortedPendingSet<ServiceID>()
+  private var changedServices = SortedPendingSet<ServiceID>()
+  var writes = TaskWriteQueue()
 
   public init(updating behavior: UpdateBehavior = .plain) { updates = UpdateSupervisor(behavior) }
 
@@ -50,8 +50,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Repairs what the previous leader left unfinished, then queues every replicated service for reconciliation.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
-    var ended = PendingSet<TaskID>()
-    let orphans = TaskInit.check(
+    var ended = SortedPendingSet<TaskID>()
+    let orphans = TaskRecovery.recoverTasks(
       store, at: now, restarts: &restarts, governs: { $0.isReplicated },
       place: { SlotKey(service: $1, slot: $0.slot) },
       fix: { if mustRestart($0, in: store) { ended.insert($0.id) } })
@@ -61,9 +61,9 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 
   /// Queues the tasks to restart and the services to reconcile after a store event.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    restarts.observe(event)
-    updates.observe(event, at: now)
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleStoreEvent(event)
+    updates.handleStoreEvent(event, at: now)
     switch event {
     case .task(_, let new?):
       if isReplicatedTask(new.value, in: store) && mustRestart(new.value, in: store) { endedTasks.insert(new.value.id) }
@@ -80,46 +80,46 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 
   /// Handles the restart and update delays that have expired.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
-    restarts.wake(at: now)
-    updates.wake(at: now)
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
+    restarts.handleDeadline(at: now)
+    updates.handleDeadline(at: now)
   }
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDue(in: &tx) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
+    for start in restarts.startDueTasks(in: &tx) {
       updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
     }
     while !tx.isFull, let id = endedTasks.popFirst() {
       if let task = tx.store.tasks[id]?.value, task.desiredState <= .running {
-        restarts.restart(id, in: &tx, rng: &rng)
+        restarts.restartTask(id, in: &tx, rng: &rng)
       }
     }
     writes.write(to: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNext(in: &tx) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
-    updates.transact(&tx, restarts: &restarts, rng: &rng)
+    while !tx.isFull, reconcileNextService(in: &tx) { writes.write(to: &tx, restarts: &restarts, rng: &rng) }
+    updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
   // MARK: Services
 
   /// Reconciles the next deleted or changed service. Returns false if none is left.
-  private mutating func reconcileNext(in tx: inout Transaction) -> Bool {
+  private mutating func reconcileNextService(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raiseDesiredState(tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
-      reconcile(id, in: &tx)
+      reconcileService(id, in: &tx)
     } else {
       return false
     }
     return true
   }
 
-  private mutating func reconcile(_ id: ServiceID, in tx: inout Transaction) {
+  private mutating func reconcileService(_ id: ServiceID, in tx: inout Transaction) {
     guard let service = tx.store.services[id], case .replicated(let replicas) = service.value.spec.value.mode else {
       return
     }
-    var running: [Slot] = []
-    var dead: [Slot] = []
+    var running: [SlotTasks] = []
+    var dead: [SlotTasks] = []
     for slot in slotsByNumber(tx.store.tasks(of: id)) {
       let updatable = restarts.updatableTasks(in: slot, of: service.value)
       if updatable.isEmpty { dead.append(slot) } else { running.append(updatable) }
@@ -127,23 +127,23 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     // Only a lab that was saved before the limit existed can exceed it.
     let wanted = replicas > InputLimits.tasks ? running.count : Int(replicas)
     if wanted > running.count {
-      updates.update(service, slots: running, in: &tx)
+      updates.updateService(service, slots: running, in: &tx)
       addTasks(wanted - running.count, of: service, besides: running, dead: &dead)
       writes.delete(dead.joined())
     } else if wanted < running.count {
       let ordered = scaleDownOrder(running)
-      updates.update(service, slots: Array(ordered[..<wanted]), in: &tx)
+      updates.updateService(service, slots: Array(ordered[..<wanted]), in: &tx)
       writes.delete(dead.joined())
       writes.raiseDesiredState(ordered[wanted...].joined(), to: .remove)
     } else {
       writes.delete(dead.joined())
-      updates.update(service, slots: running, in: &tx)
+      updates.updateService(service, slots: running, in: &tx)
     }
   }
 
   /// Plans new tasks in the lowest free slot numbers. A dead slot that is reused keeps its old tasks as history.
   private mutating func addTasks(
-    _ count: Int, of service: Shared<Service>, besides running: [Slot], dead: inout [Slot]
+    _ count: Int, of service: Shared<Service>, besides running: [SlotTasks], dead: inout [SlotTasks]
   ) {
     let taken = Set(running.map { $0[0].value.slot })
     var filled: Set<UInt64> = []

@@ -17,7 +17,7 @@ struct RestartHistory: Sendable {
   init() {}
 
   /// Records that a replacement task was created.
-  mutating func record(_ replacement: SwarmTask, at now: Instant) {
+  mutating func recordRestart(_ replacement: SwarmTask, at now: Instant) {
     let version = replacement.specVersion ?? 0
     if version != specVersion {
       self = RestartHistory()
@@ -30,7 +30,7 @@ struct RestartHistory: Sendable {
   }
 
   /// Returns whether the restart policy allows another restart after this task. Drops restarts outside the window.
-  mutating func allowsAnother(after task: SwarmTask, limit: UInt64, window: Duration?) -> Bool {
+  mutating func allowsRestart(after task: SwarmTask, limit: UInt64, window: Duration?) -> Bool {
     if let version = task.specVersion, version != specVersion { return true }
     guard let window, window != .zero else { return total < limit }
     if times.isEmpty { return true }

@@ -25,7 +25,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go`.
 struct RestartSupervisor: Sendable {
-  private var starts = DelayedStarts()
+  private var starts = DelayedStartQueue()
   private var histories = SortedMap<ServiceID, SortedMap<SlotKey, RestartHistory>>()
 
   init() {}
@@ -39,7 +39,7 @@ struct RestartSupervisor: Sendable {
 
   /// Shuts a task down and, if its restart policy allows, creates a replacement. Does nothing if the task or its
   /// service no longer exists, if the task is already shut down, or while its own start is delayed.
-  mutating func restart(_ id: TaskID, in tx: inout Transaction, rng: inout SeededRNG) {
+  mutating func restartTask(_ id: TaskID, in tx: inout Transaction, rng: inout SeededRNG) {
     guard !starts.contains(id), var old = tx.store.tasks[id]?.value, old.desiredState <= .complete,
       let serviceID = old.serviceID, let service = tx.store.services[serviceID]?.value
     else { return }
@@ -53,7 +53,7 @@ struct RestartSupervisor: Sendable {
       cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
-    record(replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
+    recordRestart(replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
 
     let node = old.nodeID.flatMap { tx.store.nodes[$0]?.value }
     let isDrained = node?.spec.availability == .drain
@@ -71,9 +71,9 @@ struct RestartSupervisor: Sendable {
 
   /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns those tasks,
   /// including any that no longer needed starting.
-  mutating func startDue(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
+  mutating func startDueTasks(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
     var ended: [(replacement: TaskID, service: ServiceID?)] = []
-    while !tx.isFull, let (replacement, service) = starts.popDue() {
+    while !tx.isFull, let (replacement, service) = starts.popDueTask() {
       if let task = tx.store.tasks[replacement]?.value, task.desiredState < .running {
         tx.update(replacement, by: .orchestrator) { $0.desiredState = $0.jobIteration == nil ? .running : .complete }
       }
@@ -85,10 +85,10 @@ struct RestartSupervisor: Sendable {
   // MARK: Events
 
   /// Updates the delayed starts after a task or node changed.
-  mutating func observe(_ event: StoreEvent) {
+  mutating func handleStoreEvent(_ event: StoreEvent) {
     switch event {
     case .task(let old?, nil): starts.cancel(old.value.id)
-    case .task(.some, let new?): starts.observe(new.value)
+    case .task(.some, let new?): starts.handleTaskChanged(new.value)
     case .node(_, let new?): if new.value.status.state == .down { starts.handleNodeLost(new.value.id) }
     case .node(let old?, nil): starts.handleNodeLost(old.value.id)
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
@@ -96,14 +96,14 @@ struct RestartSupervisor: Sendable {
   }
 
   /// Handles the start delays that have expired.
-  mutating func wake(at now: Instant) { starts.wake(at: now) }
+  mutating func handleDeadline(at now: Instant) { starts.handleDeadline(at: now) }
 
   // MARK: History
 
   /// Counts a replacement task against its slot's limit of restart attempts.
-  mutating func record(_ replacement: SwarmTask, in place: SlotKey, at now: Instant) {
+  mutating func recordRestart(_ replacement: SwarmTask, in place: SlotKey, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
-    histories[place.service, default: SortedMap()][place, default: RestartHistory()].record(replacement, at: now)
+    histories[place.service, default: SortedMap()][place, default: RestartHistory()].recordRestart(replacement, at: now)
   }
 
   /// Clears a service's restart history.
@@ -121,7 +121,7 @@ struct RestartSupervisor: Sendable {
     guard let limit = policy.maxAttempts, limit > 0 else { return true }
     let place = SlotKey(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
     return histories.update(service.id) { slots in
-      slots.update(place) { $0.allowsAnother(after: task, limit: limit, window: policy.window) } ?? true
+      slots.update(place) { $0.allowsRestart(after: task, limit: limit, window: policy.window) } ?? true
     } ?? true
   }
 
@@ -130,7 +130,7 @@ struct RestartSupervisor: Sendable {
   ///
   /// The second case keeps a finished slot occupied. It does not hold while the service rolls back, so that a rollback
   /// always ends with every slot alive.
-  mutating func updatableTasks(in slot: Slot, of service: Service) -> Slot {
+  mutating func updatableTasks(in slot: SlotTasks, of service: Service) -> SlotTasks {
     let wanted = slot.filter { $0.value.desiredState <= .running }
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }
     guard var newest = slot.first else { return [] }

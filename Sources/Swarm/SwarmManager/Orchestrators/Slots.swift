@@ -5,7 +5,7 @@ import SwarmModel
 ///
 /// A slot is identified by its number for a replicated service, and by its node for a global service.
 /// Source: moby/swarmkit `manager/orchestrator/slot.go`.
-typealias Slot = [Shared<SwarmTask>]
+typealias SlotTasks = [Shared<SwarmTask>]
 
 /// Identifies a slot: by slot number for replicated modes, and by node for global modes.
 ///
@@ -26,20 +26,20 @@ struct SlotKey: Hashable, Comparable, Sendable {
 }
 
 /// Groups tasks by slot number, in ascending order. Tasks keep their order within a slot.
-func slotsByNumber(_ tasks: [Shared<SwarmTask>]) -> [Slot] {
-  group(tasks) { $0.slot }.map(\.slot)
+func slotsByNumber(_ tasks: [Shared<SwarmTask>]) -> [SlotTasks] {
+  groupTasks(tasks) { $0.slot }.map(\.slot)
 }
 
 /// Groups tasks by node, in ascending order of node ID. Tasks without a node come first.
-func slotsByNode(_ tasks: [Shared<SwarmTask>]) -> [(node: NodeID?, slot: Slot)] {
-  group(tasks) { $0.nodeID?.raw ?? 0 }.map { ($0.slot[0].value.nodeID, $0.slot) }
+func slotsByNode(_ tasks: [Shared<SwarmTask>]) -> [(node: NodeID?, slot: SlotTasks)] {
+  groupTasks(tasks) { $0.nodeID?.raw ?? 0 }.map { ($0.slot[0].value.nodeID, $0.slot) }
 }
 
-private func group<Key: Hashable & Comparable>(
+private func groupTasks<Key: Hashable & Comparable>(
   _ tasks: [Shared<SwarmTask>], by key: (SwarmTask) -> Key
-) -> [(key: Key, slot: Slot)] {
+) -> [(key: Key, slot: SlotTasks)] {
   var indexByKey: [Key: Int] = [:]
-  var groups: [(key: Key, slot: Slot)] = []
+  var groups: [(key: Key, slot: SlotTasks)] = []
   for task in tasks {
     let key = key(task.value)
     if let index = indexByKey[key] {
@@ -59,17 +59,17 @@ private func group<Key: Hashable & Comparable>(
 /// first. A slot without a node, or in the middle of an update, goes before all others.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
-func scaleDownOrder(_ slots: [Slot]) -> [Slot] {
+func scaleDownOrder(_ slots: [SlotTasks]) -> [SlotTasks] {
   let preferred = slots.enumerated().sorted { a, b in
-    let aRuns = isRunning(a.element)
-    let bRuns = isRunning(b.element)
+    let aRuns = hasRunningTask(a.element)
+    let bRuns = hasRunningTask(b.element)
     if aRuns != bRuns { return aRuns }
     let aSlot = a.element[0].value.slot
     let bSlot = b.element[0].value.slot
     return aSlot != bSlot ? aSlot < bSlot : a.offset < b.offset
   }
   var onNode: [NodeID: Int] = [:]
-  var ranked: [(rank: Int, position: Int, slot: Slot)] = []
+  var ranked: [(rank: Int, position: Int, slot: SlotTasks)] = []
   for (position, (_, slot)) in preferred.enumerated() {
     var rank = Int.max
     if slot.count == 1, let node = slot[0].value.nodeID {
@@ -81,4 +81,4 @@ func scaleDownOrder(_ slots: [Slot]) -> [Slot] {
   return ranked.sorted { ($0.rank, $0.position) < ($1.rank, $1.position) }.map(\.slot)
 }
 
-private func isRunning(_ slot: Slot) -> Bool { slot.contains { $0.value.status.state == .running } }
+private func hasRunningTask(_ slot: SlotTasks) -> Bool { slot.contains { $0.value.status.state == .running } }

@@ -10,17 +10,17 @@ import SwarmStore
 /// oldest of the newest spec version are replacements.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskinit/init.go`.
-enum TaskInit {
+enum TaskRecovery {
   /// Resumes delayed starts, rebuilds restart histories, and calls `fix` for each task of a service that `governs`
   /// accepts.
   ///
   /// Returns the tasks to delete, ascending.
-  static func check(
+  static func recoverTasks(
     _ store: Store, at now: Instant, restarts: inout RestartSupervisor, governs: (Service) -> Bool,
     place: (SwarmTask, ServiceID) -> SlotKey, fix: (SwarmTask) -> Void
   ) -> [TaskID] {
     var orphans: [TaskID] = []
-    var places = SortedMap<SlotKey, Slot>()
+    var places = SortedMap<SlotKey, SlotTasks>()
     for (id, box) in store.tasks {
       guard let serviceID = box.value.serviceID else { continue }
       guard let service = store.services[serviceID] else {
@@ -30,24 +30,24 @@ enum TaskInit {
       if !governs(service.value) { continue }
       places[place(box.value, serviceID), default: []].append(box)
       fix(box.value)
-      resume(box.value, at: now, restarts: &restarts)
+      resumeDelayedStart(box.value, at: now, restarts: &restarts)
     }
-    for (place, slot) in places { recount(slot, in: place, at: now, restarts: &restarts) }
+    for (place, slot) in places { rebuildRestartHistory(slot, in: place, at: now, restarts: &restarts) }
     return orphans
   }
 
-  private static func resume(_ task: SwarmTask, at now: Instant, restarts: inout RestartSupervisor) {
+  private static func resumeDelayedStart(_ task: SwarmTask, at now: Instant, restarts: inout RestartSupervisor) {
     guard task.desiredState == .ready, task.status.state <= .complete else { return }
     let delay = task.spec.restartDelay
     let left = task.timestamp + delay - now
     restarts.delayStart(of: task, after: min(delay, max(left, .zero)), waitingFor: nil, at: now)
   }
 
-  private static func recount(_ slot: Slot, in place: SlotKey, at now: Instant, restarts: inout RestartSupervisor) {
+  private static func rebuildRestartHistory(_ slot: SlotTasks, in place: SlotKey, at now: Instant, restarts: inout RestartSupervisor) {
     let newest = slot.compactMap(\.value.specVersion).max() ?? 0
     let current = slot.filter { $0.value.specVersion == newest }.sorted {
       ($0.value.meta.createdAt, $0.value.id) < ($1.value.meta.createdAt, $1.value.id)
     }
-    for replacement in current.dropFirst() { restarts.record(replacement.value, in: place, at: now) }
+    for replacement in current.dropFirst() { restarts.recordRestart(replacement.value, in: place, at: now) }
   }
 }

@@ -3,7 +3,7 @@ import SwarmModel
 import SwarmStore
 
 /// A task write that an orchestrator has planned. It is validated again when it is written, possibly commits later.
-enum TaskWrite: Sendable {
+enum PlannedTaskWrite: Sendable {
   /// Creates a task in this slot. Skipped if the service's spec has changed meanwhile, because that change triggers
   /// another reconciliation.
   case create(Shared<Service>, slot: UInt64, node: NodeID?)
@@ -21,14 +21,14 @@ enum TaskWrite: Sendable {
 /// halfway would give a different result, because of the part that is already written.
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go` (`Batch`).
-struct TaskWrites: Sendable {
-  private var queue = FIFOQueue<TaskWrite>()
+struct TaskWriteQueue: Sendable {
+  private var queue = FIFOQueue<PlannedTaskWrite>()
 
   init() {}
 
   var isEmpty: Bool { queue.isEmpty }
 
-  mutating func append(_ write: TaskWrite) { queue.append(write) }
+  mutating func append(_ write: PlannedTaskWrite) { queue.append(write) }
 
   /// Adds writes that raise the desired state of tasks.
   mutating func raiseDesiredState(_ tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
@@ -54,7 +54,7 @@ struct TaskWrites: Sendable {
       case .raise(let id, let state):
         guard let task = tx.store.tasks[id]?.value, task.desiredState < state else { break }
         tx.update(id, by: .orchestrator) { $0.desiredState = state }
-      case .restart(let id): restarts.restart(id, in: &tx, rng: &rng)
+      case .restart(let id): restarts.restartTask(id, in: &tx, rng: &rng)
       case .delete(let id): tx.remove(id, by: .orchestrator)
       }
     }

@@ -25,9 +25,9 @@ public struct TaskReaper: LeaderComponent {
   static let gatherLimit = 1000
 
   var limit: Int64 = 0
-  private var dirtySlots = PendingSet<SlotKey>()
-  private var stopped = PendingSet<TaskID>()
-  var tasksToDelete = PendingSet<TaskID>()
+  private var dirtySlots = SortedPendingSet<SlotKey>()
+  private var stopped = SortedPendingSet<TaskID>()
+  var tasksToDelete = SortedPendingSet<TaskID>()
 
   /// The time of the next check; nil until the next event.
   public private(set) var nextDeadline: Instant?
@@ -40,11 +40,11 @@ public struct TaskReaper: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
     for (_, task) in store.tasks { enqueueIfStopped(task.value) }
-    if !stopped.isEmpty { reap(store) }
+    if !stopped.isEmpty { selectTasksToDelete(store) }
   }
 
   /// Queues the slots of created tasks, and the tasks that have stopped.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(nil, let new?):
       // Tasks without a service have no slot.
@@ -57,21 +57,21 @@ public struct TaskReaper: LeaderComponent {
     }
     if dirtySlots.count + stopped.count > TaskReaper.gatherLimit {
       nextDeadline = nil
-      reap(store)
+      selectTasksToDelete(store)
     } else if nextDeadline == nil {
       nextDeadline = now + TaskReaper.batchingInterval
     }
   }
 
   /// Checks the queued slots and tasks once the batching interval has passed.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
-    reap(store)
+    selectTasksToDelete(store)
   }
 
   /// Deletes tasks until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let id = tasksToDelete.popFirst() { tx.remove(id, by: .reaper) }
   }
 
@@ -81,18 +81,18 @@ public struct TaskReaper: LeaderComponent {
     if isRemoved || (task.serviceID == nil && state >= .orphaned) { stopped.insert(task.id) }
   }
 
-  private mutating func reap(_ store: Store) {
+  private mutating func selectTasksToDelete(_ store: Store) {
     while let id = stopped.popFirst() { tasksToDelete.insert(id) }
     // Scan each service once, because thousands of its slots may be queued together.
     var gathered = dirtySlots.all[...]
     while let service = gathered.first?.service {
       let own = gathered.prefix { $0.service == service }
       gathered = gathered.dropFirst(own.count)
-      trim(service, own, in: store)
+      trimServiceHistory(service, own, in: store)
     }
   }
 
-  private mutating func trim(_ id: ServiceID, _ own: ArraySlice<SlotKey>, in store: Store) {
+  private mutating func trimServiceHistory(_ id: ServiceID, _ own: ArraySlice<SlotKey>, in store: Store) {
     guard let service = store.services[id]?.value else {
       for place in own { dirtySlots.remove(place) }
       return
@@ -104,7 +104,7 @@ public struct TaskReaper: LeaderComponent {
       for place in own { dirtySlots.remove(place) }
       return
     }
-    var slots = SortedMap<SlotKey, Slot>()
+    var slots = SortedMap<SlotKey, SlotTasks>()
     for task in store.tasks(of: id) {
       // A global service's task has a node from its creation on; a replicated one gets it later and keeps its slot.
       let key = SlotKey(
@@ -112,12 +112,12 @@ public struct TaskReaper: LeaderComponent {
       slots[key, default: []].append(task)
     }
     for place in own {
-      if !trim(slots[place] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(place) }
+      if !trimSlotHistory(slots[place] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(place) }
     }
   }
 
   /// Marks the oldest tasks beyond the limit for deletion. Returns whether the slot must be checked again.
-  private mutating func trim(_ slot: Slot, to limit: Int) -> Bool {
+  private mutating func trimSlotHistory(_ slot: SlotTasks, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0
     let oldestFirst = slot.sorted { ($0.value.timestamp, $0.value.id) < ($1.value.timestamp, $1.value.id) }

@@ -26,13 +26,13 @@ public struct KeyManager: LeaderComponent {
   }
 
   /// Does nothing, because store events do not affect the keys.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
 
   /// The time of the next key rotation.
   public var nextDeadline: Instant? { dueAt }
 
   /// Marks a key rotation as due once its time has come.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = dueAt, due <= now else { return }
     dueAt = due + KeyManager.rotation
     isDue = true
@@ -42,7 +42,7 @@ public struct KeyManager: LeaderComponent {
   public var wantsToWrite: Bool { isDue }
 
   /// Advances the cluster's key clock by one for each new key.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false
     if cluster.encryptionKeyClock == 0 {

@@ -12,7 +12,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/role_manager.go`.
 public struct RoleManager: LeaderComponent {
   /// A Raft membership operation that the role manager asks its node to perform.
-  public enum Action: Sendable, Equatable {
+  public enum RaftAction: Sendable, Equatable {
     /// Propose the removal of this node's member.
     case removeMember(NodeID)
     /// Hand leadership to another member.
@@ -28,9 +28,9 @@ public struct RoleManager: LeaderComponent {
   private var toWrite = SortedMap<NodeID, NodeRole>()
   private var retryAt: Instant?
   /// The Raft membership. The manager refreshes it before `start`, `handleDeadline` and each node event.
-  public var view = RaftView()
+  public var view = RaftMembershipView()
   /// The pending Raft operations, which the driver drains.
-  public private(set) var actions: [Action] = []
+  public private(set) var actions: [RaftAction] = []
 
   private let leader: NodeID
 
@@ -38,7 +38,7 @@ public struct RoleManager: LeaderComponent {
   public init(leader: NodeID) { self.leader = leader }
 
   /// Removes and returns the pending Raft operations.
-  public mutating func drainActions() -> [Action] {
+  public mutating func drainActions() -> [RaftAction] {
     defer { actions = [] }
     return actions
   }
@@ -47,11 +47,11 @@ public struct RoleManager: LeaderComponent {
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
     for (id, node) in store.nodes where node.value.role != node.value.spec.desiredRole { pending[id] = false }
     for member in view.members where !store.nodes.contains(member.node) { removed[member.node] = true }
-    reconcile(store, at: now)
+    reconcilePendingNodes(store, at: now)
   }
 
   /// Handles nodes whose role differs from the desired role, and nodes that were deleted.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard case .node(let old, let new) = event else { return }
     if let new {
       if new.value.role != new.value.spec.desiredRole {
@@ -70,13 +70,13 @@ public struct RoleManager: LeaderComponent {
   public var nextDeadline: Instant? { retryAt }
 
   /// Retries the pending role changes and removals.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = retryAt, due <= now else { return }
     retryAt = nil
-    reconcile(store, at: now)
+    reconcilePendingNodes(store, at: now)
   }
 
-  private mutating func reconcile(_ store: Store, at now: Instant) {
+  private mutating func reconcilePendingNodes(_ store: Store, at now: Instant) {
     for id in pending.keys {
       pending[id] = false
       if let node = store.nodes[id]?.value { reconcileRole(node, at: now) } else { pending[id] = nil }
@@ -122,7 +122,7 @@ public struct RoleManager: LeaderComponent {
   public var wantsToWrite: Bool { !toWrite.isEmpty }
 
   /// Writes the pending role changes to the store.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while let (id, role) = toWrite.first, !tx.isFull {
       toWrite[id] = nil
       guard var node = tx.store.nodes[id]?.value, node.spec.desiredRole == role, node.role != role else { continue }

@@ -14,8 +14,8 @@ struct NodeCandidate: Comparable, Sendable {
 
   /// Ranks a node: by recent failures of the service and spec (from five on), then by the service's tasks, then by
   /// all tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
-  static func rank(failures: Int, ofService: Int32, all: Int32) -> UInt64 {
-    let bad = failures >= FailureLog.limit ? UInt64(min(failures, 0xFFF)) : 0
+  static func computeRank(failures: Int, ofService: Int32, all: Int32) -> UInt64 {
+    let bad = failures >= TaskFailureHistory.limit ? UInt64(min(failures, 0xFFF)) : 0
     return bad << 52 | UInt64(clamping: ofService) << 26 | UInt64(clamping: all)
   }
 }
@@ -27,7 +27,7 @@ struct NodeCandidate: Comparable, Sendable {
 /// numbered, and 0 is the root.
 ///
 /// Source: moby/swarmkit `manager/scheduler/decision_tree.go`, `nodeset.go` (`tree`), `nodeheap.go`.
-struct DecisionTree {
+struct SpreadDecisionTree {
   /// A subtree, which covers the nodes with the same label values so far.
   struct Subtree {
     /// The number of the service's active tasks on this subtree's nodes.
@@ -48,7 +48,7 @@ struct DecisionTree {
   init(limit: Int) { self.limit = limit }
 
   /// Returns the leaf for these label values, creating it if needed, and adds `tasks` to each subtree on the path.
-  mutating func descend(_ values: [String], counting tasks: Int) -> Int {
+  mutating func findOrCreateLeaf(_ values: [String], counting tasks: Int) -> Int {
     var part = 0
     subtrees[part].tasks += tasks
     for value in values {

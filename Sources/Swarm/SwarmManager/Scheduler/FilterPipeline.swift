@@ -32,8 +32,8 @@ struct FilterPipeline: Sendable {
   }
 
   /// Returns whether a node passes all filters, and counts a failure. `held` is the service's active tasks on the node.
-  mutating func passes(_ nodes: NodeSet, _ position: Int, held: Int32) -> Bool {
-    if let failed = firstFailure(nodes, position, held: held) {
+  mutating func checkNode(_ nodes: SchedulerNodeSet, _ position: Int, held: Int32) -> Bool {
+    if let failed = firstFailedFilter(nodes, position, held: held) {
       failures[failed.rawValue] &+= 1
       return false
     }
@@ -42,11 +42,11 @@ struct FilterPipeline: Sendable {
   }
 
   /// The first filter that a node fails; nil if it passes all.
-  func firstFailure(_ nodes: NodeSet, _ position: Int, held: Int32) -> PlacementFilter? {
+  func firstFailedFilter(_ nodes: SchedulerNodeSet, _ position: Int, held: Int32) -> PlacementFilter? {
     let load = nodes.loads[position]
     if !load.isReady { return .ready }
     if reserves && (nanoCPUs > load.nanoCPUs || memoryBytes > load.memoryBytes) { return .resource }
-    if let needs, let failed = needs.firstMissing(nodes.infos[position]) { return failed }
+    if let needs, let failed = needs.firstFailedFilter(nodes.infos[position]) { return failed }
     if maxReplicas > 0 && held >= maxReplicas { return .maxReplicas }
     if mountsClusterVolume { return .volumes }
     return nil
@@ -78,9 +78,9 @@ private struct NodeRequirements: Sendable {
   /// Collects a task's requirements; nil if it has none.
   init?(of task: SwarmTask, _ spec: TaskSpec) {
     generic = spec.resources?.reservations?.generic ?? []
-    constraints = Constraint.of(spec.placement)
+    constraints = Constraint.parseAll(spec.placement)
     platforms = spec.placement?.platforms ?? []
-    hostPorts = task.endpoint.map(HostPort.opened) ?? []
+    hostPorts = task.endpoint.map(HostPort.fixedPortsOpened) ?? []
     for mount in spec.container?.mounts ?? [] where mount.kind == .volume {
       if let name = mount.volumeOptions?.driver?.name, !name.isEmpty && name != "local" { volumeDrivers.append(name) }
     }
@@ -97,7 +97,7 @@ private struct NodeRequirements: Sendable {
   }
 
   /// Returns the first scheduling filter that a node fails; nil if it meets all requirements.
-  func firstMissing(_ node: NodeInfo) -> PlacementFilter? {
+  func firstFailedFilter(_ node: NodeInfo) -> PlacementFilter? {
     if !generic.allSatisfy(node.generic.hasEnough) { return .resource }
     if !hasPlugins(node.node.value.description) { return .plugin }
     if !constraints.isEmpty && !constraints.allow(node.node.value) { return .constraint }
@@ -123,14 +123,14 @@ private struct NodeRequirements: Sendable {
 
   private func supportsPlatform(_ node: NodeDescription?) -> Bool {
     guard let node else { return false }
-    let architecture = canonical(node.architecture)
+    let architecture = canonicalArchitecture(node.architecture)
     return platforms.contains { platform in
-      (platform.architecture.isEmpty || canonical(platform.architecture) == architecture)
+      (platform.architecture.isEmpty || canonicalArchitecture(platform.architecture) == architecture)
         && (platform.os.isEmpty || platform.os == node.os)
     }
   }
 
-  private func canonical(_ architecture: String) -> String {
+  private func canonicalArchitecture(_ architecture: String) -> String {
     switch architecture {
     case "x86_64": "amd64"
     case "aarch64": "arm64"

@@ -6,12 +6,12 @@ import SwarmModel
 /// Source: moby/swarmkit `api/genericresource/resource_management.go`, `helpers.go`, `validate.go`.
 extension [GenericResource] {
   /// Returns the resources of one kind.
-  func of(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
+  func resourcesMatching(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
   /// Returns whether there is enough for one reservation. Tasks reserve only counts, even of named kinds.
   func hasEnough(for request: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = request else { return false }
-    let held = of(kind: kind)
+    let held = resourcesMatching(kind: kind)
     switch held.first {
     case .discrete(_, let value)?: return wanted <= value
     case .named?: return wanted <= held.count
@@ -24,7 +24,7 @@ extension [GenericResource] {
     var claimed: [GenericResource] = []
     for request in wishes {
       guard case .discrete(let kind, let wanted) = request else { return [] }
-      let held = of(kind: kind)
+      let held = resourcesMatching(kind: kind)
       switch held.first {
       case .discrete(_, let value)?: if value >= wanted && wanted != 0 { claimed.append(request) }
       // A request for zero of a named kind claims every name: swarmkit tests the count only after taking the first.
@@ -68,17 +68,17 @@ extension [GenericResource] {
         }
       }
     }
-    sanitize(to: node)
+    resetInconsistentKinds(to: node)
   }
 
   /// Replaces each resource kind that no longer matches the node's description with the node's values, at the end of
   /// the list.
-  private mutating func sanitize(to node: [GenericResource]) {
+  private mutating func resetInconsistentKinds(to node: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []
     for piece in self {
-      let described = node.of(kind: piece.kind)
+      let described = node.resourcesMatching(kind: piece.kind)
       if piece.isConsistent(where: described) {
         kept.append(piece)
       } else if !kindsReset.contains(piece.kind) {

@@ -39,13 +39,13 @@ struct NodeLoad: Sendable {
 struct NodeInfo: Sendable {
   var node: Shared<Node>
   /// The node's tasks, with their assigned generic resources.
-  var tasks = SortedMap<TaskID, TaskRecord>()
+  var tasks = SortedMap<TaskID, SchedulerTaskRecord>()
   /// The node's unclaimed generic resources.
   var generic: [GenericResource]
   /// The host-mode ports that the node's tasks use.
   private(set) var hostPorts: [HostPort] = []
   /// The node's recent task failures. Entries older than five minutes may not have been dropped yet.
-  var failures = FailureLog()
+  var failures = TaskFailureHistory()
 
   /// Creates the state of a node without tasks.
   init(_ node: Shared<Node>) {
@@ -65,7 +65,7 @@ struct NodeInfo: Sendable {
 /// The times of recent task failures on a node, by service and spec version.
 ///
 /// Source: moby/swarmkit `nodeinfo.go` (`taskFailed`, `countRecentFailures`).
-struct FailureLog: Sendable {
+struct TaskFailureHistory: Sendable {
   /// How long a failure counts against a node. Source: `monitorFailures`.
   static let window = Duration.minutes(5)
   /// The number of recent failures at which a node is avoided. Source: `maxFailures`.
@@ -81,7 +81,7 @@ struct FailureLog: Sendable {
 
   /// Records a task failure for this service and spec version, and drops expired failures.
   mutating func record(_ service: ServiceID, specVersion: UInt64, at now: Instant) {
-    for index in histories.indices { histories[index].instants.removeAll { now - $0 >= FailureLog.window } }
+    for index in histories.indices { histories[index].instants.removeAll { now - $0 >= TaskFailureHistory.window } }
     histories.removeAll { $0.instants.isEmpty }
     if let index = histories.firstIndex(where: { $0.service == service && $0.specVersion == specVersion }) {
       histories[index].instants.append(now)
@@ -91,8 +91,8 @@ struct FailureLog: Sendable {
   }
 
   /// Returns how many tasks of this service and spec version failed in the last five minutes.
-  func count(_ service: ServiceID, specVersion: UInt64, at now: Instant) -> Int {
+  func recentFailureCount(_ service: ServiceID, specVersion: UInt64, at now: Instant) -> Int {
     let history = histories.first { $0.service == service && $0.specVersion == specVersion }
-    return history?.instants.count { now - $0 <= FailureLog.window } ?? 0
+    return history?.instants.count { now - $0 <= TaskFailureHistory.window } ?? 0
   }
 }

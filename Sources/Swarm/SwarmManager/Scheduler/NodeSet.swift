@@ -8,7 +8,7 @@ import SwarmModel
 /// because a pass reads the counts of all nodes for one service at a time.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go`, `nodeinfo.go` (`addTask`, `removeTask`).
-struct NodeSet: Sendable {
+struct SchedulerNodeSet: Sendable {
   private(set) var ids: [NodeID] = []
   private(set) var loads: [NodeLoad] = []
   private(set) var infos: [NodeInfo] = []
@@ -27,7 +27,7 @@ struct NodeSet: Sendable {
   // MARK: Nodes
 
   /// Adds a node, or updates it and recomputes its unreserved resources.
-  mutating func put(_ node: Shared<Node>) {
+  mutating func addOrUpdateNode(_ node: Shared<Node>) {
     let id = node.value.id
     let place = insertionIndex(of: id)
     if place == ids.count || ids[place] != id {
@@ -50,7 +50,7 @@ struct NodeSet: Sendable {
   }
 
   /// Removes a node and its task records.
-  mutating func remove(_ id: NodeID) {
+  mutating func removeNode(_ id: NodeID) {
     guard let place = position(of: id) else { return }
     for (_, record) in infos[place].tasks where record.isActive { adjustActiveCount(record.service, at: place, by: -1) }
     ids.remove(at: place)
@@ -61,10 +61,10 @@ struct NodeSet: Sendable {
   // MARK: Tasks
 
   /// Returns the number of a service's active tasks on the node at `position`.
-  func activeTasks(of service: ServiceID, at position: Int) -> Int32 { active[service]?[ids[position]] ?? 0 }
+  func activeTaskCount(of service: ServiceID, at position: Int) -> Int32 { active[service]?[ids[position]] ?? 0 }
 
   /// Returns the number of a service's active tasks on each node, indexed by position.
-  func activeTasks(of service: ServiceID) -> [Int32] {
+  func activeTaskCounts(of service: ServiceID) -> [Int32] {
     var counts = Array(repeating: Int32(0), count: ids.count)
     guard let held = active[service] else { return counts }
     var position = 0
@@ -76,7 +76,7 @@ struct NodeSet: Sendable {
   }
 
   /// Adds a task and reserves its resources. For a known task, only updates whether it is active.
-  mutating func add(_ record: inout TaskRecord, at position: Int) {
+  mutating func addTask(_ record: inout SchedulerTaskRecord, at position: Int) {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
       infos[position].tasks[record.id] = record
@@ -96,7 +96,7 @@ struct NodeSet: Sendable {
 
   /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
-  mutating func remove(_ id: TaskID, at position: Int) -> Bool {
+  mutating func removeTask(_ id: TaskID, at position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
     if known.isActive { adjustActiveCount(known.service, at: position, by: -1) }
     let ports = known.hostPorts
@@ -116,7 +116,7 @@ struct NodeSet: Sendable {
 
   private mutating func adjustActiveCount(_ service: ServiceID, at position: Int, by step: Int32) {
     loads[position].active += step
-    let isEmpty = active[service, default: SortedMap()].add(step, to: ids[position])
+    let isEmpty = active[service, default: SortedMap()].adjustCount(step, to: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -133,7 +133,7 @@ struct NodeSet: Sendable {
 
 extension SortedMap<NodeID, Int32> {
   /// Adds to a node's count, and removes it at zero. Returns whether the map became empty.
-  fileprivate mutating func add(_ step: Int32, to node: NodeID) -> Bool {
+  fileprivate mutating func adjustCount(_ step: Int32, to node: NodeID) -> Bool {
     self[node, default: 0] += step
     if step < 0 && self[node] == 0 {
       self[node] = nil

@@ -12,7 +12,7 @@ import SwarmStore
 /// `scheduleNTasksOnNodes`, `noSuitableNode`).
 struct PlacementPass {
   /// Tasks of one service and spec.
-  private struct Group {
+  private struct TaskGroup {
     var service: ServiceID
     var specVersion: UInt64
     /// The tasks' indexes in the pass, ascending; the first `placed` of them have a node.
@@ -21,7 +21,7 @@ struct PlacementPass {
   }
 
   /// The scheduler's nodes, moved here for the duration of the pass.
-  var nodes = NodeSet()
+  var nodes = SchedulerNodeSet()
   /// The tasks for which no node was found, and which must be retried.
   private(set) var requeued: [Shared<SwarmTask>] = []
 
@@ -32,9 +32,9 @@ struct PlacementPass {
   private(set) var decisions: [Scheduler.Decision?]
 
   // The state for the group that is being placed.
-  private var group = Group(service: ServiceID(raw: 0), specVersion: 0)
+  private var group = TaskGroup(service: ServiceID(raw: 0), specVersion: 0)
   private var pipeline = FilterPipeline(for: SwarmTask())
-  private var tree = DecisionTree(limit: 0)
+  private var tree = SpreadDecisionTree(limit: 0)
   /// The number of the current service's active tasks on each node, indexed by node position.
   private var held: [Int32] = []
 
@@ -48,33 +48,33 @@ struct PlacementPass {
 
   /// Places all groups, in the order of service and spec version; then, one by one, the tasks that have no spec
   /// version.
-  mutating func run() {
-    for next in groups() {
+  mutating func placeAllTasks() {
+    for next in makeTaskGroups() {
       group = next
       placeGroup()
     }
   }
 
-  private func groups() -> [Group] {
-    struct Key: Hashable {
+  private func makeTaskGroups() -> [TaskGroup] {
+    struct GroupKey: Hashable {
       var service: ServiceID
       var specVersion: UInt64
     }
-    var groups: [Group] = []
-    var known: [Key: Int] = [:]
-    var single: [Group] = []
+    var groups: [TaskGroup] = []
+    var known: [GroupKey: Int] = [:]
+    var single: [TaskGroup] = []
     for (index, box) in tasks.enumerated() {
       let service = box.value.serviceID ?? ServiceID(raw: 0)
       guard let version = box.value.specVersion else {
-        single.append(Group(service: service, specVersion: 0, members: [index]))
+        single.append(TaskGroup(service: service, specVersion: 0, members: [index]))
         continue
       }
-      let key = Key(service: service, specVersion: version)
+      let key = GroupKey(service: service, specVersion: version)
       if let groupIndex = known[key] {
         groups[groupIndex].members.append(index)
       } else {
         known[key] = groups.count
-        groups.append(Group(service: service, specVersion: version, members: [index]))
+        groups.append(TaskGroup(service: service, specVersion: version, members: [index]))
       }
     }
     groups.sort { a, b in a.service != b.service ? a.service < b.service : a.specVersion < b.specVersion }
@@ -87,38 +87,38 @@ struct PlacementPass {
     // All members are alike in what the filters ask.
     let model = tasks[first].value
     pipeline = FilterPipeline(for: model)
-    tree = DecisionTree(limit: group.members.count)
-    held = nodes.activeTasks(of: group.service)
+    tree = SpreadDecisionTree(limit: group.members.count)
+    held = nodes.activeTaskCounts(of: group.service)
     let spreads = (model.spec.placement?.preferences ?? []).compactMap(SpreadPreference.init)
     for position in 0..<nodes.count {
       var labels: [String] = []
-      for spread in spreads { labels.append(spread.value(of: nodes.infos[position].node.value)) }
-      let leaf = tree.descend(labels, counting: Int(held[position]))
-      let candidate = NodeCandidate(rank: rank(position), position: Int32(position))
-      if tree.hasRoom(for: candidate, in: leaf) && passes(position) { tree.insert(candidate, into: leaf) }
+      for spread in spreads { labels.append(spread.labelValue(of: nodes.infos[position].node.value)) }
+      let leaf = tree.findOrCreateLeaf(labels, counting: Int(held[position]))
+      let candidate = NodeCandidate(rank: nodeRank(position), position: Int32(position))
+      if tree.hasRoom(for: candidate, in: leaf) && passesFilters(position) { tree.insert(candidate, into: leaf) }
     }
-    _ = spread(group.members.count, over: 0)
+    _ = spreadTasks(group.members.count, over: 0)
     if group.placed < group.members.count { handleUnplacedTasks() }
   }
 
-  private func rank(_ position: Int) -> UInt64 {
+  private func nodeRank(_ position: Int) -> UInt64 {
     let load = nodes.loads[position]
     var failures = 0
     if load.hasFailures {
-      failures = nodes.infos[position].failures.count(group.service, specVersion: group.specVersion, at: now)
+      failures = nodes.infos[position].failures.recentFailureCount(group.service, specVersion: group.specVersion, at: now)
     }
-    return NodeCandidate.rank(failures: failures, ofService: held[position], all: load.active)
+    return NodeCandidate.computeRank(failures: failures, ofService: held[position], all: load.active)
   }
 
-  private mutating func passes(_ position: Int) -> Bool {
-    pipeline.passes(nodes, position, held: held[position])
+  private mutating func passesFilters(_ position: Int) -> Bool {
+    pipeline.checkNode(nodes, position, held: held[position])
   }
 
   /// Spreads `count` tasks evenly over a subtree's branches, counting the tasks that they had before the pass.
   /// Returns the number of tasks placed.
-  private mutating func spread(_ count: Int, over part: Int) -> Int {
+  private mutating func spreadTasks(_ count: Int, over part: Int) -> Int {
     let branches = tree.subtrees[part].branches.values
-    if branches.isEmpty { return fill(part, with: count) }
+    if branches.isEmpty { return placeTasksInLeaf(part, with: count) }
     var isFull = Array(repeating: false, count: branches.count)
     var open = branches.count
     var tasksInOpen = tree.subtrees[part].tasks
@@ -133,7 +133,7 @@ struct PlacementPass {
         guard had < wanted || (had == wanted && remainder > 0) else { continue }
         isConverging = true
         let share = wanted - had + (remainder > 0 ? 1 : 0)
-        let got = spread(share, over: branch)
+        let got = spreadTasks(share, over: branch)
         if got < share {
           isFull[index] = true
           open -= 1
@@ -148,27 +148,27 @@ struct PlacementPass {
   }
 
   /// Places tasks on a leaf's nodes, best first. Returns the number of tasks placed.
-  private mutating func fill(_ leaf: Int, with count: Int) -> Int {
+  private mutating func placeTasksInLeaf(_ leaf: Int, with count: Int) -> Int {
     let isAgain = tree.subtrees[leaf].isUsed
     var candidates = tree.takeCandidates(leaf)
-    if isAgain { removeUnsuitable(&candidates) }
+    if isAgain { removeUnsuitableNodes(&candidates) }
     candidates.sort()
-    let placed = fill(&candidates, with: count)
+    let placed = placeTasksOnNodes(&candidates, with: count)
     tree.returnCandidates(candidates, to: leaf)
     return placed
   }
 
   /// Gives each node tasks until it ranks no better than the next node; after the last node, assigns them round-robin.
   /// A node that no longer passes the filters is skipped from then on.
-  private mutating func fill(_ candidates: inout [NodeCandidate], with count: Int) -> Int {
+  private mutating func placeTasksOnNodes(_ candidates: inout [NodeCandidate], with count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
     var pointer = 0
     var isFirstRound = true
     while !candidates.isEmpty && group.placed < group.members.count {
       let position = Int(candidates[pointer].position)
-      assign(group.members[group.placed], to: position)
-      candidates[pointer].rank = rank(position)
+      assignTask(group.members[group.placed], to: position)
+      candidates[pointer].rank = nodeRank(position)
       group.placed += 1
       placed += 1
       if placed == count { return placed }
@@ -181,7 +181,7 @@ struct PlacementPass {
           pointer = 0
           isFirstRound = false
         }
-        if !isFull[pointer] && passes(Int(candidates[pointer].position)) { break }
+        if !isFull[pointer] && passesFilters(Int(candidates[pointer].position)) { break }
         isFull[pointer] = true
         pointer += 1
         skipped += 1
@@ -193,10 +193,10 @@ struct PlacementPass {
 
   /// Removes the candidates that no longer pass the filters. The last one is swapped into the gap, as in swarmkit,
   /// because the order of the checks affects the failure counts.
-  private mutating func removeUnsuitable(_ candidates: inout [NodeCandidate]) {
+  private mutating func removeUnsuitableNodes(_ candidates: inout [NodeCandidate]) {
     var index = 0
     while index < candidates.count {
-      if passes(Int(candidates[index].position)) {
+      if passesFilters(Int(candidates[index].position)) {
         index += 1
       } else {
         candidates[index] = candidates[candidates.count - 1]
@@ -205,9 +205,9 @@ struct PlacementPass {
     }
   }
 
-  private mutating func assign(_ index: Int, to position: Int) {
-    var record = TaskRecord(tasks[index], on: nodes.ids[position])
-    nodes.add(&record, at: position)
+  private mutating func assignTask(_ index: Int, to position: Int) {
+    var record = SchedulerTaskRecord(tasks[index], on: nodes.ids[position])
+    nodes.addTask(&record, at: position)
     if record.isActive { held[position] += 1 }
     decisions[index] = Scheduler.Decision(record: record, outcome: .assign(record.assigned))
   }
@@ -227,7 +227,7 @@ struct PlacementPass {
         outcome = .explain(reason.isEmpty ? "no suitable node" : "no suitable node (\(reason))")
         requeued.append(box)
       }
-      decisions[index] = Scheduler.Decision(record: TaskRecord(box), outcome: outcome)
+      decisions[index] = Scheduler.Decision(record: SchedulerTaskRecord(box), outcome: outcome)
     }
   }
 }
@@ -251,7 +251,7 @@ private struct SpreadPreference {
   }
 
   /// Returns the spread label's value on a node; empty if the node lacks the label.
-  func value(of node: Node) -> String {
+  func labelValue(of node: Node) -> String {
     (isEngineLabel ? node.description?.engineLabels[label] : node.spec.annotations.labels[label]) ?? ""
   }
 }

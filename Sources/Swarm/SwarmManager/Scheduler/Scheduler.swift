@@ -49,7 +49,7 @@ public struct Scheduler: LeaderComponent {
     }
 
     /// The task as it was when the pass decided, with the node that it has or was given.
-    var record: TaskRecord
+    var record: SchedulerTaskRecord
     var outcome: Outcome
   }
 
@@ -59,7 +59,7 @@ public struct Scheduler: LeaderComponent {
     case writingQueue
   }
 
-  var nodes = NodeSet()
+  var nodes = SchedulerNodeSet()
   /// Tasks that wait for a node.
   var queue = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Tasks that have a node and wait for its confirmation.
@@ -87,35 +87,35 @@ public struct Scheduler: LeaderComponent {
   /// It is used by `explain` and changes nothing.
   public func filterResults(on task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
-    let held = nodes.activeTasks(of: task.serviceID ?? ServiceID(raw: 0))
-    return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailure(nodes, $0, held: held[$0])) }
+    let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
+    return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailedFilter(nodes, $0, held: held[$0])) }
   }
 
   // MARK: LeaderComponent
 
   /// Loads all tasks and nodes, and starts a pass immediately.
   public mutating func start(_ store: Store, at now: Instant, rng: inout SeededRNG) {
-    for (_, node) in store.nodes { nodes.put(node) }
+    for (_, node) in store.nodes { nodes.addOrUpdateNode(node) }
     for (id, box) in store.tasks {
       let state = box.value.status.state
       let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
-      _ = track(id, box)
+      _ = trackTask(id, box)
     }
     hasRelevantChange = true
     beginPass(store, at: now)
   }
 
   /// Handles a task or node event, or defers it while a pass is being written.
-  public mutating func observe(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
-    case .task, .node: if stage == .idle { handle(event, at: now) } else { deferredEvents.append(event) }
+    case .task, .node: if stage == .idle { applyStoreEvent(event, at: now) } else { deferredEvents.append(event) }
     case .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
 
   /// Postpones the next scheduling pass by 50 ms, unless it has already been postponed for more than a second.
-  public mutating func commit(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     if stage != .idle {
       holdsCommit = true
     } else if timer == nil {
@@ -130,7 +130,7 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Starts a scheduling pass if the debounce timer has expired.
-  public mutating func wake(in store: Store, at now: Instant, rng: inout SeededRNG) {
+  public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let due = timer, due <= now else { return }
     timer = nil
     beginPass(store, at: now)
@@ -146,12 +146,12 @@ public struct Scheduler: LeaderComponent {
   var decisionsLeft: Int { decisions.count - written }
 
   /// Writes decisions until the transaction is full.
-  public mutating func transact(_ tx: inout Transaction, rng: inout SeededRNG) {
+  public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     let before = tx.changes.count
     while stage != .idle {
       while written < decisions.count {
         if tx.isFull { return }
-        apply(written, &tx)
+        writeDecision(written, &tx)
         written += 1
       }
       // What was written must be committed before the next stage decides.
@@ -169,7 +169,7 @@ public struct Scheduler: LeaderComponent {
 
   private mutating func beginPass(_ store: Store, at now: Instant) {
     stage = .writingPreassigned
-    decisions = pendingPreassigned.isEmpty ? [] : decidePreassigned(at: now)
+    decisions = pendingPreassigned.isEmpty ? [] : schedulePreassignedTasks(at: now)
     if decisions.isEmpty { endStage(store, at: now) }
   }
 
@@ -181,14 +181,14 @@ public struct Scheduler: LeaderComponent {
       stage = .writingQueue
       if hasRelevantChange {
         hasRelevantChange = false
-        decisions = decideQueue(store, at: now)
+        decisions = scheduleQueuedTasks(store, at: now)
       }
       if !decisions.isEmpty { return }
     }
     stage = .idle
     let events = deferredEvents
     deferredEvents.removeAll()
-    for event in events { handle(event, at: now) }
+    for event in events { applyStoreEvent(event, at: now) }
     if holdsCommit {
       holdsCommit = false
       debounceStart = now
@@ -197,15 +197,15 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Checks each pending task that already has a node against that node's filters, and returns the decisions.
-  private mutating func decidePreassigned(at now: Instant) -> [Decision] {
+  private mutating func schedulePreassignedTasks(at now: Instant) -> [Decision] {
     passTime = now
     var decided: [Decision] = []
     for (_, box) in pendingPreassigned {
-      var record = TaskRecord(box)
+      var record = SchedulerTaskRecord(box)
       guard let position = nodes.position(of: record.node) else { continue }
       var pipeline = FilterPipeline(for: box.value)
-      if pipeline.passes(nodes, position, held: nodes.activeTasks(of: record.service, at: position)) {
-        nodes.add(&record, at: position)
+      if pipeline.checkNode(nodes, position, held: nodes.activeTaskCount(of: record.service, at: position)) {
+        nodes.addTask(&record, at: position)
         decided.append(Decision(record: record, outcome: .assign(record.assigned)))
       } else {
         decided.append(Decision(record: record, outcome: .explain(pipeline.explanation)))
@@ -214,12 +214,12 @@ public struct Scheduler: LeaderComponent {
     return decided
   }
 
-  private mutating func decideQueue(_ store: Store, at now: Instant) -> [Decision?] {
+  private mutating func scheduleQueuedTasks(_ store: Store, at now: Instant) -> [Decision?] {
     passTime = now
     var pass = PlacementPass(queue.values, store, at: now)
     queue.removeAll()
     swap(&pass.nodes, &nodes)
-    pass.run()
+    pass.placeAllTasks()
     swap(&pass.nodes, &nodes)
     for box in pass.requeued { queue[box.value.id] = box }
     return pass.decisions
@@ -227,13 +227,13 @@ public struct Scheduler: LeaderComponent {
 
   // MARK: Writing
 
-  private mutating func apply(_ index: Int, _ tx: inout Transaction) {
+  private mutating func writeDecision(_ index: Int, _ tx: inout Transaction) {
     guard let decision = decisions[index] else { return }
     guard let stored = tx.store.tasks[decision.record.id] else {
-      untrack(decision.record.id, on: decision.record.node)
+      untrackTask(decision.record.id, on: decision.record.node)
       return
     }
-    let status = status(of: decision)
+    let status = resultingTaskStatus(of: decision)
     let old = stored.value.status
     if old.state == status.state && old.message == status.message && old.error == status.error { return }
     // This also catches a task that moved past ASSIGNED meanwhile, because its version changed too.
@@ -249,7 +249,7 @@ public struct Scheduler: LeaderComponent {
     if stage == .writingPreassigned, status.state == .assigned { pendingPreassigned[task.id] = nil }
   }
 
-  private func status(of decision: Decision) -> TaskStatus {
+  private func resultingTaskStatus(of decision: Decision) -> TaskStatus {
     var status = decision.record.task.value.status
     status.timestamp = passTime
     switch decision.outcome {
@@ -269,7 +269,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
-      if let position = nodes.position(of: decision.record.node) { nodes.remove(id, at: position) }
+      if let position = nodes.position(of: decision.record.node) { nodes.removeTask(id, at: position) }
       if stage == .writingQueue { queue[id] = decision.record.task }
     }
     failed.removeAll()
@@ -277,14 +277,14 @@ public struct Scheduler: LeaderComponent {
 
   // MARK: Events
 
-  private mutating func handle(_ event: StoreEvent, at now: Instant) {
+  private mutating func applyStoreEvent(_ event: StoreEvent, at now: Instant) {
     switch event {
     case .node(_, let new?):
-      nodes.put(new)
+      nodes.addOrUpdateNode(new)
       hasRelevantChange = true
-    case .node(let old?, nil): nodes.remove(old.value.id)
+    case .node(let old?, nil): nodes.removeNode(old.value.id)
     case .task(let old, let new?): if handleTaskChange(old, new, at: now) { hasRelevantChange = true }
-    case .task(let old?, nil): if untrack(old) { hasRelevantChange = true }
+    case .task(let old?, nil): if untrackTask(old) { hasRelevantChange = true }
     case .task, .node, .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
@@ -297,15 +297,15 @@ public struct Scheduler: LeaderComponent {
     if state > .running {
       guard isKnown, let old else { return false }
       if state == .failed || state == .rejected { recordFailure(new.value, at: now) }
-      untrack(old)
+      untrackTask(old)
       return true
     }
-    if isKnown, let old, new.value.nodeID == nil || state == .pending { untrack(old) }
-    return track(new.value.id, new)
+    if isKnown, let old, new.value.nodeID == nil || state == .pending { untrackTask(old) }
+    return trackTask(new.value.id, new)
   }
 
   /// Queues a task without a node, or records it on its node. Returns whether it was queued.
-  private mutating func track(_ id: TaskID, _ box: Shared<SwarmTask>) -> Bool {
+  private mutating func trackTask(_ id: TaskID, _ box: Shared<SwarmTask>) -> Bool {
     guard let node = box.value.nodeID else {
       queue[id] = box
       return true
@@ -314,8 +314,8 @@ public struct Scheduler: LeaderComponent {
       preassigned[id] = SetMarker()
       pendingPreassigned[id] = box
     } else if let position = nodes.position(of: node) {
-      var record = TaskRecord(box)
-      nodes.add(&record, at: position)
+      var record = SchedulerTaskRecord(box)
+      nodes.addTask(&record, at: position)
     }
     return false
   }
@@ -328,17 +328,17 @@ public struct Scheduler: LeaderComponent {
 
   /// Removes a task from its node, and returns whether it was on one. A queued task stays until the next pass.
   @discardableResult
-  private mutating func untrack(_ box: Shared<SwarmTask>) -> Bool {
-    untrack(box.value.id, on: box.value.nodeID)
+  private mutating func untrackTask(_ box: Shared<SwarmTask>) -> Bool {
+    untrackTask(box.value.id, on: box.value.nodeID)
   }
 
   @discardableResult
-  private mutating func untrack(_ id: TaskID, on node: NodeID?) -> Bool {
+  private mutating func untrackTask(_ id: TaskID, on node: NodeID?) -> Bool {
     if node != nil {
       preassigned[id] = nil
       pendingPreassigned[id] = nil
     }
     guard let position = nodes.position(of: node) else { return false }
-    return nodes.remove(id, at: position)
+    return nodes.removeTask(id, at: position)
   }
 }

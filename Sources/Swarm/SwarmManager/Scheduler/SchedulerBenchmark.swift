@@ -43,22 +43,22 @@ public struct SchedulerBenchmark: Sendable {
   }
 
   /// Loads the store into the scheduler and runs one pass. Returns the number of decisions.
-  public mutating func decide() -> Int {
+  public mutating func runSchedulingPass() -> Int {
     scheduler.start(store, at: now, rng: &rng)
     return scheduler.decisionsLeft
   }
 
   /// Commits the decisions to the store in batches. Returns the number of tasks that have a node.
-  public mutating func commit() -> Int {
+  public mutating func commitDecisions() -> Int {
     var version: UInt64 = 1
     while scheduler.wantsToWrite {
       version += 1
       var tx = Transaction(store, version: version, at: now)
-      scheduler.transact(&tx, rng: &rng)
+      scheduler.writeChanges(&tx, rng: &rng)
       let events = tx.changes.compactMap { store.apply($0) }
       scheduler.didCommitWrite(in: store, at: now)
-      for event in events { scheduler.observe(event, in: store, at: now, rng: &rng) }
-      scheduler.commit(in: store, at: now, rng: &rng)
+      for event in events { scheduler.handleStoreEvent(event, in: store, at: now, rng: &rng) }
+      scheduler.didObserveCommit(in: store, at: now, rng: &rng)
     }
     return store.tasks.count { $0.value.value.nodeID != nil }
   }

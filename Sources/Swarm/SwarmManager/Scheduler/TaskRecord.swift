@@ -2,7 +2,7 @@ import SimBase
 import SwarmModel
 
 /// The scheduler's view of a task: the stored object, plus the node and generic resources chosen for it.
-struct TaskRecord: Sendable {
+struct SchedulerTaskRecord: Sendable {
   /// The task as it was last seen in the store.
   let task: Shared<SwarmTask>
   /// The task's node, either stored or just chosen by the scheduler.
@@ -32,7 +32,7 @@ struct TaskRecord: Sendable {
   /// The task's resource reservations, if any.
   var reservations: Resources? { task.value.spec.resources?.reservations }
   /// The host ports that the task opens, excluding those whose numbers the node chooses.
-  var hostPorts: [HostPort] { task.value.endpoint.map(HostPort.opened) ?? [] }
+  var hostPorts: [HostPort] { task.value.endpoint.map(HostPort.fixedPortsOpened) ?? [] }
 }
 
 /// A port that is published in host mode, directly on a node.
@@ -41,7 +41,7 @@ struct HostPort: Sendable, Equatable {
   var number: UInt32
 
   /// Returns an endpoint's host-mode ports that have a fixed number.
-  static func opened(by endpoint: Endpoint) -> [HostPort] {
+  static func fixedPortsOpened(by endpoint: Endpoint) -> [HostPort] {
     if endpoint.ports.isEmpty { return [] }
     return endpoint.ports.filter { $0.mode == .host && $0.publishedPort != 0 }
       .map { HostPort(protocol: $0.protocol, number: $0.publishedPort) }

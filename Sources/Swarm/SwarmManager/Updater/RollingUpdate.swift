@@ -45,7 +45,7 @@ struct RollingUpdate: Sendable {
     case over
   }
 
-  private enum Worker: Sendable {
+  private enum WorkerState: Sendable {
     case idle
     case taken(slot: Int)
     case starting(slot: Int, NewTaskProgress)
@@ -75,16 +75,16 @@ struct RollingUpdate: Sendable {
   /// The service as it was when the update began, which holds the update's target spec.
   let service: Shared<Service>
 
-  private let slots: [Slot]
+  private let slots: [SlotTasks]
   private let config: UpdateConfig
   private let isRollback: Bool
   private var monitor: Duration
   private var phase = Phase.handingOut
   /// Whether the failure action has ended the update early.
   private var isStopped = false
-  private var steps = FIFOQueue<UpdateStep>()
+  private var steps = FIFOQueue<UpdateStatusChange>()
 
-  private var workers: [Worker]
+  private var workers: [WorkerState]
   private var nextSlot = 0
   private var idle = FIFOQueue<Int>()
   private var busyCount = 0
@@ -96,14 +96,14 @@ struct RollingUpdate: Sendable {
 
   /// The tasks that this update made, with the instant at which they were seen RUNNING or beyond.
   private var createdTasks = SortedMap<TaskID, Instant?>()
-  private var failed = PendingSet<TaskID>()
+  private var failed = SortedPendingSet<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
 
   /// How long a rollback lasts that has no slot to replace.
   private static let emptyRollbackDuration = Duration.milliseconds(50)
 
   /// Starts an update of the given dirty slots.
-  init(of service: Shared<Service>, slots: [Slot], at now: Instant) {
+  init(of service: Shared<Service>, slots: [SlotTasks], at now: Instant) {
     let spec = service.value.spec.value
     self.service = service
     self.slots = slots
@@ -129,7 +129,7 @@ struct RollingUpdate: Sendable {
   // MARK: Events
 
   /// Checks a task that reached RUNNING or a later state for failure, and advances the worker that waits for it.
-  mutating func observe(_ task: SwarmTask, at now: Instant) {
+  mutating func handleTaskChanged(_ task: SwarmTask, at now: Instant) {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
       switch phase {
@@ -152,27 +152,27 @@ struct RollingUpdate: Sendable {
     switch arrival {
     case .notAwaited:
       awaiting[task] = nil
-      sleep(worker, at: now)
+      startWorkerDelay(worker, at: now)
     case .awaited: workers[worker] = .coming(slot: slot)
     case .arrived(let state): handleNewTaskState(task, as: state, for: worker, slot: slot, at: now)
     }
   }
 
   /// Frees the workers whose update delay has expired, and completes the update if its monitoring period is over.
-  mutating func wake(at now: Instant) {
-    while let (_, worker) = sleepers.popFirst(upTo: now) { free(worker, at: now) }
-    if case .monitoring(let end) = phase, end <= now { complete() }
+  mutating func handleDeadline(at now: Instant) {
+    while let (_, worker) = sleepers.popFirst(upTo: now) { releaseWorker(worker, at: now) }
+    if case .monitoring(let end) = phase, end <= now { completeUpdate() }
   }
 
   /// Writes the update's status changes and task changes until the transaction is full.
-  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
+  mutating func writeChanges(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while let step = steps.popFirst() { step.write(to: service.value.id, in: &tx) }
     while !tx.isFull, let worker = writers.popFirst() {
       switch workers[worker] {
       case .taken(let slot): updateSlot(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
       case .clearing(let slot):
-        _ = shutDown(slots[slot], in: &tx)
-        sleep(worker, at: tx.now)
+        _ = shutDownOldTasks(slots[slot], in: &tx)
+        startWorkerDelay(worker, at: tx.now)
       case .idle, .starting, .coming, .sleeping: break
       }
     }
@@ -188,15 +188,15 @@ struct RollingUpdate: Sendable {
       busyCount += 1
       nextSlot += 1
     }
-    if nextSlot == slots.count { drain(at: now) }
+    if nextSlot == slots.count { beginDraining(at: now) }
   }
 
-  private mutating func drain(at now: Instant) {
+  private mutating func beginDraining(at now: Instant) {
     phase = .draining
-    if busyCount == 0 { endDrain(at: now) }
+    if busyCount == 0 { finishDraining(at: now) }
   }
 
-  private mutating func endDrain(at now: Instant) {
+  private mutating func finishDraining(at now: Instant) {
     if isStopped {
       phase = .over
       return
@@ -207,7 +207,7 @@ struct RollingUpdate: Sendable {
     while let task = deferredFailures.popFirst() { checkFailure(task, at: now) }
   }
 
-  private mutating func complete() {
+  private mutating func completeUpdate() {
     steps.append(.complete)
     phase = .over
   }
@@ -232,8 +232,8 @@ struct RollingUpdate: Sendable {
       isStopped = true
       steps.append(.rollBack("update rolled back due to failure or early termination of task \(task)"))
     }
-    if phase == .handingOut { return drain(at: now) }
-    if isStopped { phase = .over } else { complete() }
+    if phase == .handingOut { return beginDraining(at: now) }
+    if isStopped { phase = .over } else { completeUpdate() }
   }
 
   // MARK: Workers
@@ -248,24 +248,24 @@ struct RollingUpdate: Sendable {
       workers[worker] = .clearing(slot: slot)
       writers.append(worker)
     } else {
-      sleep(worker, at: now)
+      startWorkerDelay(worker, at: now)
     }
   }
 
-  private mutating func sleep(_ worker: Int, at now: Instant) {
-    if config.delay <= .zero { return free(worker, at: now) }
+  private mutating func startWorkerDelay(_ worker: Int, at now: Instant) {
+    if config.delay <= .zero { return releaseWorker(worker, at: now) }
     workers[worker] = .sleeping
     sleepers.set(worker, to: now + config.delay)
   }
 
-  private mutating func free(_ worker: Int, at now: Instant) {
+  private mutating func releaseWorker(_ worker: Int, at now: Instant) {
     workers[worker] = .idle
     busyCount -= 1
     switch phase {
     case .handingOut:
       idle.append(worker)
       assignSlotsToWorkers(at: now)
-    case .draining: if busyCount == 0 { endDrain(at: now) }
+    case .draining: if busyCount == 0 { finishDraining(at: now) }
     case .monitoring, .over: break
     }
   }
@@ -275,46 +275,46 @@ struct RollingUpdate: Sendable {
   private mutating func updateSlot(
     _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
-    if let clean = cleanTask(in: slots[slot], store: tx.store) {
-      reuseCleanTask(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
+    if let clean = findUpToDateTask(in: slots[slot], store: tx.store) {
+      reuseUpToDateTask(clean, in: slot, by: worker, in: &tx, restarts: &restarts)
     } else {
-      replace(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
+      replaceSlotTask(slot, by: worker, in: &tx, restarts: &restarts, rng: &rng)
     }
   }
 
   /// Returns a slot's first up-to-date task that is desired RUNNING, or else its last one with a lower desired state.
-  private func cleanTask(in slot: Slot, store: Store) -> Shared<SwarmTask>? {
+  private func findUpToDateTask(in slot: SlotTasks, store: Store) -> Shared<SwarmTask>? {
     var found: Shared<SwarmTask>?
     for task in slot where task.value.desiredState <= .running {
       let node = task.value.nodeID.flatMap { store.nodes[$0]?.value }
-      if isDirty(task.value, of: service.value, on: node) { continue }
+      if isTaskOutdated(task.value, of: service.value, on: node) { continue }
       if task.value.desiredState == .running { return task }
       found = task
     }
     return found
   }
 
-  private mutating func reuseCleanTask(
+  private mutating func reuseUpToDateTask(
     _ clean: Shared<SwarmTask>, in slot: Int, by worker: Int, in tx: inout Transaction,
     restarts: inout RestartSupervisor
   ) {
     let others = slots[slot].filter { $0 !== clean }
-    guard case .stopping(let old) = shutDown(others, in: &tx), clean.value.desiredState != .running else {
-      return sleep(worker, at: tx.now)
+    guard case .stopping(let old) = shutDownOldTasks(others, in: &tx), clean.value.desiredState != .running else {
+      return startWorkerDelay(worker, at: tx.now)
     }
     workers[worker] = .starting(slot: slot, .notAwaited)
     awaiting[clean.value.id] = worker
     restarts.delayStart(of: clean.value, after: .zero, waitingFor: old, at: tx.now)
   }
 
-  private mutating func replace(
+  private mutating func replaceSlotTask(
     _ slot: Int, by worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
   ) {
     // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
     // component. The worker then continues with the next slot.
     let isStopFirst = config.order == .stopFirst
     guard tx.store.services.contains(service.value.id), !isStopFirst || mayShutDown(slots[slot], in: tx.store) else {
-      return sleep(worker, at: tx.now)
+      return startWorkerDelay(worker, at: tx.now)
     }
     let first = slots[slot][0].value
     let isGlobal = service.value.spec.value.mode.isGlobal
@@ -327,12 +327,12 @@ struct RollingUpdate: Sendable {
     awaiting[task.id] = worker
     workers[worker] = .starting(slot: slot, .awaited)
     var old: SwarmTask?
-    if isStopFirst, case .stopping(let last) = shutDown(slots[slot], in: &tx) { old = last }
+    if isStopFirst, case .stopping(let last) = shutDownOldTasks(slots[slot], in: &tx) { old = last }
     restarts.delayStart(of: task, after: .zero, waitingFor: old, at: tx.now)
   }
 
   /// Sets the desired state SHUTDOWN on the tasks that were desired to run when the update began.
-  private func shutDown(_ tasks: Slot, in tx: inout Transaction) -> ShutdownResult {
+  private func shutDownOldTasks(_ tasks: SlotTasks, in tx: inout Transaction) -> ShutdownResult {
     var (last, isTooLate): (SwarmTask?, Bool) = (nil, false)
     for task in tasks where task.value.desiredState <= .running {
       guard let current = tx.store.tasks[task.value.id]?.value, current.desiredState <= .running else {
@@ -346,7 +346,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// Returns false if another component has already shut down or deleted all of the slot's old running tasks.
-  private func mayShutDown(_ tasks: Slot, in store: Store) -> Bool {
+  private func mayShutDown(_ tasks: SlotTasks, in store: Store) -> Bool {
     let wanted = tasks.filter { $0.value.desiredState <= .running }
     return wanted.isEmpty
       || wanted.contains { store.tasks[$0.value.id].map { $0.value.desiredState <= .running } ?? false }

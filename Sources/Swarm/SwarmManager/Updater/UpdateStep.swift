@@ -8,7 +8,7 @@ import SwarmStore
 /// is skipped.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`startUpdate` … `completeUpdate`).
-enum UpdateStep: Sendable {
+enum UpdateStatusChange: Sendable {
   /// The update is under way.
   case begin
   /// The update, or the rollback, stops here.

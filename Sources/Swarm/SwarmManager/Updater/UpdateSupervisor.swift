@@ -15,7 +15,7 @@ import SwarmStore
 struct UpdateSupervisor: Sendable {
   private var updates = SortedMap<ServiceID, RollingUpdate>()
   private var deadlines = DeadlineHeap<ServiceID>()
-  private var writers = PendingSet<ServiceID>()
+  private var writers = SortedPendingSet<ServiceID>()
 
   private let behavior: UpdateBehavior
 
@@ -29,24 +29,24 @@ struct UpdateSupervisor: Sendable {
   func isUpdating(_ service: ServiceID) -> Bool { updates.contains(service) }
 
   /// Starts, continues or completes the update of a service that has just been reconciled.
-  mutating func update(_ service: Shared<Service>, slots: [Slot], in tx: inout Transaction) {
+  mutating func updateService(_ service: Shared<Service>, slots: [SlotTasks], in tx: inout Transaction) {
     let id = service.value.id
     if let goal = updates.update(id, { $0.service.value.spec }), goal == service.value.spec { return }
     cancel(id)
     let state = service.value.updateStatus?.state
     if state == .paused || state == .rollbackPaused { return }
-    var dirty = slots.filter { UpdateSupervisor.isDirty($0, of: service.value, in: tx.store) }
+    var dirty = slots.filter { UpdateSupervisor.isSlotOutdated($0, of: service.value, in: tx.store) }
     if behavior == .lifelike {
       // The service's ID is drawn from the lab's seed.
       var rng = SeededRNG(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
-      dirty.orderAsGoMap(&rng)
+      dirty.shuffleLikeGoMap(&rng)
     }
     if dirty.isEmpty, behavior == .plain || state != .rollbackStarted {
-      if state == .updating || state == .rollbackStarted { UpdateStep.complete.write(to: id, in: &tx) }
+      if state == .updating || state == .rollbackStarted { UpdateStatusChange.complete.write(to: id, in: &tx) }
       return
     }
     updates[id] = RollingUpdate(of: service, slots: dirty, at: tx.now)
-    reschedule(id)
+    rescheduleUpdate(id)
   }
 
   /// Cancels a service's update. Replacement tasks with a delayed start are still started.
@@ -57,40 +57,40 @@ struct UpdateSupervisor: Sendable {
   }
 
   /// Forwards a task's state change to its service's update.
-  mutating func observe(_ event: StoreEvent, at now: Instant) {
+  mutating func handleStoreEvent(_ event: StoreEvent, at now: Instant) {
     guard case .task(.some, let new?) = event, new.value.status.state >= .running, let id = new.value.serviceID,
       updates.contains(id)
     else { return }
-    updates[existing: id].observe(new.value, at: now)
-    reschedule(id)
+    updates[existing: id].handleTaskChanged(new.value, at: now)
+    rescheduleUpdate(id)
   }
 
   /// Notifies a service's update that the delayed start of a replacement task has ended.
   mutating func handleDelayedStart(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
     updates[existing: service].handleDelayedStart(replacement, at: now)
-    reschedule(service)
+    rescheduleUpdate(service)
   }
 
   /// Wakes the updates whose delay or monitoring period has expired.
-  mutating func wake(at now: Instant) {
+  mutating func handleDeadline(at now: Instant) {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       if !updates.contains(id) { continue }
-      updates[existing: id].wake(at: now)
-      reschedule(id)
+      updates[existing: id].handleDeadline(at: now)
+      rescheduleUpdate(id)
     }
   }
 
   /// Writes the pending changes of each rolling update until the transaction is full.
-  mutating func transact(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
+  mutating func writeChanges(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let id = writers.popFirst() {
-      updates[existing: id].transact(&tx, restarts: &restarts, rng: &rng)
-      reschedule(id)
+      updates[existing: id].writeChanges(&tx, restarts: &restarts, rng: &rng)
+      rescheduleUpdate(id)
     }
   }
 
   /// Removes a finished update, or else refreshes its deadline and whether it has writes pending.
-  private mutating func reschedule(_ id: ServiceID) {
+  private mutating func rescheduleUpdate(_ id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
     if isOver { return cancel(id) }
@@ -100,16 +100,16 @@ struct UpdateSupervisor: Sendable {
     }
   }
 
-  private static func isDirty(_ slot: Slot, of service: Service, in store: Store) -> Bool {
+  private static func isSlotOutdated(_ slot: SlotTasks, of service: Service, in store: Store) -> Bool {
     if slot.count != 1 { return slot.count > 1 }
     let task = slot[0].value
-    return SwarmManager.isDirty(task, of: service, on: task.nodeID.flatMap { store.nodes[$0]?.value })
+    return SwarmManager.isTaskOutdated(task, of: service, on: task.nodeID.flatMap { store.nodes[$0]?.value })
   }
 }
 
-extension [Slot] {
+extension [SlotTasks] {
   /// Mimics Go's map iteration: up to eight entries are rotated from a random offset, and more are shuffled.
-  fileprivate mutating func orderAsGoMap(_ rng: inout SeededRNG) {
+  fileprivate mutating func shuffleLikeGoMap(_ rng: inout SeededRNG) {
     if count > 8 { return rng.shuffle(&self) }
     let start = rng.int(in: 0..<8)
     if start < count { self = Array(self[start...] + self[..<start]) }
